@@ -4,7 +4,7 @@
 //! restored it in a pod and read all of its data. A *proof* is the small file that records this.
 //!
 //! ```text
-//! route.rs        decides where a new snapshot is stored, and whether a pod or this machine transfers it
+//! detour.rs       uploads a local snapshot that was meant for the bucket
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
 //! asked.rs        parses and resolves the argument of `--restore` and `drill`
@@ -21,6 +21,7 @@ pub(crate) mod asked;
 pub mod bucket;
 mod by_pod;
 mod changes;
+pub(crate) mod detour;
 mod drill;
 mod failure;
 mod follow;
@@ -29,7 +30,6 @@ pub(crate) mod in_pod;
 pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
-pub(crate) mod route;
 mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;

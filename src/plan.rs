@@ -4,7 +4,7 @@
 //! [`plan()`] cannot fail. Each problem becomes a [`Blocked`] in the result, so the user sees the whole plan and
 //! everything that blocks it at once.
 //!
-//! Start reading at `make`. Each module only uses the modules listed above it.
+//! Start reading at `finish`, and then at `make`. Each module only uses the modules listed above it.
 //!
 //! ```text
 //! model         the types that make up a plan and its inputs
@@ -26,8 +26,11 @@
 //! rollback      decides when and how a run rolls back a new pod template
 //! helm          approval tokens, blockers and warnings for stacks that a Helm release manages
 //! reads         decides which additional data to fetch
-//! make          builds the plan from the observed state
-//! offline       builds the plan from a recording
+//! make          drafts the steps from the observed state
+//! offline       marks the plan from a recording as unverified
+//! destination   checks where the plan's snapshot will be saved
+//! commands      completes the commands that a plan suggests
+//! finish        turns all inputs into a plan that nothing can edit
 //! remedy        advises the next step for an unhealthy cluster
 //! guard         decides which repairs the guard makes automatically, and when
 //! ```
@@ -50,11 +53,14 @@ use crate::{
 mod actions;
 mod approval;
 mod check;
+pub(crate) mod commands;
 mod compare;
 mod data;
+pub mod destination;
 mod empty;
 mod ending;
 pub(crate) mod failed_start;
+mod finish;
 pub mod guard;
 pub(crate) mod helm;
 mod make;
@@ -96,7 +102,8 @@ pub(crate) use data::{
 };
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
-pub use make::plan;
+pub use finish::{Caller, PlanInputs, PlannedFile, plan};
+pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub use model::allowances::{Allowances, Which};
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
@@ -104,23 +111,26 @@ pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;
 pub(crate) use model::command::Command;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
+pub(crate) use model::finished::CompactPlan;
+pub use model::finished::Plan;
 pub use model::intent::{Intent, Restore, Scope};
 pub use model::known_after_apply::unknown;
 pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
+pub use model::rollback::Rollback;
 pub use model::source::{FieldChange, Source};
 pub use model::warning::{Warning, WarningCode};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::questions;
 pub use objects::immutable::never_changes;
 pub use objects::settle::settle;
-pub use offline::{Against, offline};
+pub use offline::Against;
 pub use ownership::adopt::{adoptions, makers};
 pub use ownership::drift::{Drift, Drifted, SetBy, drift};
 pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
-pub(crate) use ownership::renamed_stack::adopted_neighbour_warning;
+pub(crate) use ownership::renamed_stack::may_be_renamed;
 pub use ownership::renamed_stack::renamed;
 pub(crate) use remedy::{
     Advice, advice, fallback_remedy, investigate_restarts, may_stop_restarts, rollback_caveat,
@@ -134,8 +144,10 @@ pub use trust::loaded_authorities::{Outlived, outlived};
 pub(crate) use trust::{after_restore, arriving_users, bindings};
 
 /// The changes to make, the steps that make them, and anything that blocks them.
+///
+/// The planners fill in a draft, and [`plan()`] finishes it. Only the resulting [`Plan`] can be shown or applied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Plan {
+pub struct Draft {
     /// The stack's name.
     pub stack: String,
     /// The stack's namespace.
@@ -171,6 +183,9 @@ pub struct Plan {
     pub warnings: Vec<Warning>,
     /// What was checked, and the results.
     pub checks: Vec<Check>,
+    /// The promise to roll back the pod template, if the run can keep one. A saved plan lists it among the checks.
+    #[serde(skip)]
+    pub rollback: Option<Rollback>,
     /// The current state of etcd, if it is running.
     pub etcd: Option<Etcd>,
     /// The etcd cluster ID recorded for this stack. `None` before the bootstrap.
@@ -300,7 +315,7 @@ pub struct Etcd {
     pub oldest_version: Option<String>,
 }
 
-impl Plan {
+impl Draft {
     /// Returns true if the plan depends on which volumes exist.
     pub fn binds_volumes(&self) -> bool {
         self.checks.iter().any(|check| check.name == Check::VOLUMES)
@@ -323,10 +338,24 @@ impl Plan {
         self.digest.as_ref().is_none_or(|digest| *digest == Digest::of(&self.basis))
     }
 
-    /// Adds the basis and the digest that an approval is bound to.
-    fn with_basis_and_digest(mut self, desired: &Desired, observed: &Observed) -> Plan {
-        self.basis = approval::basis::basis(&self, desired, observed);
-        self.digest = self.unread.is_empty().then(|| Digest::of(&self.basis));
-        self
+    /// Returns the checks as JSON, Markdown and saved plans list them, which includes the rollback.
+    pub fn listed_checks(&self) -> Vec<Check> {
+        self.checks.iter().cloned().chain(self.rollback.map(Rollback::to_check)).collect()
+    }
+
+    /// Returns the warnings, and the help of each blocker.
+    fn texts_with_commands(&mut self) -> impl Iterator<Item = &mut String> {
+        let helps = self.blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
+        helps.chain(self.warnings.iter_mut().map(|warning| &mut warning.message))
+    }
+
+    /// Orders the warnings, and adds the basis and the digest that an approval is bound to. `dry_runs` are the checks of
+    /// pods and PVCs that the approval covers.
+    fn finish(mut self, desired: &Desired, observed: &Observed, dry_runs: &[Check]) -> Plan {
+        model::warning::sort(&mut self.warnings);
+        self.basis = approval::basis::basis(&self, desired, observed, dry_runs);
+        let can_be_approved = self.unread.is_empty() && self.against.is_none();
+        self.digest = can_be_approved.then(|| Digest::of(&self.basis));
+        Plan(self)
     }
 }

@@ -23,6 +23,7 @@ mod model;
 mod places;
 pub(crate) mod production;
 mod raising;
+mod route;
 mod runaway;
 mod schema;
 mod shared;

@@ -28,6 +28,7 @@ pub(crate) mod recipient;
 pub(crate) mod references;
 pub mod repair;
 pub(crate) mod retention;
+pub mod route;
 pub(crate) mod service_ports;
 pub mod shell;
 pub(crate) mod snapshot_name;

@@ -40,6 +40,7 @@ const VALUES: &[&str] = &[
     "references",
     "repair",
     "retention",
+    "route",
     "shell",
     "snapshot_name",
     "source",
@@ -62,7 +63,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("clients", &["disk", "etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
     (
         "backup",
-        &["asked", "bucket", "image", "in_pod", "keys", "log", "route", "snapshot", "store", "this_install"],
+        &["asked", "bucket", "detour", "image", "in_pod", "keys", "log", "snapshot", "store", "this_install"],
     ),
     ("engine", &["apply", "execute", "guard", "handle", "identity", "observe", "rollback", "stack_file"]),
     ("output", &["plan_file", "render"]),
@@ -110,10 +111,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "tunnel",
         ],
     ),
-    (
-        "asked",
-        &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "route", "store"],
-    ),
+    ("asked", &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "store"]),
     ("image", &["desired"]),
     (
         "in_pod",
@@ -131,11 +129,12 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "input",
         ],
     ),
-    ("route", &["stack", "plan"]),
+    ("detour", &["stack"]),
     ("this_install", &["desired", "kubernetes"]),
     (
         "observe",
         &[
+            "stack_file",
             "stack",
             "desired",
             "observed",
@@ -167,29 +166,15 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "progress",
             "backup",
             "keys",
-            "route",
+            "detour",
             "snapshot",
             "store",
         ],
     ),
-    (
-        "rollback",
-        &["execute", "observe", "rules", "roster", "plan", "report", "observed", "desired", "stack"],
-    ),
+    ("rollback", &["execute", "observe", "rules", "roster", "plan", "report", "observed", "desired"]),
     (
         "apply",
-        &[
-            "execute",
-            "observe",
-            "rollback",
-            "rules",
-            "plan",
-            "report",
-            "observed",
-            "desired",
-            "kubernetes",
-            "route",
-        ],
+        &["execute", "observe", "rollback", "rules", "plan", "report", "observed", "desired", "kubernetes"],
     ),
     ("identity", &["input"]),
     (
@@ -199,7 +184,6 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "handle",
             "identity",
             "observe",
-            "route",
             "store",
             "kubernetes",
             "plan",
@@ -209,7 +193,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "stack",
         ],
     ),
-    ("stack_file", &["observe", "plan", "report", "observed", "desired", "stack", "input"]),
+    ("stack_file", &["plan", "desired", "stack", "input"]),
     (
         "handle",
         &[
@@ -217,10 +201,8 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "execute",
             "identity",
             "observe",
-            "rollback",
             "stack_file",
             "snapshot",
-            "route",
             "kubernetes",
             "plan",
             "report",
@@ -244,7 +226,6 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "bucket",
             "log",
             "store",
-            "route",
             "this_install",
             "input",
             "new_pod",
@@ -291,6 +272,7 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
     ("repair", &[]),
     ("cron", &[]),
     ("retention", &["cron"]),
+    ("route", &[]),
     ("progress", &["transfer"]),
     ("input", &["limit"]),
     ("field", &["object", "shell"]),
@@ -316,6 +298,7 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
             "retention",
             "point",
             "recipient",
+            "route",
             "snapshot_name",
             "url",
         ],
@@ -366,13 +349,16 @@ const WITHIN_PLAN: &[&str] = &[
     "reads",
     "make",
     "offline",
+    "destination",
+    "commands",
+    "finish",
     "remedy",
     "guard",
 ];
 
 /// The groups and modules that must not have side effects.
 const PURE: &[&str] =
-    &["value", "stack", "desired", "world", "plan", "report", "route", "plan_file", "comment"];
+    &["value", "stack", "desired", "world", "plan", "report", "detour", "plan_file", "comment"];
 
 /// The APIs that pure modules must not use: network clients, files, the environment, clocks and randomness.
 const IMPURE: &[&str] = &[

@@ -19,7 +19,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Limit, Links, Style, Told, View},
     },
-    plan::{Against, Intent, Plan},
+    plan::{Against, Caller, Intent, Plan},
     report::{
         self,
         path::Verdict,
@@ -74,7 +74,7 @@ impl Scene {
         let now: Timestamp = NOW.parse().expect("a time");
         let against = Against { file: "a.json".to_owned(), applied_at: None };
         let Planned { plan, desired, observed } =
-            self.file.plan_offline(observed, &self.intent, now, against);
+            self.file.plan_offline(observed, &self.intent, Caller::default(), now, against);
         let status = status::of(&plan, &desired, &observed, now);
         if !format!("{plan:?} {status:?}").contains("--planted") {
             return None;

@@ -12,7 +12,6 @@ use super::{
     bucket::{Described, require_safe_for_snapshots},
     failure,
     log::build,
-    route::Route,
     snapshot,
     store::{self, Location, Store, Stored},
 };
@@ -21,6 +20,7 @@ use crate::{
     desired::{drill_pod, fetching, with_disk},
     value::{
         object::{Object, ObjectKey},
+        route::Route,
         transfer::Update,
     },
     world::observed::Observed,

@@ -1,6 +1,7 @@
 //! The files that commands read and write.
 
 pub mod applied;
+pub mod destination;
 pub mod folders;
 pub mod plan_file;
 pub mod recording;

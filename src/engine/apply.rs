@@ -1,23 +1,23 @@
-//! Applies an approved plan and reports the result.
+//! The stages of a run. `Handle::apply` puts them in order.
 //!
 //! ```text
-//! Runner::begin     creates the namespace, which the lock lives in, and acquires the lock
-//! Locked::run       replans, compares with the approved plan, executes, and verifies the result
-//! Locked::unlock    releases the lock
+//! Runner::begin                 creates the namespace, which the lock lives in, and acquires the lock
+//! Locked::plan_again            replans, and compares the result with the approved plan
+//! Locked::execute_and_verify    executes the steps, and checks that no work is left
+//! Locked::unlock                releases the lock
 //! ```
 //!
 //! Printing, prompting and signal handling are left to the caller.
 
-use std::{path::PathBuf, time::Duration};
+use std::time::Duration;
 
 use jiff::Timestamp;
 
 use crate::{
-    backup::route::{FolderFrom, Risk, Route, Saver},
     clients::kubernetes::{self, Cluster},
     desired::Desired,
     engine::{
-        execute::{LiveWorld, Options, Stop, World as _, execute_with_step_offset, finished},
+        execute::{LiveWorld, Options, Person, Stop, World as _, execute_with_step_offset, finished},
         observe::{Planned, observe_settled},
         rollback,
     },
@@ -25,6 +25,7 @@ use crate::{
         Action, Allowances, Intent, Plan,
         after_restore::{client_restart_warning, only_sets_users},
         backup_test,
+        destination::Destination,
         way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
@@ -43,7 +44,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// One run of an approved plan.
-pub struct Runner<'a, P> {
+pub(super) struct Runner<'a, P> {
     /// The Kubernetes cluster that hosts the stack.
     pub cluster: &'a Cluster,
     /// Computes a fresh plan from the live cluster.
@@ -56,8 +57,10 @@ pub struct Runner<'a, P> {
     pub options: Options,
     /// How long to wait for another run to release the lock.
     pub lock_timeout: Duration,
+    /// Whether the stack file was read from the journal.
+    pub is_file_from_journal: bool,
     /// Where snapshots are saved.
-    pub snapshots: Option<PathBuf>,
+    pub destination: Destination,
     /// Returns the local time.
     pub clock: fn() -> Timestamp,
     /// Returns true if the lock holder with the given identity is known to have exited.
@@ -65,17 +68,13 @@ pub struct Runner<'a, P> {
 }
 
 /// A run that holds the lock.
-pub struct Locked<'a, P> {
+pub(super) struct Locked<'a, P> {
     runner: Runner<'a, P>,
-    pub(crate) world: LiveWorld,
-    /// Where the setting for the local snapshot directory came from.
-    pub(crate) folder_from: FolderFrom,
-    /// Whether the run stops if its snapshot cannot be uploaded to the bucket.
-    pub(crate) strict_snapshot: bool,
+    world: LiveWorld,
 }
 
 /// The result of replanning under the lock. The new plan is never blocked.
-pub(crate) enum Replanned {
+pub(super) enum Replanned {
     /// The approved plan, or its remaining steps.
     Approved(Planned),
     /// A plan that differs from the approved plan. Its allowances have not been checked.
@@ -94,7 +93,7 @@ pub enum Refused {
     Cluster(kubernetes::Error),
     /// The plan is blocked now.
     Blocked(Box<Planned>),
-    /// The plan has changed since it was approved.
+    /// The stack file came from the journal, and another run has applied a different file since.
     Changed,
     /// The API server would store an object differently than predicted. The message names the object and the
     /// field.
@@ -114,6 +113,7 @@ where
     pub async fn begin(
         mut self,
         approved: &Planned,
+        person: Option<Person>,
         waits_for: impl FnMut(&kubernetes::Error),
     ) -> Result<Locked<'a, P>, kubernetes::Error> {
         self.options.steps_before = usize::from(self.create_namespace_if_planned(&approved.plan).await?);
@@ -125,16 +125,16 @@ where
         let writer = cluster.writer();
         let lock = async || {
             let reader = cluster.reader();
-            let folder = self.snapshots.clone();
+            let folder = self.destination.folder.clone();
             LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
         };
         let guard_timeout = lock_timeout.max(step_timeout);
         let pause = Duration::from_secs(1);
         let wait = LockWait { cluster, clock, names, who, guard_timeout, user_timeout: lock_timeout, pause };
-        let world =
+        let mut world =
             wait.retry_while_locked(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
-        let folder_from = FolderFrom::from_library_setting(self.snapshots.as_deref());
-        Ok(Locked { folder_from, strict_snapshot: false, runner: self, world })
+        world.person = person;
+        Ok(Locked { runner: self, world })
     }
 
     /// Creates the namespace if that is the plan's first step. Returns false if the plan has no such step.
@@ -157,22 +157,9 @@ where
         self.runner.options.steps_before
     }
 
-    /// Replans under the lock, and applies the new plan if it still matches `approved`.
-    pub async fn run(
-        &self,
-        approved: &Planned,
-        stop: &Stop,
-        events: &mut dyn FnMut(Event),
-    ) -> Result<Report, Refused> {
-        let Replanned::Approved(planned) = self.plan_again(approved).await? else {
-            return Err(Refused::Changed);
-        };
-        Ok(self.execute_and_verify(approved, &planned, &self.runner.options.approved, stop, events).await)
-    }
-
     /// Applies `planned`, which was computed under the lock, and records the run with `digest`. `first` is
     /// the plan that the lock was acquired for.
-    pub(crate) async fn execute_and_verify(
+    pub async fn execute_and_verify(
         &self,
         first: &Planned,
         planned: &Planned,
@@ -184,7 +171,7 @@ where
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
 
         self.report_steps_before_lock(&first.plan, events);
-        self.choose_snapshot_route(planned).await;
+        self.world.set_snapshot_route(self.runner.destination.route(&planned.desired.stack, plan)).await;
         let reader = self.runner.cluster.reader();
         let replan = async |desired: &Desired| {
             observe_settled(&reader, desired, self.runner.clock).await.map_err(|error| error.to_string())
@@ -217,13 +204,6 @@ where
         for (index, step) in first.steps.iter().take(self.steps_before()).enumerate() {
             events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
         }
-    }
-
-    /// Decides where the run's snapshots go, and what happens if they cannot be stored in the bucket.
-    async fn choose_snapshot_route(&self, planned: &Planned) {
-        let risk = Risk::of(&planned.plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
-        let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
-        self.world.set_snapshot_route(route.strict_if(self.strict_snapshot)).await;
     }
 
     /// Replans after a completed run, and returns the report updated with any remaining work. The report of a run
@@ -344,7 +324,7 @@ where
     }
 
     /// Replans under the lock, and compares the result with the approved plan.
-    pub(crate) async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
+    pub async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
         // If an interrupted run has just started a member, that member is briefly unreachable while its pod
         // comes up.
         let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
@@ -363,6 +343,12 @@ where
         };
         if !planned.plan.is_applicable() {
             return Err(Refused::Blocked(Box::new(planned)));
+        }
+        let last_run = planned.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+        if self.runner.is_file_from_journal
+            && last_run.is_some_and(|run| run.stack != self.runner.options.stack)
+        {
+            return Err(Refused::Changed);
         }
         let now = self.world.now();
         if !compare::matches_approved(approved, &planned, self.steps_before())
@@ -397,7 +383,7 @@ where
             return Ok(Vec::new());
         }
         if !plan.complete && left.is_applicable() {
-            return Ok(left.steps.into_iter().map(|step| step.title).collect());
+            return Ok(left.steps.iter().map(|step| step.title.clone()).collect());
         }
         let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
         Err(FailedCheck { reason: describe_remaining_work(&left), details: help })

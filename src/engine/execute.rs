@@ -92,7 +92,7 @@ mod world;
 pub(crate) use diagnose::QUORUM_LABEL;
 pub use failure::Failure;
 use held::Held;
-pub(crate) use live::Person;
+pub use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
 pub use record_run::finished;

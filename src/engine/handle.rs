@@ -10,37 +10,28 @@
 //! Handles share nothing, and one handle serves any number of stacks at once. Its futures are not
 //! `Send`: spawn a run with `tokio::task::spawn_local`.
 
-use std::{
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
 
 use super::{
-    apply::{Locked, Refused, Runner},
-    execute::{Options, Stop},
     identity,
-    observe::{Planned, Purpose, observe_with_local_snapshots},
-    rollback,
+    observe::{Planned, Purpose, gather},
     stack_file::StackFile,
 };
 use crate::{
-    backup::{
-        route::{FolderFrom, Risk, Route, Saver},
-        snapshot,
-    },
+    backup::snapshot,
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
-    plan::{
-        Action, Allowances, Approval, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode,
-        move_in::{Stage, Unfinished},
-    },
-    report::{Event, Report},
+    plan::move_in::{Stage, Unfinished},
+    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode},
     stack::{Cloud, Stack},
     world::observed::Journal,
 };
 
 mod guarded;
+mod run;
+
+pub use run::{Settings, Supervisor};
 
 /// Plans and applies stacks in one Kubernetes cluster. Cheap to clone.
 #[derive(Clone)]
@@ -57,6 +48,7 @@ pub struct Proposal<'a> {
     pub planned: Planned,
     file: &'a StackFile,
     intent: Intent,
+    caller: &'a Caller,
     approval: Option<&'a Approval>,
 }
 
@@ -64,19 +56,6 @@ pub struct Proposal<'a> {
 pub struct Ready<'a> {
     proposal: Proposal<'a>,
     digest: String,
-}
-
-/// How a plan is applied.
-#[derive(Clone, Debug)]
-pub struct Settings {
-    /// The costs that the user accepts, such as downtime or data loss.
-    pub allowances: Allowances,
-    /// The timeout for each wait within a step.
-    pub step_timeout: Duration,
-    /// How long to wait for another run to release the lock.
-    pub lock_timeout: Duration,
-    /// The local directory for snapshots. If `None`, a pod saves them in the stack's bucket.
-    pub snapshots: Option<PathBuf>,
 }
 
 /// Why a run cannot begin. Nothing was changed.
@@ -168,40 +147,37 @@ impl Handle {
     /// # Errors
     ///
     /// Fails if the stack is for another context, or the API server cannot be queried at all.
-    pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
-        self.survey_for(Purpose::Run, file, intent).await
+    pub async fn plan(&self, file: &StackFile, intent: &Intent, caller: &Caller) -> Result<Planned, Error> {
+        self.plan_for(Purpose::Run, file, intent, caller).await
     }
 
     /// Like [`Handle::plan`], for a plan that is only shown. It starts no pod to look for a snapshot.
-    pub(crate) async fn preview(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
-        self.survey_for(Purpose::Preview, file, intent).await
+    pub(crate) async fn preview(
+        &self,
+        file: &StackFile,
+        intent: &Intent,
+        caller: &Caller,
+    ) -> Result<Planned, Error> {
+        self.plan_for(Purpose::Preview, file, intent, caller).await
     }
 
-    async fn survey_for(
+    async fn plan_for(
         &self,
         purpose: Purpose,
         file: &StackFile,
         intent: &Intent,
+        caller: &Caller,
     ) -> Result<Planned, Error> {
-        self.require_matching_context(&file.checked.stack)?;
-        let folder = self.snapshots.as_deref();
         let stack = &file.checked.stack;
-        let mut planned = Box::pin(observe_with_local_snapshots(
-            folder,
-            purpose,
-            &self.reader(),
-            stack,
-            intent,
-            self.clock.local_clock(),
-        ))
-        .await?;
-        file.add_expect_requirement(&mut planned);
-        rollback::block_repeated_attempt(&mut planned, &file.file, &file.text, self.now());
-        rollback::announce(&mut planned);
-        file.add_locations_and_warnings(&mut planned, intent);
+        self.require_matching_context(stack)?;
+        let folder = self.snapshots.as_deref();
+        let reader = self.reader();
+        let gathered =
+            Box::pin(gather(folder, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
+        let mut caller = caller.clone();
         let skew = self.clock.is_wrong().map(|message| Warning::new(WarningCode::ClockSkew, message));
-        planned.plan.warnings.extend(skew);
-        Ok(planned)
+        caller.warnings.extend(skew);
+        Ok(gathered.plan(file, intent, caller, self.now(), None))
     }
 
     /// Computes the plan to apply. If `approval` is `None`, applying the plan counts as approving it.
@@ -213,87 +189,26 @@ impl Handle {
         &self,
         file: &'a StackFile,
         mut intent: Intent,
+        caller: &'a Caller,
         approval: Option<&'a Approval>,
     ) -> Result<Proposal<'a>, NotReady> {
-        let mut planned = self.plan(file, &intent).await?;
+        let mut planned = self.plan(file, &intent, caller).await?;
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }
         // If the caller passed an approval, do not interrupt the guard's repair yet, because the approval could be
         // stale. If it is valid, the run asks the guard to yield later, when acquiring the lock.
         if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
-            planned = self.plan(file, &intent).await?;
+            planned = self.plan(file, &intent, caller).await?;
         }
         let resumed =
             approval.and_then(|approval| approval.intent_to_resume(&planned.observed.live, &intent));
         if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {
             intent = resumed;
-            planned = self.plan(file, &intent).await?;
+            planned = self.plan(file, &intent, caller).await?;
         }
         intent.pin_key_revision(&planned.plan.intended);
-        Ok(Proposal { planned, file, intent, approval })
-    }
-
-    /// Acquires the lock, applies the plan and releases the lock.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the run was refused before its steps began. Later failures are in the report.
-    pub async fn apply(
-        &self,
-        ready: &Ready<'_>,
-        settings: &Settings,
-        stop: &Stop,
-        events: &mut dyn FnMut(Event),
-    ) -> Result<Report, Refused> {
-        let Planned { plan, desired, observed } = ready.planned();
-        let folder = settings.snapshots.as_deref();
-        let route = Route::of(
-            &desired.stack,
-            Saver::Run(FolderFrom::from_library_setting(folder), Risk::of(plan, |_| true)),
-        );
-        if let Some(reason) = route.block_if_folder_unwritable(plan, folder) {
-            let plan = Plan { blocked: vec![reason], ..plan.clone() };
-            return Err(Refused::Blocked(Box::new(Planned {
-                plan,
-                desired: desired.clone(),
-                observed: observed.clone(),
-            })));
-        }
-        let locked = Box::pin(self.lock(ready, settings, |_| {})).await.map_err(Refused::Cluster)?;
-        let ended = Box::pin(locked.run(ready.planned(), stop, events)).await;
-        locked.unlock().await;
-        ended
-    }
-
-    /// Performs only the locking phase of [`Handle::apply`], so that the caller can show progress while waiting for
-    /// the lock.
-    pub(crate) async fn lock<'a>(
-        &'a self,
-        ready: &'a Ready<'a>,
-        settings: &'a Settings,
-        waits_for: impl FnMut(&Error),
-    ) -> Result<Locked<'a, impl AsyncFn(&Intent) -> Result<Planned, Error>>, Error> {
-        let Proposal { planned, file, intent, .. } = &ready.proposal;
-        let runner = Runner {
-            cluster: &self.cluster,
-            plan: async move |intent: &Intent| self.plan(file, intent).await,
-            intent: intent.clone(),
-            permissions: &settings.allowances,
-            options: Options {
-                approved: ready.digest.clone(),
-                steps_before: 0,
-                who: self.who.clone(),
-                tool_version: env!("CARGO_PKG_VERSION").to_owned(),
-                stack: file.text.clone(),
-                step_timeout: settings.step_timeout,
-            },
-            lock_timeout: settings.lock_timeout,
-            snapshots: settings.snapshots.clone(),
-            clock: self.clock.local_clock(),
-            is_dead: identity::is_dead,
-        };
-        runner.begin(planned, waits_for).await
+        Ok(Proposal { planned, file, intent, caller, approval })
     }
 }
 
@@ -348,15 +263,10 @@ impl<'a> Ready<'a> {
         &self.proposal.intent
     }
 
-    /// Returns the digest that the run records.
-    pub(crate) fn digest(&self) -> &str {
-        &self.digest
-    }
-
     /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
-    pub(crate) fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
-        let Proposal { file, intent, .. } = &self.proposal;
-        Proposal { planned, file, intent: intent.clone(), approval: None }
+    fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
+        let Proposal { file, intent, caller, .. } = &self.proposal;
+        Proposal { planned, file, intent: intent.clone(), caller, approval: None }
     }
 }
 

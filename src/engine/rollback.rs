@@ -1,31 +1,18 @@
 //! Executes a plan, and rolls its pod template back if a restarted member cannot start. `plan::rollback` makes the
 //! decisions.
-//!
-//! ```text
-//! announce    adds the rollback to a plan, if one is possible
-//! execute     runs the plan, and rolls back if the plan has announced that
-//! ```
-//!
-//! `Handle` calls both, so they are only needed with another implementation of [`World`].
-
-use jiff::{SignedDuration, Timestamp};
 
 use super::{
     execute::{Options, Rollback, Stop, TemplateChange, World, execute_template_change},
     observe::Planned,
 };
 use crate::{
-    desired::{Desired, desired},
+    desired::Desired,
     plan::{
-        Blocked, Code, WarningCode,
         failed_start::{FailedStart, read_record},
-        rollback, settle,
+        helm::helm_revision,
+        rollback::{self, Previous},
     },
     report::{Event, Outcome, ROLLED_BACK, Report, WayBack},
-    stack::{
-        helm::{IN_JOBS, Release},
-        parse_stored,
-    },
     world::{
         observed::template_record::{HelmRevision, TemplateRecord},
         roster::Roster,
@@ -33,63 +20,7 @@ use crate::{
     },
 };
 
-/// How long after a rollback the Jobs of the same Helm revision refuse to try again. Under Argo CD, every sync has the
-/// same revision, so the refusal must expire.
-const SAME_UPGRADE_TIME: SignedDuration = SignedDuration::from_mins(30);
-
-/// The stack file of the last finished run.
-struct Previous {
-    text: String,
-    /// The desired state, adjusted to the cluster as it was before this run.
-    desired: Desired,
-}
-
-impl Previous {
-    fn of(Planned { plan, desired: current, observed }: &Planned) -> Option<Self> {
-        if plan.restarts().is_empty() {
-            return None;
-        }
-        let text = rollback::baseline_run(current, &observed.live)?.stack.clone();
-        let stack = parse_stored("applied", &text).ok()?.stack;
-        Some(Previous { desired: settle(&desired(&stack), &observed.live), text })
-    }
-
-    fn patience(&self, Planned { plan, desired, observed }: &Planned) -> Option<Patience> {
-        rollback::patience(plan, desired, &self.desired, &observed.live)
-    }
-}
-
-/// Says in the plan that a failed restart will be rolled back, if that is possible. This changes the plan's digest.
-pub fn announce(planned: &mut Planned) {
-    if let Some(patience) = Previous::of(planned).and_then(|previous| previous.patience(planned)) {
-        planned.plan.announce_rollback(&patience, &planned.desired, &planned.observed);
-    }
-}
-
-/// Blocks a Job of the Helm chart if another Job of the same upgrade has already failed with this pod template.
-pub(crate) fn block_repeated_attempt(planned: &mut Planned, file: &str, text: &str, now: Timestamp) {
-    let Planned { plan, desired, observed } = planned;
-    let Some(failure) = rollback::repeated_failure(desired, &observed.live) else { return };
-    let is_same_upgrade = failure.helm == helm_revision(text) && now < failure.at + SAME_UPGRADE_TIME;
-    if file == IN_JOBS && is_same_upgrade && plan.intended.end.is_none() {
-        let help = format!(
-            "{}. To try the same values again, start a new upgrade, or under Argo CD, sync in {} minutes",
-            rollback::describe_next_step(desired, &observed.live, &read_record(desired, &observed.live)),
-            SAME_UPGRADE_TIME.as_mins()
-        );
-        let reason = rollback::describe_failure(desired, &failure);
-        plan.warnings.retain(|warning| warning.code != WarningCode::TemplateFailedBefore);
-        plan.blocked.push(Blocked::because(Code::TemplateFailed, reason, help));
-    }
-}
-
-/// Returns the Helm revision that rendered a stack file, or `None` if the file is not from the chart.
-fn helm_revision(text: &str) -> Option<HelmRevision> {
-    let Release { name, settings, .. } = Release::of(text)?;
-    Some(HelmRevision { release: name, number: settings.and_then(|settings| settings.revision) })
-}
-
-/// Like [`execute`](super::execute::execute), but if a restarted member cannot start, rolls back as [`announce`]
+/// Like [`execute`](super::execute::execute), but if a restarted member cannot start, rolls back as the plan
 /// promised. The run still ends as [`Outcome::Stopped`], and its details say what became of the change.
 ///
 /// `replan` must observe the cluster again and plan for the given desired state, without calling [`settle`] on it.
@@ -101,11 +32,9 @@ pub async fn execute<W: World>(
     replan: impl AsyncFn(&Desired) -> Result<Planned, String>,
     events: &mut dyn FnMut(Event),
 ) -> Report {
-    let Planned { plan, desired, .. } = planned;
-    let previous = Previous::of(planned);
-    let is_announced = plan.rollback_notice().is_some();
-    let patience =
-        if is_announced { previous.as_ref().and_then(|previous| previous.patience(planned)) } else { None };
+    let Planned { plan, desired, observed } = planned;
+    let previous = Previous::of(plan, desired, &observed.live);
+    let patience = rollback::patience(plan, desired, &observed.live);
     let (record, change) = prepare(planned, previous.as_ref(), options, patience.clone());
 
     // A rollback may end an outage, so the outage is only reported afterwards.

@@ -1,20 +1,13 @@
-//! Loads and validates stack files, and adds file names, source locations and warnings to their plans.
+//! Loads and validates stack files.
 
-use std::{cell::LazyCell, collections::BTreeSet, fs, path::Path};
+use std::{collections::BTreeSet, fs, path::Path};
 
-use jiff::Timestamp;
-
-use super::observe::{Planned, from_recording};
 use crate::{
     clients::input,
     desired::Names,
-    plan::{Against, Fact, Intent, Plan, adopted_neighbour_warning, helm, renamed},
+    plan::PlannedFile,
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
-    value::{
-        limit,
-        shell::{fill_stack_placeholder, quoted},
-    },
-    world::observed::Observed,
+    value::limit,
 };
 
 pub(crate) mod shared;
@@ -57,46 +50,13 @@ impl StackFile {
         Names::of(&self.checked.stack)
     }
 
-    /// Computes a plan from a recording, without contacting a cluster.
-    pub fn plan_offline(
-        &self,
-        recorded: Observed,
-        intent: &Intent,
-        now: Timestamp,
-        against: Against,
-    ) -> Planned {
-        let mut planned = from_recording(&self.checked.stack, recorded, intent, now, against);
-        self.add_expect_requirement(&mut planned);
-        self.add_source_locations(&mut planned.plan);
-        planned
-    }
-
-    /// Adds the step that turns `tool.require_expect` on or off, if a Helm release supplies this file.
-    pub(super) fn add_expect_requirement(&self, Planned { plan, desired, observed }: &mut Planned) {
-        if let Some(require_expect) = helm::require_expect_value(&self.file, &self.text) {
-            plan.add_expect_requirement(require_expect, desired, observed);
-        }
-    }
-
-    /// Adds this file's source locations to the plan. Also adds the warnings that depend on this file or on other
-    /// stack files in its directory.
-    pub(super) fn add_locations_and_warnings(&self, planned: &mut Planned, intent: &Intent) {
-        let Planned { plan, desired, observed } = planned;
-        self.add_source_locations(plan);
-        if plan.is_applicable() && intent.end.is_none() {
-            if plan.intended.restore.is_none()
-                && let Some(warning) = adopted_neighbour_warning(desired, &observed.live)
-            {
-                plan.warnings.push(warning);
-            }
-            plan.warnings.extend(helm::warnings(&self.file, &self.text, &self.checked.stack, &observed.live));
-            let sibling_stacks = LazyCell::new(|| self.sibling_stacks());
-            plan.warnings.extend(renamed(desired, &observed.live, |stack| sibling_stacks.contains(stack)));
-        }
+    /// Returns what the planner needs of this file. `sibling_stacks` is the result of [`Self::sibling_stacks`].
+    pub(super) fn for_planner<'a>(&'a self, sibling_stacks: Option<&'a BTreeSet<String>>) -> PlannedFile<'a> {
+        PlannedFile { path: &self.file, text: &self.text, checked: &self.checked, sibling_stacks }
     }
 
     /// Returns the names of the stacks in this namespace that have a file in the same directory.
-    fn sibling_stacks(&self) -> BTreeSet<String> {
+    pub(super) fn sibling_stacks(&self) -> BTreeSet<String> {
         let files = fs::read_dir(parent_directory(Path::new(&self.file))).into_iter().flatten().flatten();
         let files = files.map(|file| file.path()).filter(|path| is_stack_file(path));
         let stacks = files.filter_map(|path| Some(StackFile::try_load(&path)?.checked.stack));
@@ -104,24 +64,6 @@ impl StackFile {
             .filter(|stack| stack.namespace == self.checked.stack.namespace)
             .map(|stack| stack.name)
             .collect()
-    }
-
-    /// Inserts this file's path into the commands in `text`.
-    fn fill_file_placeholder(&self, text: &str) -> String {
-        fill_stack_placeholder(text, &quoted(&self.file))
-    }
-
-    /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
-    /// commands.
-    fn add_source_locations(&self, plan: &mut Plan) {
-        plan.warnings
-            .iter_mut()
-            .for_each(|warning| warning.message = self.fill_file_placeholder(&warning.message));
-        for blocked in &mut plan.blocked {
-            blocked.help = blocked.help.as_ref().map(|help| self.fill_file_placeholder(help));
-            let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));
-            blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
-        }
     }
 }
 

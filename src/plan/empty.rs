@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::{Basis, BeforeAfter, Plan, members::cluster_health, recorded_cluster};
+use super::{Basis, BeforeAfter, Draft, members::cluster_health, recorded_cluster};
 use crate::{
     desired::Desired,
     world::{
@@ -12,10 +12,10 @@ use crate::{
 };
 
 /// Returns a plan that describes the stack's current state and has no changes or steps.
-pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Plan {
+pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Draft {
     let live = &observed.live;
     let voters = roster.voters();
-    Plan {
+    Draft {
         stack: desired.stack.name.clone(),
         namespace: desired.stack.namespace.clone(),
         namespace_exists: live.object(&desired.namespace.key).is_some(),
@@ -32,6 +32,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         blocked: Vec::new(),
         warnings: Vec::new(),
         checks: Vec::new(),
+        rollback: None,
         etcd: cluster_health::summary(desired, observed, roster, now),
         recorded: recorded_cluster(desired, live).ok().flatten(),
         version: desired.stack.version.to_string(),

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
-use super::{Code, Plan, Warning, WarningCode};
+use super::{Code, Draft, Warning, WarningCode};
 use crate::{
     desired::{Desired, TEMPLATE_RECORD},
     value::{
@@ -83,7 +83,7 @@ impl<'a> FailedStart<'a> {
     }
 
     /// Whether the plan gives one of the members a new pod, which means that the stack file has changed again.
-    pub fn is_addressed_by(&self, plan: &Plan) -> bool {
+    pub fn is_addressed_by(&self, plan: &Draft) -> bool {
         plan.steps.iter().flat_map(|step| step.rolling_restarts()).any(|ordinal| self.includes(ordinal))
     }
 
@@ -189,7 +189,7 @@ fn is_down_with_sound_volume(known: &Known<'_>) -> bool {
 /// Tells the user to wait or to revert if a plan meets a member that a run has restarted. The usual help for an
 /// unhealthy cluster is replaced, because it suggests repairs that would delete a sound volume.
 pub(super) fn add_advice(
-    plan: &mut Plan,
+    plan: &mut Draft,
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,

@@ -29,7 +29,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
-use super::{Intent, Plan, Scope, plan};
+use super::{Intent, Plan, PlanInputs, Scope, plan};
 use crate::{
     desired::Desired,
     value::repair::Repair,
@@ -252,7 +252,18 @@ impl Decision {
         let GuardContext { desired, observed, now, .. } = context;
         let (scope, mut intent) = scope_and_intent(context, needs, begun.clone());
         intent.scope = Some(scope.clone());
-        let mut plan = plan(desired, observed, &intent, now);
+        let recorded = observed
+            .live
+            .journal
+            .found()
+            .into_iter()
+            .flat_map(|journal| journal.guard.repairs_within(DAY, now));
+        let added = needs.iter().filter_map(|need| limits::counter_entry_for(context, need));
+        let counters: Vec<_> = recorded.cloned().chain(added).collect();
+        let plan = plan(PlanInputs {
+            guard_counters: Some(&counters),
+            ..PlanInputs::new(desired, observed, &intent, now)
+        });
         if let Some(why) = vetting::objection(context, &scope, &plan) {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
@@ -267,8 +278,6 @@ impl Decision {
                 .with_pod_recreation_only(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");
             return self.plan_repair(context, waits, &[&need], begun);
         }
-        plan.guard.counted.retain(|counted| now.duration_since(counted.at) < DAY);
-        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counter_entry_for(context, need)));
         Some(Task::Repair(scope.repairs, Box::new(plan)))
     }
 }

@@ -1,11 +1,13 @@
-//! Approval tokens, instructions and warnings for stacks that a Helm release manages.
+//! Approval tokens, instructions, blockers and warnings for stacks that a Helm release manages.
 
+use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use crate::{
     desired::Desired,
     plan::{
-        Action, Approval, Command, Digest, Intent, Plan, Warning, WarningCode, missing_keys, needed, served,
+        Action, Approval, Blocked, Code, Command, Digest, Draft, Intent, Plan, Warning, WarningCode,
+        failed_start::read_record, missing_keys, needed, rollback, served,
     },
     stack::{
         Stack,
@@ -17,21 +19,55 @@ use crate::{
         object::Named,
         shell::{quoted, sanitize_untrusted},
     },
-    world::observed::{Intended, Live, Observed},
+    world::observed::{Intended, Live, Observed, template_record::HelmRevision},
 };
+
+/// How long after a rollback the Jobs of the same Helm revision refuse to try again. Under Argo CD, every sync has the
+/// same revision, so the refusal must expire.
+const SAME_UPGRADE_TIME: SignedDuration = SignedDuration::from_mins(30);
 
 /// Whether this stack file name belongs to a Helm release, whose plans are applied by `helm upgrade`.
 pub fn is_helm_release_file(file: &str) -> bool {
     file == IN_JOBS || file.starts_with(RENDERED)
 }
 
-/// Returns the value of `tool.require_expect` in the Helm release that is being planned. Returns `None` for any other
-/// stack file, including a release's file that the command line or the guard has read back from the cluster.
-pub(crate) fn require_expect_value(file: &str, text: &str) -> Option<bool> {
-    if !is_helm_release_file(file) {
-        return None;
+/// Adds the step that turns `tool.require_expect` on or off. Does nothing for a stack file that is not a Helm release's,
+/// or that the command line has read back from the cluster.
+pub(super) fn add_expect_requirement(plan: &mut Draft, file: &str, text: &str, live: &Live) {
+    if is_helm_release_file(file)
+        && let Some(release) = Release::of(text)
+    {
+        plan.add_expect_requirement(release.settings.is_some_and(|settings| settings.require_expect), live);
     }
-    Some(Release::of(text)?.settings.is_some_and(|settings| settings.require_expect))
+}
+
+/// Returns the Helm revision that rendered a stack file, or `None` if the file is not from the chart.
+pub fn helm_revision(text: &str) -> Option<HelmRevision> {
+    let Release { name, settings, .. } = Release::of(text)?;
+    Some(HelmRevision { release: name, number: settings.and_then(|settings| settings.revision) })
+}
+
+/// Blocks a Job of the Helm chart if another Job of the same upgrade has already failed with this pod template.
+pub(super) fn block_repeated_attempt(
+    plan: &mut Draft,
+    file: &str,
+    text: &str,
+    desired: &Desired,
+    live: &Live,
+    now: Timestamp,
+) {
+    let Some(failure) = rollback::repeated_failure(desired, live) else { return };
+    let is_same_upgrade = failure.helm == helm_revision(text) && now < failure.at + SAME_UPGRADE_TIME;
+    if file == IN_JOBS && is_same_upgrade && plan.intended.end.is_none() {
+        let help = format!(
+            "{}. To try the same values again, start a new upgrade, or under Argo CD, sync in {} minutes",
+            rollback::describe_next_step(desired, live, &read_record(desired, live)),
+            SAME_UPGRADE_TIME.as_mins()
+        );
+        let reason = rollback::describe_failure(desired, &failure);
+        plan.warnings.retain(|warning| warning.code != WarningCode::TemplateFailedBefore);
+        plan.blocked.push(Blocked::because(Code::TemplateFailed, reason, help));
+    }
 }
 
 /// Returns the Helm release that supplied the last run's stack file. Returns `None` if that run was a `destroy` or
@@ -45,7 +81,7 @@ pub fn last_release(live: &Live) -> Option<Release> {
 /// The `once` field holds the token that grants these allowances. The token is derived from the stack and from the UIDs
 /// of everything that the plan deletes or stops. It therefore cannot approve a different change, or the same change
 /// twice.
-pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
+pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
     let data_loss = needs.data_loss_pvcs();
     let downtime = !needs.downtime.is_empty();
@@ -89,6 +125,18 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
         "the plan {costs}. To allow this one change, upgrade with the same values and `--set {}`",
         quoted(&format!("{values}tool.allow.once={once}"))
     )
+}
+
+/// Says which value lets an upgrade apply this plan. `text` is the release's stack file.
+pub(super) fn missing_allowance_warning(
+    text: &str,
+    stack: &Stack,
+    plan: &Draft,
+    live: &Live,
+) -> Option<Warning> {
+    let allow = required_helm_allowances(stack, plan, live)?;
+    let values = Release::of(text)?.settings?.values;
+    Some(Warning::new(WarningCode::HelmNeedsAllowance, how_to_allow(&allow, &values)))
 }
 
 /// The sentence that is printed before the flag from `helm_approval_flag`.

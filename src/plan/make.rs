@@ -13,12 +13,12 @@
 //! For example, `restoring` plans `apply --restore a.db` on a stack with volumes. If that run is killed after the
 //! members have switched to the restored data directory, `changing` plans the remaining steps.
 
-use std::collections::BTreeSet;
+use std::{borrow::Cow, collections::BTreeSet};
 
 use jiff::Timestamp;
 
 use super::{
-    Intent, Plan, Warning, WarningCode, action_hashes,
+    Check, Draft, Intent, Warning, WarningCode, action_hashes,
     check::{applications, backup_volume},
     data::{
         data_place,
@@ -28,7 +28,6 @@ use super::{
     },
     ending::end_of_stack,
     members::mixups,
-    model::warning,
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
 };
@@ -56,27 +55,47 @@ mod starting_over;
 use request::Request;
 use starting_over::Recovery;
 
-/// Plans the changes from the observed state to the desired state.
-///
-/// `desired` must come from [`settle`](super::settle()), and `observed` must contain the result of each dry run
-/// listed by [`questions`](super::questions()).
-pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+/// A draft, with the inputs of its digest that the draft itself does not have.
+pub(super) struct Drafted<'a> {
+    pub plan: Draft,
+    /// The observed state as the planner accepted it, with the corrections that an adoption makes.
+    pub accepted: Cow<'a, Observed>,
+    /// The planner's dry runs of new pods and PVCs. An approval covers them, but not the dry run that only checks
+    /// whether a member is safe to stop.
+    pub dry_runs: Vec<Check>,
+}
+
+/// Drafts the steps from the observed state to the desired state. A draft is enough to decide what else to read, or
+/// to see what a suggested command would do.
+pub(crate) fn draft(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Draft {
+    draft_for_approval(desired, observed, intent, now).plan
+}
+
+pub(super) fn draft_for_approval<'a>(
+    desired: &Desired,
+    observed: &'a Observed,
+    intent: &Intent,
+    now: Timestamp,
+) -> Drafted<'a> {
     // The PVCs to adopt after a backup tool has restored them. They carry this cluster's ID, but are not the PVCs
     // that the journal recorded.
     let claims =
         &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
     let accepted = restored::forget_members_with_adopted_pvcs(desired, observed, &claims);
-    let mut plan = plan_for_intent(
-        desired,
-        &addresses::with_corrected_peer_urls(desired, &accepted),
-        intent,
-        &claims,
-        now,
-    );
-    emptied_nodes::add_autoscaler_risk(&mut plan, desired, &observed.live, intent);
-    backup_volume::check(&mut plan, desired, &observed.live, intent);
-    served::check(&mut plan, desired, observed, intent);
-    giving_up::add_warnings(&mut plan, desired, observed, intent);
+    let accepted = addresses::with_corrected_peer_urls(desired, accepted);
+    let mut plan = plan_for_intent(desired, &accepted, intent, &claims, now);
+    let is_dry_run = |check: &&Check| Check::DRY_RUNS.contains(&check.name.as_str());
+    let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
+    check(&mut plan, desired, observed, intent, now);
+    Drafted { plan, accepted, dry_runs }
+}
+
+/// Runs the checks that apply to every plan.
+fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) {
+    emptied_nodes::add_autoscaler_risk(plan, desired, &observed.live, intent);
+    backup_volume::check(plan, desired, &observed.live, intent);
+    served::check(plan, desired, observed, intent);
+    giving_up::add_warnings(plan, desired, observed, intent);
     if let Some(deletion) = plan.backup_deletion() {
         plan.warnings.push(deletion.warning);
     }
@@ -88,18 +107,16 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
         ));
     }
     let roster = Roster::of(&desired.names, observed);
-    super::stops::check(&mut plan, desired, observed, &roster, now);
-    mixups::check(&mut plan, &roster);
-    super::failed_start::add_advice(&mut plan, desired, &observed.live, &roster, now);
-    if let Some(warning) = super::rollback::repeated_failure_warning(&plan, desired, &observed.live) {
+    super::stops::check(plan, desired, observed, &roster, now);
+    mixups::check(plan, &roster);
+    super::failed_start::add_advice(plan, desired, &observed.live, &roster, now);
+    if let Some(warning) = super::rollback::repeated_failure_warning(plan, desired, &observed.live) {
         plan.warnings.push(warning);
     }
-    if applications::should_check(&plan, intent) {
+    if applications::should_check(plan, intent) {
         plan.warnings.extend(applications::notes(desired, &observed.live));
         plan.warnings.extend(applications::disabling_gateway_warning(desired, &observed.live));
     }
-    warning::sort(&mut plan.warnings);
-    plan
 }
 
 /// Chooses the planner, and decides whether the plan still has to save a snapshot.
@@ -111,7 +128,7 @@ fn plan_for_intent(
     intent: &Intent,
     claims: &BTreeSet<Adopted>,
     now: Timestamp,
-) -> Plan {
+) -> Draft {
     let live = &observed.live;
     let mut blocked = name_taken::name_conflict_blockers(desired, observed, intent);
     // Always allow `release` here: it touches no data, and it lets the user discard an incorrect journal.
@@ -132,7 +149,7 @@ fn plan_for_intent(
             Ok(step) => plan.steps.push(step),
             Err(reason) => plan.blocked.push(reason),
         }
-        return plan.with_basis_and_digest(desired, observed);
+        return plan;
     }
     match starting_over::requested_recovery(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => {

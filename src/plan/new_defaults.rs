@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Code, Cost, Intent, Plan, Warning, WarningCode, data::restore, model::facts::replicas,
+    Action, Blocked, Code, Cost, Draft, Intent, Warning, WarningCode, data::restore, model::facts::replicas,
     objects::settle::settle_with_new_defaults,
 };
 use crate::{
@@ -20,7 +20,7 @@ use crate::{
 pub fn renewed(
     wanted: &Desired,
     kept: &Desired,
-    plan: &Plan,
+    plan: &Draft,
     live: &Live,
     intent: &Intent,
 ) -> Option<Desired> {
@@ -32,22 +32,29 @@ pub fn renewed(
         .then(|| settle_with_new_defaults(wanted, live))
 }
 
-/// Returns true if the plan with the new defaults should be used.
-///
-/// The new defaults are postponed if they would cost an extra restart, or if they alone would block the plan, for
-/// example by exceeding a quota. In the second case, a warning is added to `kept`.
-pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
+/// Which defaults a plan uses.
+pub enum Choice {
+    /// The new defaults.
+    Renew,
+    /// The members' current defaults. There is a warning if the new defaults would block the plan.
+    Keep(Option<Warning>),
+}
+
+/// Chooses the new defaults, unless they would cost an extra restart, or they alone would block the plan, for example
+/// by exceeding a quota.
+pub fn choose(kept: &Draft, renewed: &Draft) -> Choice {
     if !kept.is_applicable() {
-        return true;
+        return Choice::Renew;
     }
-    let costs = |plan: &Plan| plan.steps.iter().map(|step| step.costs.len()).sum::<usize>();
-    let Some(reason) = renewed.blocked.first() else { return costs(renewed) <= costs(kept) };
+    let costs = |plan: &Draft| plan.steps.iter().map(|step| step.costs.len()).sum::<usize>();
+    let Some(reason) = renewed.blocked.first() else {
+        return if costs(renewed) <= costs(kept) { Choice::Renew } else { Choice::Keep(None) };
+    };
     let help = reason.help.as_ref().map(|help| format!(". To get them, {help}")).unwrap_or_default();
-    kept.warnings.push(Warning::new(
+    Choice::Keep(Some(Warning::new(
         WarningCode::NewDefaultsLeftOut,
         format!("the new defaults would block this plan, so they are left out: {}{help}", reason.reason),
-    ));
-    false
+    )))
 }
 
 /// Returns a one-line warning that lists the postponed defaults, if there are any.
@@ -133,7 +140,7 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
 }
 
 /// Returns true if the plan deletes every pod that runs the current template.
-fn deletes_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
+fn deletes_every_pod(desired: &Desired, plan: &Draft, live: &Live) -> bool {
     let mut deleted = BTreeSet::new();
     for step in &plan.steps {
         deleted.extend(step.costs.iter().filter_map(|cost| match cost {

@@ -8,8 +8,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Check, Confidence, Intent, Outcome, Plan, model::blocked::NOBODY_ASKED, plan};
-use crate::{desired::Desired, world::observed::Observed};
+use super::{Check, Confidence, Draft, Outcome, model::blocked::NOBODY_ASKED};
 
 /// The recording that an offline plan was made from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -21,18 +20,11 @@ pub struct Against {
     pub applied_at: Option<Timestamp>,
 }
 
-/// Makes an offline plan. `observed` is the recording, with predictions in place of dry-run results.
-pub fn offline(
-    desired: &Desired,
-    observed: &Observed,
-    intent: &Intent,
-    now: Timestamp,
-    against: Against,
-) -> Plan {
-    let mut offline_plan = plan(desired, observed, intent, now);
-    offline_plan.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
-    if !offline_plan.changes.is_empty() {
-        offline_plan.checks.push(Check::new("admission", Outcome::Unchecked, NOBODY_ASKED));
+/// Says that the plan was made from a recording, with predictions in place of dry-run results.
+pub(super) fn mark_unverified(plan: &mut Draft, against: &Against) {
+    plan.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
+    if !plan.changes.is_empty() {
+        plan.checks.push(Check::new("admission", Outcome::Unchecked, NOBODY_ASKED));
     }
-    Plan { digest: None, against: Some(against), ..offline_plan }
+    plan.against = Some(against.clone());
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Check, Ending, Intent, Plan, Restore, applications, check, deletes,
+    Check, Draft, Ending, Intent, Restore, applications, check, deletes,
     ending::has_foreign_pods,
     new_defaults,
     ownership::{renamed_stack, restored},
@@ -205,7 +205,7 @@ pub(crate) fn for_changes(live: &Live) -> Reads {
 
 /// Returns the reads that `plan` depends on and that are not in `done`.
 pub(crate) fn missing_reads(
-    plan: &Plan,
+    plan: &Draft,
     intent: &Intent,
     desired: &Desired,
     observed: &Observed,

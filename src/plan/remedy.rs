@@ -22,7 +22,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{
-    Blocked, Code, Intent, Plan, Restore, Wait,
+    Blocked, Code, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
     model::{facts::foreign_folder_field_owners, given::Given},
     needed,
@@ -356,7 +356,7 @@ impl PlannedAdvice {
         }
         loop {
             let before = intent.clone();
-            let plan = plan(given.desired, given.observed, &intent, given.now);
+            let plan = plan(PlanInputs::new(given.desired, given.observed, &intent, given.now));
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));

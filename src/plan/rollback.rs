@@ -8,8 +8,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::{
-    Action, Check, Outcome, Plan, Precondition, RestartReason, Step, Wait, Warning, WarningCode,
-    check::placement::has_autoscaler,
+    Action, Draft, Plan, Precondition, RestartReason, Step, Wait, Warning, WarningCode,
     failed_start::{FailedStart, describe_helm_rollback, down_for_other_reasons, read_record, stack_hash},
 };
 use crate::{
@@ -22,15 +21,16 @@ use crate::{
             template_record::{FailedTemplate, HelmRevision, TemplateRecord, Trial},
         },
         roster::Roster,
-        rules::starting::Patience,
     },
 };
 
-/// The line in which a plan announces the rollback.
-const ANNOUNCEMENT: &str = "If a member cannot start, the pod template is rolled back";
+mod promise;
+
+pub(super) use promise::promise;
+pub(crate) use promise::{Previous, patience};
 
 /// Returns the run whose stack file has the current pod template: the last run if it finished, or a completed rollback.
-pub(crate) fn baseline_run<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
+fn baseline_run<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?;
     (run.finished_at.is_some() || completed_rollback(desired, live).is_some()).then_some(run)
 }
@@ -55,7 +55,7 @@ fn template(desired: &Desired) -> &Value {
 
 /// Returns the steps up to and including the last rolling restart, if the plan changes the pod template of a cluster
 /// that keeps its data.
-fn steps_of_rollout<'a>(plan: &'a Plan, desired: &Desired) -> Option<&'a [Step]> {
+fn steps_of_rollout<'a>(plan: &'a Draft, desired: &Desired) -> Option<&'a [Step]> {
     let changes = plan.changes.iter().filter(|change| change.key == desired.stateful_set.key);
     let mut fields = changes.flat_map(|change| &change.fields);
     let changes_template = fields.any(|field| field.path.starts_with("spec.template"));
@@ -108,51 +108,8 @@ fn may_change_version(previous: &Desired, desired: &Desired) -> bool {
     previous.stack.version != desired.stack.version || !is_known
 }
 
-/// Returns when the run should give up on a member and roll back, or `None` if this plan allows no rollback. `previous`
-/// is the desired state of the baseline run's stack file.
-pub(crate) fn patience(plan: &Plan, desired: &Desired, previous: &Desired, live: &Live) -> Option<Patience> {
-    let steps = steps_of_rollout(plan, desired)?;
-    let is_possible = plan.is_applicable()
-        && are_all_members_healthy(plan)
-        && !desired.names.data_in_pods
-        && desired.onward.is_empty()
-        && template(previous) != template(desired)
-        && steps.iter().flat_map(|step| &step.actions).all(keeps_old_template_usable)
-        && !changes_trust(steps, desired, Some(previous));
-    // A single member migrates its data as soon as a new minor version starts, and that could happen just before its
-    // pod is deleted. The members of a larger cluster wait for each other.
-    let may_migrate = plan.voters.before == 1 && previous.stack.version.minor != desired.stack.version.minor;
-    if !is_possible || may_migrate {
-        return None;
-    }
-    let changes_version = may_change_version(previous, desired);
-    let restarted = steps.iter().flat_map(Step::rolling_restarts);
-    Some(Patience {
-        // Once the first member is back, the new version has opened its data.
-        ordinals: if changes_version { restarted.take(1).collect() } else { restarted.collect() },
-        changes_version,
-        has_autoscaler: has_autoscaler(desired, live),
-    })
-}
-
-fn are_all_members_healthy(plan: &Plan) -> bool {
+fn are_all_members_healthy(plan: &Draft) -> bool {
     plan.etcd.as_ref().is_some_and(|etcd| etcd.has_quorum && etcd.healthy.len() == etcd.members.len())
-}
-
-impl Plan {
-    /// Says in the plan that the run may roll back. The plan gets a new digest, so that an approval covers that.
-    pub(crate) fn announce_rollback(&mut self, patience: &Patience, desired: &Desired, observed: &Observed) {
-        let condition =
-            if patience.changes_version { ", unless the new version of etcd has run" } else { "" };
-        self.checks.push(Check::new(Check::ROLLBACK, Outcome::Pass, format!("{ANNOUNCEMENT}{condition}")));
-        *self = self.clone().with_basis_and_digest(desired, observed);
-    }
-
-    /// Returns the sentence that announces a possible rollback, or `None` if the run will not roll back.
-    pub(crate) fn rollback_notice(&self) -> Option<String> {
-        let check = self.checks.iter().find(|check| check.name == Check::ROLLBACK)?;
-        Some(format!("{}.", check.detail))
-    }
 }
 
 /// Returns the record for a run that starts this plan. `helm` is the Helm release that runs the plan, with the revision
@@ -249,7 +206,7 @@ pub(crate) fn reduce_to_rollback(
     let step = rollback_step(&full.steps, desired, ordinal)
         .ok_or_else(|| format!("that would take more than restoring the template and restarting {name}"))?;
     let journal: &Journal = observed.live.journal.found().ok_or("the journal cannot be read")?;
-    Ok(Plan {
+    let reduced = Draft {
         changes: full
             .changes
             .iter()
@@ -264,8 +221,10 @@ pub(crate) fn reduce_to_rollback(
         guard: journal.guard.clone(),
         complete: false,
         voters: super::BeforeAfter { before: full.voters.before, after: full.voters.before },
-        ..full
-    })
+        rollback: None,
+        ..full.into_draft()
+    };
+    Ok(reduced.finish(desired, observed, &[]))
 }
 
 /// Whether the action applies the StatefulSet, or the bootstrap ConfigMap that each pod reads.
@@ -326,7 +285,7 @@ pub(crate) fn describe_failure(desired: &Desired, failure: &FailedTemplate) -> S
 }
 
 /// Warns if the plan restarts members with a template that has failed before.
-pub(super) fn repeated_failure_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<Warning> {
+pub(super) fn repeated_failure_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<Warning> {
     steps_of_rollout(plan, desired)?;
     let failure = repeated_failure(desired, live)?;
     Some(Warning::new(

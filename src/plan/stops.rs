@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{
-    Action, Blocked, Check, Code, Fact, Outcome, Plan, RestartReason, Step, Wait, Warning, WarningCode,
+    Action, Blocked, Check, Code, Draft, Fact, Outcome, RestartReason, Step, Wait, Warning, WarningCode,
     model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::fit,
 };
 use crate::{
@@ -201,7 +201,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
 }
 
 /// Returns every stop in the plan, in step order. A member can appear more than once.
-pub(super) fn stops_of_plan(names: &Names, plan: &Plan) -> Vec<Stop> {
+pub(super) fn stops_of_plan(names: &Names, plan: &Draft) -> Vec<Stop> {
     (0..plan.steps.len()).flat_map(|index| stops_of_first_step(names, &plan.steps[index..])).collect()
 }
 
@@ -215,7 +215,7 @@ pub(crate) struct Wanted {
 }
 
 /// Returns the data to fetch before this plan's stops can be checked.
-pub(crate) fn data_to_fetch(desired: &Desired, observed: &Observed, plan: &Plan) -> Wanted {
+pub(crate) fn data_to_fetch(desired: &Desired, observed: &Observed, plan: &Draft) -> Wanted {
     let stops = stops_of_plan(&desired.names, plan);
     let has_dry_run = pod_dry_run(desired, observed, &stops).is_some();
     Wanted {
@@ -250,7 +250,7 @@ fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) ->
 
 /// Checks every stop in the plan, and adds the results to its `blocked`, `warnings` and `checks`.
 pub(super) fn check(
-    plan: &mut Plan,
+    plan: &mut Draft,
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
@@ -286,7 +286,7 @@ pub(super) fn check(
     }
 }
 
-fn is_blocked_by(plan: &Plan, code: Code) -> bool {
+fn is_blocked_by(plan: &Draft, code: Code) -> bool {
     plan.blocked.iter().any(|blocked| blocked.is(code))
 }
 
@@ -295,7 +295,7 @@ fn is_blocked_by(plan: &Plan, code: Code) -> bool {
 /// If the plan is already blocked by a rejected pod or a bad certificate, we leave that evidence out so that
 /// the problem is not reported twice.
 fn shared_evidence<'a>(
-    plan: &Plan,
+    plan: &Draft,
     desired: &'a Desired,
     observed: &'a Observed,
     roster: &'a Roster<'_>,
@@ -330,7 +330,7 @@ fn shared_evidence<'a>(
     evidence
 }
 
-fn secrets_issued_by(plan: &Plan) -> BTreeSet<ObjectKey> {
+fn secrets_issued_by(plan: &Draft) -> BTreeSet<ObjectKey> {
     plan.steps
         .iter()
         .flat_map(|step| &step.actions)

@@ -23,3 +23,6 @@ mod queues;
 mod server;
 mod troubles;
 mod world;
+
+#[path = "../drafts/file.rs"]
+mod drafts;

@@ -13,7 +13,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::Limit,
     },
-    plan::{Basis, BeforeAfter, Digest, Intent, Plan, Step},
+    plan::{Basis, BeforeAfter, Digest, Draft, Intent, Step},
     review::comment::{Body, Part, Run, State, body},
     world::observed::{Lookup, Target},
 };
@@ -22,6 +22,7 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use crate::{
+    drafts::finished,
     github::{BASE, GitHub, HEAD},
     gitlab::GitLab,
     server::Server,
@@ -42,7 +43,7 @@ pub fn saved(file: &str, made_at: i64) -> Saved {
         tally: None,
         costs: Vec::new(),
     };
-    let plan = Plan { steps: vec![step], ..unchanged() };
+    let plan = Draft { steps: vec![step], ..unchanged() };
     of(file, made_at, Content::Plan(Box::new(made(plan))))
 }
 
@@ -61,12 +62,18 @@ fn of(file: &str, made_at: i64, content: Content) -> Saved {
     Saved { tool_version: "0.1.0".into(), made_at, file: file.into(), content }
 }
 
-fn made(plan: Plan) -> Made {
-    Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None }
+fn made(plan: Draft) -> Made {
+    Made {
+        stack: String::new(),
+        intent: Intent::default(),
+        plan: finished(&plan),
+        unfinished: None,
+        last_run: None,
+    }
 }
 
-fn unchanged() -> Plan {
-    Plan {
+fn unchanged() -> Draft {
+    Draft {
         stack: "orders".into(),
         namespace: "etcd-orders".into(),
         namespace_exists: true,
@@ -80,6 +87,7 @@ fn unchanged() -> Plan {
         steps: Vec::new(),
         blocked: Vec::new(),
         warnings: Vec::new(),
+        rollback: None,
         checks: Vec::new(),
         etcd: None,
         recorded: None,

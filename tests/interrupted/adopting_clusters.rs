@@ -109,7 +109,7 @@ fn adoption_replaces_the_stateful_set_before_it_replaces_a_member_that_lost_its_
         world.wipe(1);
         world.let_time_pass(10);
         let titles: Vec<String> =
-            world.plan_with(&goal.intent).steps.into_iter().map(|step| step.title).collect();
+            world.plan_with(&goal.intent).into_draft().steps.into_iter().map(|step| step.title).collect();
         let at = |start: &str| titles.iter().position(|title| title.contains(start)).expect(start);
         assert!(at("replace StatefulSet/") < at("remove orders-1"), "{titles:#?}");
         goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));

@@ -10,6 +10,7 @@ use etcdctl_stack::{
 
 use crate::{
     access::with_auth,
+    drafts::finished,
     drive::{Goal, founded, stack, titles},
     ending::{destroy, ended},
     forgotten::forgotten,
@@ -27,12 +28,12 @@ fn interrupted_after(world: &Simulator, intent: &Intent, is_last: fn(&Action) ->
     world.state.borrow_mut().rules.downtime = true;
     world.state.borrow_mut().rules.restores = true;
     world.let_time_pass(10);
-    let mut plan = world.plan_with(intent);
+    let mut plan = world.plan_with(intent).into_draft();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let last = plan.steps.iter().position(|step| step.actions.iter().any(is_last)).expect("such a step");
     plan.steps.truncate(last + 1);
     plan.complete = false;
-    let ended = world.run(&plan);
+    let ended = world.run(&finished(&plan));
     assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
 }
 

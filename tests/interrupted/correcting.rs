@@ -86,7 +86,8 @@ fn advice_names_the_cause_while_the_stack_file_is_unchanged() {
 #[test]
 fn class_without_a_provisioner_fails_its_check_until_the_provisioner_is_installed() {
     let world = stuck(NO_PROVISIONER);
-    let check = world.plan().checks.into_iter().find(|check| check.name == "storage_class").unwrap();
+    let check =
+        world.plan().into_draft().checks.into_iter().find(|check| check.name == "storage_class").unwrap();
     assert_eq!(check.outcome, CheckOutcome::Fail);
     let uid = world.read().claims[&0].uid.clone();
     world.state.borrow_mut().platform.as_mut().unwrap().has_add_on = true;
@@ -168,7 +169,7 @@ fn stateful_set_is_kept_if_its_deletion_would_delete_the_pvc() {
 fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
     let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
     world.state.borrow_mut().claims.get_mut(&0).unwrap().uid = "recreated".to_owned();
-    let codes = Vec::from_iter(world.plan().blocked.into_iter().map(|blocked| blocked.code));
+    let codes = Vec::from_iter(world.plan().into_draft().blocked.into_iter().map(|blocked| blocked.code));
     assert_eq!(codes, ["plan::founding_claim"]);
 }
 

@@ -177,7 +177,7 @@ fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
         assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. })), "{ended:?}");
         assert_eq!((world.read().claims.len(), world.read().pods.len()), (3, 3), "{when}");
         assert!(world.read().claims.values().all(|claim| !claim.terminating));
-        let blocked = world.plan_with(&destroy(&[])).blocked;
+        let blocked = world.plan_with(&destroy(&[])).into_draft().blocked;
         let codes: Vec<&str> = blocked.iter().map(|blocked| blocked.code.as_str()).collect();
         assert_eq!(codes, vec!["plan::claims_not_kept"; reasons], "{when}");
     }
@@ -191,7 +191,8 @@ fn unfinished_destroy_blocks_apply_unless_it_is_abandoned() {
     let plan = world.plan_with(&destroy(&[]));
     assert!(matches!(world.run(&plan), Ended::Crashed));
     // A plan from the stack file does not recreate what was deleted either.
-    let codes: Vec<String> = world.plan().blocked.into_iter().map(|blocked| blocked.code).collect();
+    let codes: Vec<String> =
+        world.plan().into_draft().blocked.into_iter().map(|blocked| blocked.code).collect();
     assert_eq!(codes, ["plan::unfinished_destroy"]);
     let abandoned = world.plan_with(&Intent { abandon: true, ..Intent::default() });
     assert!(abandoned.blocked.iter().all(|blocked| blocked.code != "plan::unfinished_destroy"));

@@ -111,3 +111,6 @@ mod versions;
 mod view;
 mod world;
 mod writes;
+
+#[path = "../drafts/file.rs"]
+mod drafts;

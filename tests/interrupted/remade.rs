@@ -13,6 +13,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::{
+    drafts::finished,
     drive::{Goal, founded, titles},
     operations::{all, replacing, wanting, worlds},
     simulator::{Ended, Fault, Simulator},
@@ -262,13 +263,13 @@ fn run_refuses_to_recreate_a_stateful_set_with_too_few_replicas() {
     let world = founded(3);
     world.delete_stateful_set(false);
     world.let_time_pass(5);
-    let mut plan = world.plan();
+    let mut plan = world.plan().into_draft();
     let small = with_replicas(&world.desired.stateful_set, 2);
     for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::Apply { object, .. } = action {
             *object = small.clone();
         }
     }
-    assert!(stops(&world, &plan));
+    assert!(stops(&world, &finished(&plan)));
     assert_eq!(world.pods().len(), 3);
 }

@@ -10,12 +10,13 @@ use etcdctl_stack::{
         observe::Planned,
         rollback,
     },
-    plan::{Intent, Remedy, plan, settle},
+    plan::{Intent, PlanInputs, Remedy, plan, settle},
     report::{
         Event, Outcome, Report,
         status::{self, ClusterStatus, Next, State},
     },
     stack::parse_and_check,
+    world::observed::Lookup,
 };
 use futures::FutureExt;
 
@@ -85,17 +86,13 @@ impl User {
     fn plan_for(&self, desired: &Desired) -> Planned {
         let world = Simulator { desired: desired.clone(), ..self.world.clone() };
         let observed = world.observed(&Intent::default());
-        let plan = plan(desired, &observed, &Intent::default(), world.read().now);
+        let plan = plan(PlanInputs::new(desired, &observed, &Intent::default(), world.read().now));
         Planned { plan, desired: desired.clone(), observed }
     }
 
     fn plan(&self) -> Planned {
         let live = self.world.observed(&Intent::default()).live;
-        let mut planned = self.plan_for(&settle(&self.world.desired, &live));
-        if self.executor == Executor::RollsBack {
-            rollback::announce(&mut planned);
-        }
-        planned
+        self.plan_for(&settle(&self.world.desired, &live))
     }
 
     /// Applies the stack file. Returns `None` if the plan is blocked or the run is killed.
@@ -310,11 +307,14 @@ fn plan_announces_a_rollback_only_where_one_is_safe() {
     let announces = |members: usize, version: &str, edit: &str| {
         let mut user = User::with_cluster(members, Executor::RollsBack);
         user.edit(version, edit);
-        let plan = user.plan().plan;
-        assert!(plan.is_applicable(), "{:?}", plan.blocked);
-        let is_announced = plan.checks.iter().any(|check| check.name == "rollback");
-        user.executor = Executor::Plain;
-        assert_eq!(plan.digest != user.plan().plan.digest, is_announced);
+        let Planned { plan: made, desired, mut observed } = user.plan();
+        assert!(made.is_applicable(), "{:?}", made.blocked);
+        let is_announced = made.rollback.is_some();
+        // Without the previous stack file, there is nothing to roll back to.
+        let Lookup::Found(journal) = &mut observed.live.journal else { panic!("there is no journal") };
+        journal.run.as_mut().expect("a run").stack.clear();
+        let plain = plan(PlanInputs::new(&desired, &observed, &Intent::default(), user.world.read().now));
+        assert_eq!(made.digest != plain.digest, is_announced);
         is_announced
     };
     assert!(announces(3, OLD_VERSION, HARMLESS));

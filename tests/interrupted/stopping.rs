@@ -71,7 +71,7 @@ fn leader_replacement_stops_if_a_partition_or_webhook_or_finalizer_makes_it_unsa
         let world = healthy.clone();
         fault(&mut world.state.borrow_mut());
         let codes: Vec<String> =
-            world.plan_with(&goal.intent).blocked.into_iter().map(|one| one.code).collect();
+            world.plan_with(&goal.intent).into_draft().blocked.into_iter().map(|one| one.code).collect();
         assert_eq!(codes, code.as_slice(), "{name}");
         for step in 0..=removal {
             let world = healthy.clone();

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     desired::ORDINALS,
-    plan::{Intent, Plan, adoptions, in_its_folder, plan, questions, to_compare},
+    plan::{Intent, Plan, PlanInputs, adoptions, in_its_folder, plan, questions, to_compare},
     value::{
         certificate::{Handshake, Refused, Side},
         member::{Id, Member, Membership, Role, Status},
@@ -40,7 +40,7 @@ impl Simulator {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
         }
-        plan(&self.desired, &self.observed(intent), intent, self.read().now)
+        plan(PlanInputs::new(&self.desired, &self.observed(intent), intent, self.read().now))
     }
 
     /// What such a plan is made from.

@@ -30,7 +30,7 @@ async fn stopped(desired: &Desired, code: &str) -> (Observed, Plan) {
 }
 
 async fn reason(desired: &Desired, code: &str) -> String {
-    let blocked = stopped(desired, code).await.1.blocked;
+    let blocked = stopped(desired, code).await.1.blocked.clone();
     blocked.into_iter().find(|blocked| blocked.code == code).expect("it stops for that").reason
 }
 
@@ -142,7 +142,11 @@ async fn plan_includes_admission_warnings_for_the_stateful_set() {
     let key = desired.names.stateful_set().to_string();
     let warned = async || {
         let plan = planned(&desired, &Intent::default()).await;
-        plan.warnings.into_iter().map(|warning| warning.message).find(|warning| warning.contains(&key))
+        plan.warnings
+            .clone()
+            .into_iter()
+            .map(|warning| warning.message)
+            .find(|warning| warning.contains(&key))
     };
     says(&eventually("a warning", warned).await, &["would violate PodSecurity", "hostPath"]);
 }

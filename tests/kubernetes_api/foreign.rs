@@ -26,7 +26,7 @@ fn edited(space: &Space, patch: serde_json::Value) {
 }
 
 async fn found(desired: &Desired) -> Vec<Foreign> {
-    planned(desired, &Intent::default()).await.foreign
+    planned(desired, &Intent::default()).await.into_draft().foreign
 }
 
 #[tokio::test]

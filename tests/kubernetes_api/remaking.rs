@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect, Reader},
     desired::{CLUSTER_ID, Desired, with_replicas},
-    plan::{Intent, Plan, Verb, plan, questions, settle},
+    plan::{Intent, Plan, PlanInputs, Verb, plan, questions, settle},
     value::{
         member::Id,
         object::{Kind, Object},
@@ -35,7 +35,8 @@ async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
     let wanted = settle(wanted, &live);
     let proposals = reader.ask(&questions(&wanted, &live)).await;
     let observed = Observed { live, proposals, members: Members::NotRunning, handshakes: Default::default() };
-    let plan = plan(&wanted, &observed, &Intent::default(), Timestamp::constant(1_800_000_000, 0));
+    let plan =
+        plan(PlanInputs::new(&wanted, &observed, &Intent::default(), Timestamp::constant(1_800_000_000, 0)));
     (observed, plan)
 }
 
@@ -258,7 +259,7 @@ async fn stateful_set_is_not_recreated_when_a_policy_adds_fields_to_its_pvc_temp
 
     let of_the_set = async |wanted: &Desired| {
         let (_, plan) = planned(&reader, wanted).await;
-        plan.changes.into_iter().find(|change| change.key == key)
+        plan.changes.clone().into_iter().find(|change| change.key == key)
     };
     let change = of_the_set(&wanted).await;
     assert!(change.is_none(), "{change:?}");

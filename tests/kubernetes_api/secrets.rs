@@ -10,8 +10,8 @@ use std::{fs, process::Command};
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect},
     desired::{Desired, with_replicas},
-    engine::observe::{look, observe},
-    plan::Intent,
+    engine::observe::{Purpose, gather, look},
+    plan::{Intent, PlanInputs, plan},
     value::object::{Kind, Object},
 };
 use jiff::Timestamp;
@@ -88,10 +88,12 @@ async fn no_observed_state_or_output_contains_a_secret() {
         let adopt = wanted.secrets.iter().map(|secret| (&secret.object.key).into()).collect();
         let reader = cluster().await.reader();
         for intent in [Intent::default(), Intent { adopt, ..Intent::default() }] {
-            let planned = observe(&reader, &wanted.stack, &intent, || NOW).await.expect("a plan");
-            assert!(!planned.observed.proposals.is_empty());
-            unmarked(&format!("{manager}: the plan"), &format!("{:?}", planned.plan));
-            unmarked(&format!("{manager}: what was observed"), &json!(planned.observed).to_string());
+            let read =
+                gather(None, Purpose::Run, &reader, &wanted.stack, &intent, || NOW).await.expect("a cluster");
+            let made = plan(PlanInputs::new(&read.desired, &read.observed, &intent, NOW));
+            assert!(!read.observed.proposals.is_empty());
+            unmarked(&format!("{manager}: the plan"), &format!("{:?}", made));
+            unmarked(&format!("{manager}: what was observed"), &json!(read.observed).to_string());
         }
         let observed = look(&reader, &wanted.stack).await.expect("what is there");
         unmarked(&format!("{manager}: a recording"), &format!("{observed:?}"));

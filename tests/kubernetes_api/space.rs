@@ -12,7 +12,7 @@ use std::{
 use etcdctl_stack::{
     clients::kubernetes::{Cluster, Connect, Error, Expect, Reader},
     desired::{Desired, desired},
-    plan::{Intent, Plan, plan, questions, settle},
+    plan::{Intent, Plan, PlanInputs, plan, questions, settle},
     stack::parse_and_check,
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Live, Members, Observed},
@@ -238,7 +238,7 @@ pub async fn observed(desired: &Desired, intent: &Intent) -> (Observed, Plan) {
     let desired = settle(desired, &live);
     let proposals = reader.ask(&questions(&desired, &live)).await;
     let observed = Observed { live, proposals, members: Members::NotRunning, handshakes: Default::default() };
-    let plan = plan(&desired, &observed, intent, Timestamp::UNIX_EPOCH);
+    let plan = plan(PlanInputs::new(&desired, &observed, intent, Timestamp::UNIX_EPOCH));
     (observed, plan)
 }
 

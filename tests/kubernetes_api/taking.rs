@@ -122,7 +122,7 @@ async fn plan_is_blocked_if_taking_a_field_would_make_the_object_invalid() {
     let intent = Intent { take: take.into(), ..Intent::default() };
     let edit = async |strategy: Value| {
         space.edits_set(&json!({ "updateStrategy": strategy }));
-        planned(&desired, &intent).await.blocked
+        planned(&desired, &intent).await.into_draft().blocked
     };
     assert_eq!(edit(json!({ "type": "RollingUpdate" })).await, []);
     let blocked = edit(json!({ "rollingUpdate": { "partition": 1 } })).await;

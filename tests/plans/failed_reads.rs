@@ -4,7 +4,7 @@
 //! needed before.
 
 use etcdctl_stack::{
-    plan::{Ending, Intent, Needs, Outcome, Plan, Restore, Step, plan},
+    plan::{Ending, Intent, Needs, Outcome, Plan, PlanInputs, Restore, Step, plan},
     world::observed::{Live, Lookup, Members, Observed, Proposal},
 };
 
@@ -107,7 +107,7 @@ fn dangerous_plans(more: &str) -> Vec<(&'static str, World)> {
 }
 
 fn planned(world: &World, observed: &Observed) -> Plan {
-    plan(&world.desired, observed, &world.intent, NOW)
+    plan(PlanInputs::new(&world.desired, observed, &world.intent, NOW))
 }
 
 fn includes(needs: &Needs, earlier: &Needs) -> bool {

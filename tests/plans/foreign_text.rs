@@ -9,7 +9,7 @@ use std::process::Command;
 
 use etcdctl_stack::{
     output::render::{self, About, Style},
-    plan::Allowances,
+    plan::{Allowances, PlanInputs},
     report::status,
     value::access::{Auth, User},
     world::observed::{
@@ -125,7 +125,7 @@ fn guard_and_journal(text: &str) -> World {
 /// What `status` and `plan` print on a terminal that is narrow enough to break lines.
 fn printed(world: &World) -> String {
     let observed = world.observed();
-    let plan = etcdctl_stack::plan::plan(&world.desired, &observed, &world.intent, NOW);
+    let plan = etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &observed, &world.intent, NOW));
     let status = status::of(&plan, &world.desired, &observed, NOW);
     let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
     render::status(&status, "orders.toml", Style { color: false, width: 90 })

@@ -5,9 +5,9 @@
 use std::{fs, path::Path};
 
 use etcdctl_stack::{
-    engine::{observe::Planned, rollback, stack_file::StackFile},
+    engine::{observe::Planned, stack_file::StackFile},
     output::render::{self, About, Hint, Style},
-    plan::{self, Against, Allowances, Intent, guard::Task},
+    plan::{self, Against, Allowances, Caller, Intent, PlanInputs, guard::Task},
     report::{self, status},
     world::recording::Recording,
 };
@@ -42,10 +42,8 @@ fn planned(scenario: Scenario) -> Planned {
     match scenario {
         Scenario::Live(world) => {
             let observed = world.observed();
-            let plan = plan::plan(&world.desired, &observed, &world.intent, NOW);
-            let mut planned = Planned { plan, desired: world.desired, observed };
-            rollback::announce(&mut planned);
-            planned
+            let plan = plan::plan(PlanInputs::new(&world.desired, &observed, &world.intent, NOW));
+            Planned { plan, desired: world.desired, observed }
         }
         Scenario::Offline(state) => {
             let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases").join(state);
@@ -53,7 +51,7 @@ fn planned(scenario: Scenario) -> Planned {
             let file = StackFile::of(FILE, &read("stack.toml")).expect("a valid stack file");
             let recording = Recording::read(&read("recording.json")).expect("a recording");
             let against = Against { file: "orders.json".into(), applied_at: recording.applied_at() };
-            file.plan_offline(recording.observed(), &Intent::default(), NOW, against)
+            file.plan_offline(recording.observed(), &Intent::default(), Caller::default(), NOW, against)
         }
         Scenario::Repair(mut guard) => {
             // Most repairs are only due once the guard has seen the fault for a while.

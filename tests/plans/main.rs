@@ -18,3 +18,6 @@ mod stored;
 mod trust;
 #[path = "../schema/valid.rs"]
 mod valid;
+
+#[path = "../drafts/file.rs"]
+mod drafts;

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     desired::{Window, window},
-    plan::{Plan, plan},
+    plan::{Plan, PlanInputs, plan},
     value::{
         member::{Alarm, Id},
         vitals::Vitals,
@@ -21,7 +21,7 @@ use crate::{
 
 /// Links are in no recording, so this plan is not compared with one.
 fn planned(world: &World) -> Plan {
-    plan(&world.desired, &world.observed(), &world.intent, NOW)
+    plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
 }
 
 #[track_caller]

@@ -1,4 +1,4 @@
-//! Tests the CLI commands, the Helm chart and the library API.
+//! Tests the CLI commands, the Helm chart and the engine on its own.
 
 pub mod advice;
 pub mod approved;

@@ -28,3 +28,6 @@ mod server;
 mod trust;
 #[path = "../schema/valid.rs"]
 mod valid;
+
+#[path = "../drafts/file.rs"]
+mod drafts;

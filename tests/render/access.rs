@@ -1,6 +1,6 @@
 //! Text and JSON output of plans that change etcd users and roles.
 
-use etcdctl_stack::plan::{AccessChange, Plan, Subject, Verb};
+use etcdctl_stack::plan::{AccessChange, Draft, Subject, Verb};
 use serde_json::json;
 
 use crate::{
@@ -15,8 +15,8 @@ fn change(of: Subject, verb: Option<Verb>, detail: &str) -> AccessChange {
 }
 
 /// One of each kind.
-pub fn access() -> Plan {
-    Plan {
+pub fn access() -> Draft {
+    Draft {
         access: vec![
             change(Subject::Role("orders".into()), Some(Verb::Create), "readwrite prefix orders/"),
             change(Subject::User("app".into()), Some(Verb::Update), "+ role orders"),

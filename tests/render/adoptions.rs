@@ -2,19 +2,19 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Change, Confidence, Fact, Plan, Verb},
+    plan::{Blocked, Change, Confidence, Draft, Fact, Verb},
     value::{field::takeover::Predecessor, object::Kind},
 };
 use serde_json::json;
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{ABOUT, VIEW},
     shows,
     worlds::{self, field, key, step},
 };
 
-fn adoption() -> Plan {
+fn adoption() -> Draft {
     let helm = Predecessor {
         manager: "helm".into(),
         operation: "Update".into(),
@@ -31,7 +31,7 @@ fn adoption() -> Plan {
         adopting: vec![helm],
         ..worlds::made(key(Kind::Service, "orders"), json!({}))
     };
-    Plan {
+    Draft {
         changes: vec![change],
         steps: vec![
             step("adopt Service/etcd-orders/orders from helm", None),
@@ -44,7 +44,7 @@ fn adoption() -> Plan {
 #[test]
 fn adoption_output_shows_the_previous_manager_and_removed_fields() {
     let text = |style: Style| {
-        let text = render::plan(&adoption(), VIEW, style);
+        let text = render::plan(&finished(&adoption()), VIEW, style);
         let (from, to) = (text.find("Objects").expect("objects"), text.find("Plan: ").expect("numbers"));
         text[from..to].to_owned()
     };
@@ -87,7 +87,7 @@ fn foreign_object_error_matches_the_example_in_the_docs() {
                   `Helm`";
     let help = "adopt it, or choose another stack name or namespace";
     let blocked = Blocked { facts, ..Blocked::new("plan::foreign_object", reason.into(), help) };
-    let text = render::plan(&Plan { blocked: vec![blocked], ..worlds::unchanged() }, VIEW, WIDE);
+    let text = render::plan(&finished(&Draft { blocked: vec![blocked], ..worlds::unchanged() }), VIEW, WIDE);
     let (from, to) = (text.find('✗').expect("a reason"), text.find("  plan::foreign").expect("its code"));
     assert!(include_str!("../../docs/other-tools.md").contains(&text[from..to]), "not in the docs:\n{text}");
 }

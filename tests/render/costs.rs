@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
     output::render::{self, About, Style, View},
-    plan::{Allowances, Cost, Plan, Which, action_hashes},
+    plan::{Allowances, Cost, Draft, Which, action_hashes},
     report::{Unfinished, unfinished},
     world::observed::{
         Intended, Journal, LeaseHolder, Live, Lookup,
@@ -15,15 +15,15 @@ use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{ABOUT, NOTHING, VIEW},
     shows, worlds,
 };
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
-fn plan(plan: &Plan, style: Style) -> String {
-    render::plan(plan, VIEW, style)
+fn plan(plan: &Draft, style: Style) -> String {
+    render::plan(&finished(plan), VIEW, style)
 }
 
 fn allowed(claims: &[&str], downtime: bool) -> Allowances {
@@ -152,7 +152,7 @@ Apply it:  etcdctl-stack apply orders.toml --allow-data-loss data-orders-1 --exp
     );
 }
 
-fn worlds() -> [Plan; 4] {
+fn worlds() -> [Draft; 4] {
     [worlds::shrink(), worlds::restart(), worlds::restart_alone(), worlds::replace()]
 }
 
@@ -219,9 +219,9 @@ Steps
 
 #[test]
 fn granted_allowances_are_not_listed_as_needed() {
-    let needs = |world: &Plan, permissions: &Allowances| {
+    let needs = |world: &Draft, permissions: &Allowances| {
         let view = View { about: About { permissions, ..ABOUT }, ..VIEW };
-        let text = render::plan(world, view, WIDE);
+        let text = render::plan(&finished(world), view, WIDE);
         text.lines().filter(|line| line.starts_with("Needs")).map(str::to_owned).collect::<Vec<_>>()
     };
     let shrink = worlds::shrink();
@@ -258,7 +258,7 @@ fn plan_that_restarts_a_two_member_cluster_reports_downtime_for_each_member() {
 
 #[test]
 fn plan_summary_mentions_restarts_even_if_no_object_changes() {
-    let mut world = Plan { changes: Vec::new(), ..worlds::restart() };
+    let mut world = Draft { changes: Vec::new(), ..worlds::restart() };
     world.steps.remove(0);
     let text = plan(&world, WIDE);
     assert!(!text.contains("ROLLING") && text.contains("Restarts 3 members, one by one."), "{text}");
@@ -266,7 +266,7 @@ fn plan_summary_mentions_restarts_even_if_no_object_changes() {
 
 #[test]
 fn incomplete_plan_tells_the_user_to_plan_again() {
-    let world = Plan { complete: false, ..worlds::grow() };
+    let world = Draft { complete: false, ..worlds::grow() };
     let text = plan(&world, WIDE);
     shows(
         &text[text.find("Plan:").expect("a plan")..],
@@ -285,7 +285,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 /// What is live after a run for this plan was killed.
-fn killed(plan: &Plan, who: &str) -> Live {
+fn killed(plan: &Draft, who: &str) -> Live {
     let replaced = Replaced { id: None, started: true, claim_uid: None };
     let run = Run {
         digest: "c04d5e77".repeat(8),
@@ -308,49 +308,16 @@ fn killed(plan: &Plan, who: &str) -> Live {
     };
     let journal = Journal { run: Some(run), ..Journal::default() };
     Live {
-        pause: None,
-        failed_backup_test: None,
-        backup_trouble: None,
-        install_id: None,
-        mixups: [].into(),
-        source: None,
-        snapshot_auth: None,
-        lacks_backup_claim: false,
-        bound: [].into(),
-        keys: None,
-        free_bytes: [].into(),
-        guard_view: Default::default(),
-        network: Default::default(),
-        prometheuses: Lookup::Absent,
-        limit_ranges: Lookup::Absent,
-        guard_obstacles: Lookup::Absent,
-        evidence: Default::default(),
         target: plan.target.clone(),
-        kubernetes: None,
-        objects: BTreeMap::new(),
-        secrets: BTreeMap::new(),
-        passwords: BTreeMap::new(),
-        pods: Lookup::Absent,
-        revisions: Lookup::Absent,
-        claims: Lookup::Absent,
-        storage_classes: Lookup::Absent,
-        nodes: Lookup::Absent,
-        volumes: Lookup::Absent,
-        quotas: Lookup::Absent,
-        rights: Vec::new(),
         journal: Lookup::Found(journal),
         lease: Lookup::Absent,
-        has_snapshot: false,
-        former: Lookup::Absent,
-        unknown_kinds: Default::default(),
-        snapshots: Default::default(),
-        neighbours: Default::default(),
+        ..Live::unread()
     }
 }
 
-fn header(world: &Plan, unfinished: &Unfinished, style: Style) -> String {
+fn header(world: &Draft, unfinished: &Unfinished, style: Style) -> String {
     let about = About { unfinished: Some(unfinished), ..ABOUT };
-    let text = render::plan(world, View { about, ..VIEW }, style);
+    let text = render::plan(&finished(world), View { about, ..VIEW }, style);
     text.split("\n\n").next().unwrap_or_default().to_owned()
 }
 
@@ -358,8 +325,8 @@ fn header(world: &Plan, unfinished: &Unfinished, style: Style) -> String {
 fn plan_header_identifies_the_run_being_resumed() {
     let world = worlds::replace();
     let mut live = killed(&world, "ann@laptop/4711.81523.3f2a-pid40265");
-    let left = Plan { steps: world.steps[2..].to_vec(), ..world.clone() };
-    let told = unfinished(&left, &live, NOW).expect("it resumes the run");
+    let left = Draft { steps: world.steps[2..].to_vec(), ..world.clone() };
+    let told = unfinished(&finished(&left), &live, NOW).expect("it resumes the run");
     shows(
         &header(&left, &told, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -374,7 +341,7 @@ resumes the apply by ann@laptop/4711, started 2027-01-15 08:00 UTC, with 2 of 8 
 
     let until = NOW + SignedDuration::from_secs(9);
     live.lease = Lookup::Found(LeaseHolder { identity: told.who.clone(), until });
-    let told = unfinished(&left, &live, NOW).expect("it is in progress");
+    let told = unfinished(&finished(&left), &live, NOW).expect("it is in progress");
     assert!(header(&left, &told, WIDE).contains("\nin progress: the apply by ann@laptop/4711"));
 }
 
@@ -382,17 +349,17 @@ resumes the apply by ann@laptop/4711, started 2027-01-15 08:00 UTC, with 2 of 8 
 fn plan_does_not_resume_an_unrelated_or_finished_run() {
     let world = worlds::replace();
     let live = killed(&world, "ann@laptop/4711");
-    assert_eq!(unfinished(&worlds::replace_another(), &live, NOW), None);
+    assert_eq!(unfinished(&finished(&worlds::replace_another()), &live, NOW), None);
     // The steps that abandon a restore may also be among its own.
     let mut restoring = live.clone();
     let Lookup::Found(Journal { run: Some(run), .. }) = &mut restoring.journal else { panic!("no run") };
     run.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
-    assert_eq!(unfinished(&world, &restoring, NOW), None);
+    assert_eq!(unfinished(&finished(&world), &restoring, NOW), None);
     let mut over = live;
     if let Lookup::Found(Journal { run: Some(run), .. }) = &mut over.journal {
         run.finished_at = Some(NOW);
     }
-    assert_eq!(unfinished(&world, &over, NOW), None);
+    assert_eq!(unfinished(&finished(&world), &over, NOW), None);
 }
 
 #[test]
@@ -435,7 +402,7 @@ fn plan_json_reports_data_loss_and_restarts_and_the_allowances_they_need() {
 
 #[test]
 fn summary_counts_a_plan_with_a_missing_allowance_as_blocked() {
-    let shrink = worlds::shrink();
+    let shrink = finished(&worlds::shrink());
     let plans = [("a.toml", Ok(&shrink))];
     shows(
         &render::summary(&plans, &NOTHING, WIDE),

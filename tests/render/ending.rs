@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render,
-    plan::{Cost, Plan, Verb},
+    plan::{Cost, Draft, Verb},
     report::{Outcome, Report},
     value::object::{Kind, ObjectKey},
     world::observed::journal::Ending,
@@ -10,12 +10,12 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::{
-    WIDE,
+    WIDE, finished,
     plans::{NOTHING, VIEW},
     worlds,
 };
 
-fn ends(end: Ending, verb: Verb) -> Plan {
+fn ends(end: Ending, verb: Verb) -> Draft {
     let mut plan = worlds::unchanged();
     let key = ObjectKey::new(Kind::StatefulSet, "etcd-orders", "orders");
     let mut change = worlds::create().changes[0].clone();
@@ -31,11 +31,11 @@ fn ends(end: Ending, verb: Verb) -> Plan {
     }
     plan.intended.end = Some(end);
     plan.unchanged = Vec::new();
-    Plan { changes: vec![change], steps: vec![step], ..plan }
+    Draft { changes: vec![change], steps: vec![step], ..plan }
 }
 
-fn shown(plan: &Plan) -> String {
-    render::plan(plan, VIEW, WIDE)
+fn shown(plan: &Draft) -> String {
+    render::plan(&finished(plan), VIEW, WIDE)
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn empty_destroy_or_release_plan_says_that_nothing_is_left() {
     for (end, words) in
         [(Ending::Destroy, "Nothing left to destroy."), (Ending::Release, "Nothing left to release.")]
     {
-        let plan = Plan { changes: Vec::new(), steps: Vec::new(), ..ends(end, Verb::Delete) };
+        let plan = Draft { changes: Vec::new(), steps: Vec::new(), ..ends(end, Verb::Delete) };
         assert!(shown(&plan).contains(words));
     }
 }
@@ -101,7 +101,7 @@ fn plan_json_distinguishes_destroy_and_release_from_apply() {
 #[test]
 fn summary_counts_a_release_as_a_change_instead_of_a_deletion() {
     let released = ends(Ending::Release, Verb::Release);
-    let told = render::summary(&[("a.toml", Ok(&released))], &NOTHING, WIDE);
+    let told = render::summary(&[("a.toml", Ok(&finished(&released)))], &NOTHING, WIDE);
     assert!(told.ends_with("1 stack: 1 to change\n"), "{told}");
 }
 
@@ -110,10 +110,17 @@ fn a_run_that_stops_says_which_command_resumes_it() {
     let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec!["delete it".into()] };
     let text = |end| render::report(&report, end, "orders.toml", "", WIDE);
     let all = Report { outcome: Outcome::Completed, done: 2, left: Vec::new() };
-    let lines = render::report_json(&all, &ends(Ending::Destroy, Verb::Delete), jiff::Timestamp::UNIX_EPOCH);
+    let lines = render::report_json(
+        &all,
+        &finished(&ends(Ending::Destroy, Verb::Delete)),
+        jiff::Timestamp::UNIX_EPOCH,
+    );
     assert_eq!(lines[0]["changes"]["operation"], "destroy");
-    let released =
-        render::report_json(&all, &ends(Ending::Release, Verb::Release), jiff::Timestamp::UNIX_EPOCH);
+    let released = render::report_json(
+        &all,
+        &finished(&ends(Ending::Release, Verb::Release)),
+        jiff::Timestamp::UNIX_EPOCH,
+    );
     assert_eq!(released[0]["changes"]["operation"], "forget");
     assert_eq!(lines[1]["@message"], "destroyed; 2 steps done, 0 left");
     assert!(text(Some(Ending::Destroy)).contains("Next: etcdctl-stack destroy orders.toml"));

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render::Limit},
-    plan::{Plan, Warning, WarningCode},
+    plan::{Draft, Warning, WarningCode},
     review::comment::{Marker, State},
 };
 
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The plan of `orders`, for another stack.
-fn of(number: usize, plan: &Plan) -> (Saved, State) {
+fn of(number: usize, plan: &Draft) -> (Saved, State) {
     let name = format!("{}-{number:03}", ["billing", "search", "sessions", "users"][number % 4]);
     let context = ["prod-eu", "prod-us"][number % 2];
     let text =
@@ -23,14 +23,14 @@ fn of(number: usize, plan: &Plan) -> (Saved, State) {
 }
 
 /// A restart in which another member leads, and so goes last.
-fn with_other_leader() -> Plan {
+fn with_other_leader() -> Draft {
     let text = serde_json::to_string(&worlds::restart()).expect("JSON");
     let text =
         text.replace("orders-0", "orders-x").replace("orders-2", "orders-0").replace("orders-x", "orders-2");
     serde_json::from_str(&text).expect("a plan")
 }
 
-fn rows(plans: &[Plan]) -> Vec<String> {
+fn rows(plans: &[Draft]) -> Vec<String> {
     let plans: Vec<_> = plans.iter().enumerate().map(|(number, plan)| of(number, plan)).collect();
     let text = body(&plans, Limit::GITHUB).text;
     let rows = text.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
@@ -56,7 +56,7 @@ fn comment_groups_identical_plans_of_two_hundred_stacks_and_keeps_every_digest()
 #[test]
 fn comment_does_not_group_plans_with_reviewable_differences() {
     assert_eq!(rows(&[worlds::restart(), with_other_leader()]).len(), 1);
-    let edits: [fn(&mut Plan); 5] = [
+    let edits: [fn(&mut Draft); 5] = [
         |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
         |plan| plan.changes[0].fields[0].before = Some("registry.k8s.io/etcd:v3.6.14".into()),
         |plan| plan.warnings.push(Warning::new(WarningCode::Saved, "look")),

@@ -2,13 +2,13 @@
 
 use etcdctl_stack::{
     output::render::{self, Detail, Style, View},
-    plan::{Foreign, Plan},
+    plan::{Draft, Foreign},
     value::object::{Kind, ObjectKey},
 };
 use serde_json::json;
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{ABOUT, VIEW},
     shows, worlds,
 };
@@ -43,15 +43,15 @@ fn agent(tolerated: bool) -> Foreign {
     Foreign { tolerated, danger: Some("it runs beside each member".into()), ..foreign(key, field, "helm") }
 }
 
-fn section(plan: &Plan, detail: Detail, style: Style) -> String {
-    let text = render::plan(plan, View { detail, ..VIEW }, style);
+fn section(plan: &Draft, detail: Detail, style: Style) -> String {
+    let text = render::plan(&finished(plan), View { detail, ..VIEW }, style);
     let lines = text.lines().skip_while(|line| *line != "Not managed by this stack");
     lines.take_while(|line| !line.is_empty()).map(|line| format!("{line}\n")).collect()
 }
 
 #[test]
 fn foreign_fields_that_are_kept_are_listed_with_the_changes() {
-    let plan = Plan { foreign: vec![restarted(), agent(true), agent(false)], ..worlds::grow() };
+    let plan = Draft { foreign: vec![restarted(), agent(true), agent(false)], ..worlds::grow() };
     shows(
         &section(&plan, Detail::Counted, WIDE),
         r#"Not managed by this stack
@@ -67,7 +67,7 @@ fn foreign_fields_that_are_kept_are_listed_with_the_changes() {
 
 #[test]
 fn foreign_fields_of_a_recreated_object_are_shown_as_lost() {
-    let plan = Plan { foreign: vec![Foreign { lost: true, ..restarted() }], ..worlds::larger() };
+    let plan = Draft { foreign: vec![Foreign { lost: true, ..restarted() }], ..worlds::larger() };
     let text = section(&plan, Detail::Counted, WIDE);
     assert!(
         text.contains(
@@ -80,27 +80,27 @@ fn foreign_fields_of_a_recreated_object_are_shown_as_lost() {
 
 #[test]
 fn foreign_field_list_matches_the_example_in_the_docs() {
-    let plan = Plan { foreign: vec![restarted()], ..worlds::grow() };
+    let plan = Draft { foreign: vec![restarted()], ..worlds::grow() };
     let page = include_str!("../../docs/other-tools.md");
     assert!(page.contains(&section(&plan, Detail::Counted, WIDE)));
 }
 
 #[test]
 fn empty_plan_counts_foreign_fields_and_lists_them_when_verbose() {
-    let mut plan = Plan { foreign: vec![restarted()], ..worlds::unchanged() };
-    let text = render::plan(&plan, VIEW, WIDE);
+    let mut plan = Draft { foreign: vec![restarted()], ..worlds::unchanged() };
+    let text = render::plan(&finished(&plan), VIEW, WIDE);
     let line = "No changes. 3 objects and 3 voters match orders.toml. 1 foreign field is kept (-v lists it).";
     assert!(text.contains(line), "{text}");
     assert_eq!(section(&plan, Detail::Counted, WIDE), "");
     assert!(section(&plan, Detail::Listed, WIDE).contains("set by kubectl-rollout"));
     plan.foreign.push(agent(true));
-    let text = render::plan(&plan, VIEW, WIDE).replace('\n', " ");
+    let text = render::plan(&finished(&plan), VIEW, WIDE).replace('\n', " ");
     assert!(text.contains("2 foreign fields are kept (-v lists them)."), "{text}");
 }
 
 #[test]
 fn plan_json_lists_each_foreign_field_with_its_severity() {
-    let plan = Plan { foreign: vec![restarted(), agent(true), agent(false)], ..worlds::grow() };
+    let plan = Draft { foreign: vec![restarted(), agent(true), agent(false)], ..worlds::grow() };
     let json = crate::json(&plan, ABOUT);
     let fields = json["foreign_fields"].as_array().expect("a list");
     let severities: Vec<&str> = fields.iter().filter_map(|field| field["severity"].as_str()).collect();

@@ -2,22 +2,22 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Etcd, Plan},
+    plan::{Draft, Etcd},
     value::member::Role,
 };
 
-use crate::{WIDE, plans::VIEW, worlds};
+use crate::{WIDE, finished, plans::VIEW, worlds};
 
 /// The second line: the cluster as it is.
-fn running(world: &Plan) -> String {
-    let text = render::plan(world, VIEW, Style { width: 120, ..WIDE });
+fn running(world: &Draft) -> String {
+    let text = render::plan(&finished(world), VIEW, Style { width: 120, ..WIDE });
     text.lines().nth(1).unwrap_or_default().to_owned()
 }
 
 #[test]
 fn plan_header_reports_health_and_leader_from_responding_voters() {
     let etcd = worlds::etcd;
-    let running = |etcd: Etcd| running(&Plan { etcd: Some(etcd), ..worlds::unchanged() });
+    let running = |etcd: Etcd| running(&Draft { etcd: Some(etcd), ..worlds::unchanged() });
     let healthy = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     // The leader's pod was deleted, and the rest still name it.
     let gone = Etcd { healthy: healthy(&["orders-0", "orders-1"]), has_quorum: false, ..etcd() };

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         render::{self, About, Detail, Limit, Links, Told, Unit, View},
     },
     plan::{
-        AccessChange, Blocked, Change, Check, Cost, Digest, Fact, FieldChange, Foreign, Outcome, Plan,
+        AccessChange, Blocked, Change, Check, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
         Source, Step, Subject, Warning, WarningCode,
     },
     report::Unfinished,
@@ -22,7 +22,7 @@ use proptest::{collection::vec, prelude::*};
 use serde_json::{Value, json};
 
 use crate::{
-    NARROW, WIDE,
+    NARROW, WIDE, finished,
     judge::judge,
     markdowns::{PLANS_URL, RUN_URL, foreign, run, saved, with},
     pages::is_whole,
@@ -125,8 +125,10 @@ impl Texts {
     }
 
     fn key(&self, key: &mut ObjectKey) {
-        key.name = self.next();
-        key.namespace = key.namespace.as_ref().map(|_| self.next());
+        // Neither Kubernetes nor a saved plan accepts a slash in a name.
+        let name = || self.next().replace('/', "");
+        key.name = name();
+        key.namespace = key.namespace.as_ref().map(|_| name());
     }
 
     fn change(&self, change: &mut Change, fields: usize) {
@@ -182,7 +184,7 @@ fn shape() -> impl Strategy<Value = Shape> {
     parts.prop_map(|(world, objects, fields, stops, state)| Shape { world, objects, fields, stops, state })
 }
 
-fn plan(shape: &Shape, texts: &Texts) -> Plan {
+fn plan(shape: &Shape, texts: &Texts) -> Draft {
     let mut plan = match shape.world {
         0 => worlds::create(),
         1 => worlds::grow(),
@@ -331,13 +333,14 @@ proptest! {
             made.stack = format!("[cluster]\ntoken = \"{SECRET}\"\n[etcd.extra_env]\nA = \"{SECRET}\"\n");
             let mut one = texts.foreign();
             (one.key.kind, one.value, one.fingerprint) = (Kind::Secret, None, SECRET.into());
-            made.plan.foreign.push(one);
+            let mut plan = Draft::clone(&made.plan);
+            plan.foreign.push(one);
             let about = About { file: "orders.toml", ..ABOUT };
             for style in [WIDE, NARROW] {
-                let text = render::plan(&made.plan, View { about, detail: Detail::Whole, ..VIEW }, style);
+                let text = render::plan(&finished(&plan), View { about, detail: Detail::Whole, ..VIEW }, style);
                 prop_assert!(!text.contains(SECRET), "{text}");
             }
-            prop_assert!(!render::json(&made.plan, about).to_string().contains(SECRET));
+            prop_assert!(!render::json(&finished(&plan), about).to_string().contains(SECRET));
             // Markdown is for more people than a terminal: values of variables
             // are not in it at all.
             let path = "spec.template.spec.containers[etcd].env[A].value".to_owned();
@@ -345,7 +348,8 @@ proptest! {
             let field = FieldChange { path, before, after, source: Source::Stack };
             let container = json!({ "name": "x", "env": [{ "name": "A", "value": SECRET }] });
             let whole = FieldChange { path: "spec.template.spec.containers[x]".into(), before: None, after: Some(container), source: Source::Admission };
-            made.plan.changes.iter_mut().for_each(|change| change.fields.extend([field.clone(), whole.clone()]));
+            plan.changes.iter_mut().for_each(|change| change.fields.extend([field.clone(), whole.clone()]));
+            made.plan = finished(&plan);
         }
         let told = [Told { saved: &saved, news: None }];
         prop_assert!(!render::markdown(&told, &Links::default(), limit).text.contains(SECRET));

@@ -29,6 +29,8 @@ mod statuses;
 mod summaries;
 mod worlds;
 
+#[path = "../drafts/file.rs"]
+mod drafts;
 #[path = "../expected/file.rs"]
 mod expected;
 #[path = "../schema/valid.rs"]
@@ -38,17 +40,19 @@ use std::sync::LazyLock;
 
 use etcdctl_stack::{
     output::render::{self, About, Style},
-    plan::Plan,
+    plan::Draft,
 };
 use serde_json::Value;
+
+use drafts::finished;
 
 const WIDE: Style = Style { color: false, width: 100 };
 const NARROW: Style = Style { color: false, width: 40 };
 
 /// A plan for programs, as the published schema says.
 #[track_caller]
-fn json(plan: &Plan, about: About<'_>) -> Value {
-    let json = render::json(plan, about);
+fn json(plan: &Draft, about: About<'_>) -> Value {
+    let json = render::json(&finished(plan), about);
     valid::plan(&json);
     json
 }

@@ -7,8 +7,8 @@ use etcdctl_stack::{
         render::{self, Limit, Links, Told},
     },
     plan::{
-        Action, Against, Blocked, Change, Check, Confidence, Cost, Fact, FieldChange, Foreign, Outcome, Plan,
-        Source, Step, Verb,
+        Action, Against, Blocked, Change, Check, Confidence, Cost, Draft, Fact, FieldChange, Foreign,
+        Outcome, Source, Step, Verb,
     },
     report::Unfinished,
     review::comment::{self, Body, Marker, Missing, Note, Part, Run, State, What},
@@ -23,6 +23,7 @@ use serde_json::json;
 
 use crate::{
     access::access,
+    finished,
     judge::judge,
     worlds::{self, field, key, made, step},
 };
@@ -47,9 +48,14 @@ pub fn run() -> Run {
     }
 }
 
-pub fn saved(file: &str, plan: Plan) -> Saved {
-    let made =
-        Made { stack: String::new(), intent: Default::default(), plan, unfinished: None, last_run: None };
+pub fn saved(file: &str, plan: Draft) -> Saved {
+    let made = Made {
+        stack: String::new(),
+        intent: Default::default(),
+        plan: finished(&plan),
+        unfinished: None,
+        last_run: None,
+    };
     with(file, Content::Plan(Box::new(made)))
 }
 
@@ -73,14 +79,14 @@ pub fn is_as_kept(name: &str, text: &str) {
 }
 
 #[track_caller]
-fn comment_is(name: &str, plan: Plan, state: State) {
+fn comment_is(name: &str, plan: Draft, state: State) {
     let body = body(&[(saved("orders.toml", plan), state)], Limit::GITHUB);
     assert!(!body.truncated);
     is_as_kept(name, &body.text);
 }
 
 /// Another version and two members fewer, whose data goes.
-fn shrink() -> Plan {
+fn shrink() -> Draft {
     let mut plan = worlds::shrink();
     let image = worlds::restart().changes.remove(0).fields.remove(0);
     let quota = field(
@@ -119,7 +125,7 @@ pub fn foreign() -> Foreign {
     }
 }
 
-pub fn conflict() -> Plan {
+pub fn conflict() -> Draft {
     let fact = |label: &str, text: &str| Fact { label: label.into(), text: text.into() };
     let blocked = Blocked {
         contested: None,
@@ -140,12 +146,12 @@ pub fn conflict() -> Plan {
         help: Some("set `members = 4` in orders.toml, or take it back".into()),
         key: None,
     };
-    let mut plan = Plan { blocked: vec![blocked], warnings: Vec::new(), ..worlds::grow() };
+    let mut plan = Draft { blocked: vec![blocked], warnings: Vec::new(), ..worlds::grow() };
     plan.changes[0].fields[2].before = Some(4.into());
     plan
 }
 
-fn destroy() -> Plan {
+fn destroy() -> Draft {
     let mut plan = worlds::unchanged();
     let costs = vec![
         Cost::DataLoss { claim: "data-orders-0".into() },
@@ -158,25 +164,25 @@ fn destroy() -> Plan {
         Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", None) },
         Step { costs, ..step("delete StatefulSet/etcd-orders/orders, the PVC and the CA", None) },
     ];
-    Plan { changes: vec![goes], steps, unchanged: Vec::new(), ..plan }
+    Draft { changes: vec![goes], steps, unchanged: Vec::new(), ..plan }
 }
 
-fn release() -> Plan {
+fn release() -> Draft {
     let mut plan = worlds::unchanged();
     plan.intended.end = Some(Ending::Release);
     let released = Change { verb: Verb::Release, ..made(key(Kind::StatefulSet, "orders"), json!({})) };
     let steps = vec![step("release StatefulSet/etcd-orders/orders", None)];
-    Plan { changes: vec![released], steps, unchanged: Vec::new(), ..plan }
+    Draft { changes: vec![released], steps, unchanged: Vec::new(), ..plan }
 }
 
-fn unreadable() -> Plan {
+fn unreadable() -> Draft {
     let unread = vec![Unread::read("pods", "the server is shutting down")];
-    Plan { digest: None, unread, ..worlds::grow() }
+    Draft { digest: None, unread, ..worlds::grow() }
 }
 
-fn offline() -> Plan {
+fn offline() -> Draft {
     let against = Against { file: "state/orders.json".into(), applied_at: Some(Timestamp::UNIX_EPOCH) };
-    let mut plan = Plan { digest: None, against: Some(against), ..worlds::grow() };
+    let mut plan = Draft { digest: None, against: Some(against), ..worlds::grow() };
     plan.changes[0].confidence = Confidence::Predicted;
     plan
 }
@@ -247,7 +253,7 @@ fn comment_shows_whether_its_plan_is_running_or_applied_or_failed_or_outdated() 
 
 #[test]
 fn comment_heading_shows_the_step_count_only_once() {
-    let only_steps = || Plan { changes: Vec::new(), ..worlds::restart() };
+    let only_steps = || Draft { changes: Vec::new(), ..worlds::restart() };
     let steps = only_steps().steps.len();
     let applying = State::Applying { step: 2, of: 3, title: String::new() };
     for (plan, state, end) in [
@@ -390,13 +396,13 @@ fn comment_table_shows_a_changed_backup_endpoint() {
     let new = made(key(Kind::CronJob, "orders-backup"), job(theirs));
     let changes = vec![Change { verb: Verb::Update, before: Some(job("https://ours.example")), ..new }];
     let text =
-        body(&[(saved("orders.toml", Plan { changes, ..access() }), State::Planned)], Limit::GITHUB).text;
+        body(&[(saved("orders.toml", Draft { changes, ..access() }), State::Planned)], Limit::GITHUB).text;
     assert!(text.contains(theirs) && !text.contains("schedule"), "{text}");
 }
 
 #[test]
 fn comment_is_not_updated_for_a_new_leader_database_size_or_base_commit() {
-    let render = |plan: &Plan, run: &Run| {
+    let render = |plan: &Draft, run: &Run| {
         let part =
             Part { saved: &saved("orders.toml", plan.clone()), state: &State::Planned, snapshots: &[] };
         comment::body(&[part], run, "orders", Limit::GITHUB).text

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::mismatch,
-    plan::{Basis, Digest, Plan, Verb},
+    plan::{Basis, Digest, Draft, Verb},
     report::Approved,
     value::{
         member::{Id, Role},
@@ -12,7 +12,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    NARROW, WIDE, fits, shows,
+    NARROW, WIDE, finished, fits, shows,
     worlds::{field, grow, key, unchanged},
 };
 
@@ -34,8 +34,8 @@ const PLANNED_BESIDE_NOW: &str = r#"  ~ StatefulSet/etcd-orders/orders metadata.
 "#;
 
 /// A plan whose parts are these hashes.
-fn of(basis: Basis, plan: Plan) -> Plan {
-    Plan { digest: Some(Digest::of(&basis)), basis, ..plan }
+fn of(basis: Basis, plan: Draft) -> Draft {
+    Draft { digest: Some(Digest::of(&basis)), basis, ..plan }
 }
 
 fn basis(stateful_set: &str, members: &str) -> Basis {
@@ -45,7 +45,7 @@ fn basis(stateful_set: &str, members: &str) -> Basis {
 
 #[test]
 fn plan_mismatch_shows_approved_and_current_values_together() {
-    let addressed = |mut plan: Plan| {
+    let addressed = |mut plan: Draft| {
         for member in &mut plan.etcd.as_mut().expect("it runs").members {
             member.peer_urls = vec![format!("https://{}:2380", member.name)];
         }
@@ -58,18 +58,18 @@ fn plan_mismatch_shows_approved_and_current_values_together() {
     listed[2].role = Role::Learner;
     listed[2].id = Id(0xbad);
     now.steps.remove(0);
-    let text = mismatch(Approved::Plan(&approved), &now, WIDE);
+    let text = mismatch(Approved::Plan(&finished(&approved)), &finished(&now), WIDE);
     shows(&text, PLANNED_BESIDE_NOW);
     let shown = text.split_once("spec.replicas\n").expect("a field").1;
     assert!(include_str!("../../docs/plans.md").contains(shown), "not in the docs:\n{shown}");
-    fits(&mismatch(Approved::Plan(&approved), &now, NARROW), 40);
+    fits(&mismatch(Approved::Plan(&finished(&approved)), &finished(&now), NARROW), 40);
 }
 
 #[test]
 fn plan_mismatch_names_the_differing_parts_when_only_the_digest_is_known() {
     let approved = Digest::of(&basis("a", "a")).0;
     let now = of(basis("a", "b"), grow());
-    let told = |digest: &str| mismatch(Approved::Digest(digest), &now, WIDE);
+    let told = |digest: &str| mismatch(Approved::Digest(digest), &finished(&now), WIDE);
     shows(&told(&approved), "  differs: the etcd members\n");
     shows(&told("7f3a91c2"), "");
 }
@@ -78,11 +78,11 @@ fn plan_mismatch_names_the_differing_parts_when_only_the_digest_is_known() {
 fn plan_mismatch_reports_a_different_cluster_or_recreated_namespace() {
     let approved = of(Basis { cluster: "a".into(), ..Basis::default() }, unchanged());
     let now = || of(Basis { cluster: "b".into(), ..Basis::default() }, unchanged());
-    let recreated = mismatch(Approved::Plan(&approved), &now(), WIDE);
+    let recreated = mismatch(Approved::Plan(&finished(&approved)), &finished(&now()), WIDE);
     shows(&recreated, "  ~ namespace etcd-orders\n      approved  the original\n      now       recreated\n");
     let mut elsewhere = now();
     elsewhere.target.cluster_uid = Lookup::Found("9d2e".into());
-    let elsewhere = mismatch(Approved::Plan(&approved), &elsewhere, WIDE);
+    let elsewhere = mismatch(Approved::Plan(&finished(&approved)), &finished(&elsewhere), WIDE);
     let expected = "  ~ the cluster\n      approved  7c1f, namespace etcd-orders\n      now       9d2e, namespace etcd-orders\n";
     shows(&elsewhere, expected);
 }
@@ -90,7 +90,7 @@ fn plan_mismatch_reports_a_different_cluster_or_recreated_namespace() {
 #[test]
 fn plan_mismatch_names_a_changed_object_even_without_planned_changes() {
     let approved = of(basis("a", "a"), unchanged());
-    let told = |now: Plan| mismatch(Approved::Plan(&approved), &now, WIDE);
+    let told = |now: Draft| mismatch(Approved::Plan(&finished(&approved)), &finished(&now), WIDE);
     let hidden = told(of(basis("b", "a"), unchanged()));
     let what = "  ~ StatefulSet/etcd-orders/orders\n      approved  as it was\n";
     shows(&hidden, &format!("{what}      now       changed, in fields that the plan does not display\n"));

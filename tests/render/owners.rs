@@ -2,16 +2,16 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Fact, Plan},
+    plan::{Blocked, Draft, Fact},
 };
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{ABOUT, VIEW},
     shows, worlds,
 };
 
-fn conflict() -> Plan {
+fn conflict() -> Draft {
     let fact = |label: &str, text: &str| Fact { label: label.into(), text: text.into() };
     let facts = vec![
         fact("you want", "2"),
@@ -31,11 +31,11 @@ fn conflict() -> Plan {
              `[[ownership.tolerate]]`",
         )
     };
-    Plan { blocked: vec![blocked], ..worlds::unchanged() }
+    Draft { blocked: vec![blocked], ..worlds::unchanged() }
 }
 
 fn card(style: Style) -> String {
-    let text = render::plan(&conflict(), VIEW, style);
+    let text = render::plan(&finished(&conflict()), VIEW, style);
     text[text.find('✗').expect("a reason")..].to_owned()
 }
 

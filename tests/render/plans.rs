@@ -4,11 +4,11 @@ use std::{collections::BTreeSet, path::Path};
 
 use etcdctl_stack::{
     output::render::{self, About, Detail, Hint, Style, View},
-    plan::{Allowances, Plan, Which},
+    plan::{Allowances, Draft, Which},
     value::object::Kind,
 };
 
-use crate::{NARROW, WIDE, fits, shows, worlds};
+use crate::{NARROW, WIDE, finished, fits, shows, worlds};
 
 const HINT: Hint<'_> = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
 pub static NOTHING: Allowances = Allowances {
@@ -21,9 +21,9 @@ pub const ABOUT: About<'_> = About { file: "orders.toml", permissions: &NOTHING,
 pub const VIEW: View<'_> =
     View { about: ABOUT, detail: Detail::Counted, made_namespace: false, hint: Some(HINT) };
 
-pub fn plan(plan: &Plan, style: Style) -> String {
+pub fn plan(plan: &Draft, style: Style) -> String {
     crate::json(plan, ABOUT);
-    render::plan(plan, VIEW, style)
+    render::plan(&finished(plan), VIEW, style)
 }
 
 #[test]
@@ -188,7 +188,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 /// The lines of the first object.
-fn object(world: &Plan) -> String {
+fn object(world: &Draft) -> String {
     let text = plan(world, WIDE);
     let lines = text.lines().skip_while(|line| !line.starts_with("Objects")).skip(1);
     lines.take_while(|line| line.starts_with("  ")).map(|line| format!("{line}\n")).collect()
@@ -256,13 +256,13 @@ No changes. 3 objects and 3 voters match orders.toml.
 
 #[test]
 fn verbose_plan_lists_container_args_and_unchanged_objects() {
-    let text = render::plan(&worlds::create(), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = render::plan(&finished(&worlds::create()), View { detail: Detail::Listed, ..VIEW }, WIDE);
     assert!(
         text.contains(
             "args       --name=$(NAME) --data-dir=/var/lib/etcd --quota-backend-bytes=3865470566\n"
         )
     );
-    let text = render::plan(&worlds::grow(), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = render::plan(&finished(&worlds::grow()), View { detail: Detail::Listed, ..VIEW }, WIDE);
     assert!(
         text.contains("2 objects unchanged: Service/etcd-orders/orders, Service/etcd-orders/orders-peer\n")
     );
@@ -274,7 +274,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
     let asked = &["--replace orders-1".to_owned()];
     let target = render::target("orders.toml", Some("prod-eu"), kubeconfig);
     let hint = Some(Hint::File { whole_digest: true, target: &target, asked });
-    let text = render::plan(&worlds::grow(), View { hint, ..VIEW }, WIDE);
+    let text = render::plan(&finished(&worlds::grow()), View { hint, ..VIEW }, WIDE);
     let digest = "7f3a91c2".repeat(8);
     let command = "etcdctl-stack apply orders.toml --context prod-eu --kubeconfig 'my configs/eu' --replace orders-1 --expect";
     assert!(text.ends_with(&format!("\nApply it:  {command} {digest}\n")), "{text}");
@@ -282,7 +282,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
 
 #[test]
 fn plan_suggests_no_next_command_in_automation() {
-    let text = render::plan(&worlds::grow(), View { hint: None, ..VIEW }, WIDE);
+    let text = render::plan(&finished(&worlds::grow()), View { hint: None, ..VIEW }, WIDE);
     assert!(text.ends_with("No restart. No data is deleted.\n"), "{text}");
 }
 

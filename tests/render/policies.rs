@@ -1,7 +1,7 @@
 //! Evaluates Rego policies against plan JSON: the two policies in `deploy/policies`, and one
 //! written for Terraform plans.
 
-use etcdctl_stack::{output::plan_file::Saved, plan::Plan};
+use etcdctl_stack::{output::plan_file::Saved, plan::Draft};
 use regorus::{Engine, Value as Rego};
 use serde_json::{Value, json};
 
@@ -19,12 +19,12 @@ fn denied(policy: &str, plan: &Value) -> Result<Vec<String>, String> {
     Ok(serde_json::from_str(&messages.to_json_str().expect("JSON")).expect("a list"))
 }
 
-fn verdict(policy: &str, plan: &Plan) -> Result<Vec<String>, String> {
+fn verdict(policy: &str, plan: &Draft) -> Result<Vec<String>, String> {
     denied(policy, &crate::json(plan, ABOUT))
 }
 
 /// A first apply of an image from somewhere else.
-fn elsewhere() -> Plan {
+fn elsewhere() -> Draft {
     let mut plan = worlds::create();
     for change in &mut plan.changes {
         if let Some(image) = change.after.pointer_mut("/spec/template/spec/containers/0/image") {
@@ -35,19 +35,19 @@ fn elsewhere() -> Plan {
 }
 
 /// An object that the stack file does not name any more.
-fn pruned() -> Plan {
+fn pruned() -> Draft {
     let mut plan = worlds::grow();
     plan.changes[0].verb = etcdctl_stack::plan::Verb::Delete;
     plan
 }
 
 /// A stack with a local volume that hibernates under an autoscaler.
-fn emptied() -> Plan {
+fn emptied() -> Draft {
     let saved = Saved::read(include_str!("../fixtures/saved/1.5.json")).expect("a saved plan");
-    saved.made().expect("its plan").plan.clone()
+    Draft::clone(&saved.made().expect("its plan").plan)
 }
 
-fn worlds() -> Vec<(&'static str, Plan)> {
+fn worlds() -> Vec<(&'static str, Draft)> {
     vec![
         ("unchanged", worlds::unchanged()),
         ("create", worlds::create()),
@@ -174,7 +174,7 @@ fn terraform_policy_works_unchanged_on_plan_json() {
     ] });
     let denied = denied(FOR_TERRAFORM, &of_terraform).expect("it runs");
     assert_eq!(denied, ["aws_instance anew must not be deleted", "aws_instance gone must not be deleted"]);
-    let verdict = |plan: &Plan| verdict(FOR_TERRAFORM, plan).expect("it runs");
+    let verdict = |plan: &Draft| verdict(FOR_TERRAFORM, plan).expect("it runs");
     let shrink = [
         "PersistentVolumeClaim data-orders-3 must not be deleted",
         "PersistentVolumeClaim data-orders-4 must not be deleted",

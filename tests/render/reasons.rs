@@ -2,12 +2,12 @@
 
 use etcdctl_stack::{
     output::render::{self, View},
-    plan::{Blocked, Plan},
+    plan::{Blocked, Draft},
     world::observed::Unread,
 };
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{NOTHING, VIEW, plan},
     shows, worlds,
 };
@@ -39,7 +39,7 @@ changed.
 #[test]
 fn plan_with_a_failed_read_is_shown_as_blocked_without_an_apply_command() {
     let unread = vec![Unread::read("`Service/etcd-orders/orders`", "timeout")];
-    let world = Plan { unread, digest: None, ..worlds::unchanged() };
+    let world = Draft { unread, digest: None, ..worlds::unchanged() };
     shows(
         &plan(&world, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders
@@ -53,7 +53,7 @@ Blocked for 1 reason. Nothing was changed.
 }
 
 /// A plan that may read nothing.
-fn forbidden() -> Plan {
+fn forbidden() -> Draft {
     let one = |name: &str| {
         let reason = format!(
             r#"secrets "{name}" is forbidden: User "x" cannot get resource "secrets" in API group "" in the namespace "n""#
@@ -62,7 +62,7 @@ fn forbidden() -> Plan {
     };
     let unread = ["a", "b", "c"].map(one).to_vec();
     let namespace_exists = false;
-    Plan { unread, digest: None, etcd: None, unchanged: Vec::new(), namespace_exists, ..worlds::unchanged() }
+    Draft { unread, digest: None, etcd: None, unchanged: Vec::new(), namespace_exists, ..worlds::unchanged() }
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn forbidden_reads_are_omitted_when_missing_permissions_are_listed() {
         key: None,
         contested: None,
     }];
-    let world = Plan { blocked, ..forbidden() };
+    let world = Draft { blocked, ..forbidden() };
     shows(
         &plan(&world, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders (unknown)
@@ -100,7 +100,7 @@ fn forbidden_reads_are_omitted_when_missing_permissions_are_listed() {
 Blocked for 1 reason. Nothing was changed.
 "#,
     );
-    let summary = render::summary(&[("orders.toml", Ok(&world))], &NOTHING, WIDE);
+    let summary = render::summary(&[("orders.toml", Ok(&finished(&world)))], &NOTHING, WIDE);
     assert!(summary.contains(
         "orders.toml  error: 2 of 30 permissions are missing: get secrets in n, list pods in \
                        n\n"
@@ -118,14 +118,14 @@ fn plan_header_shows_the_namespace_as_missing_if_create_namespace_is_false() {
         key: None,
         contested: None,
     }];
-    let world = Plan { namespace_exists: false, blocked, ..worlds::unchanged() };
+    let world = Draft { namespace_exists: false, blocked, ..worlds::unchanged() };
     assert!(plan(&world, WIDE).contains("namespace etcd-orders (missing)"));
 }
 
 #[test]
 fn blocked_plan_says_whether_the_namespace_was_already_created() {
     let blocked = worlds::blocked();
-    let told = |made_namespace| render::plan(&blocked, View { made_namespace, ..VIEW }, WIDE);
+    let told = |made_namespace| render::plan(&finished(&blocked), View { made_namespace, ..VIEW }, WIDE);
     assert!(told(false).contains("Nothing was changed."));
     let made = "The namespace was created; nothing else was changed.";
     assert!(told(true).contains(made) && !told(true).contains("Nothing was changed."));

@@ -4,7 +4,7 @@ use etcdctl_stack::output::render;
 use serde_json::json;
 
 use crate::{
-    WIDE,
+    WIDE, finished,
     plans::{ABOUT, VIEW},
     shows, worlds,
 };
@@ -12,7 +12,7 @@ use crate::{
 #[test]
 fn a_recreated_stateful_set_says_that_its_pods_keep_running() {
     shows(
-        &render::plan(&worlds::larger(), VIEW, WIDE),
+        &render::plan(&finished(&worlds::larger()), VIEW, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
 cluster 9f1e  ·  3 of 3 voters healthy  ·  leader orders-2  ·  database 1.2 GiB of 6 GiB
 

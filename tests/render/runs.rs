@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use etcdctl_stack::{
     output::render::{self, Lock},
-    plan::Plan,
+    plan::Draft,
     report::{Event, Outcome, Report},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::{NARROW, WIDE, fits, plans::ABOUT, shows, worlds};
+use crate::{NARROW, WIDE, finished, fits, plans::ABOUT, shows, worlds};
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
@@ -127,7 +127,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 "#,
     );
     fits(&render::report(&report, None, "orders.toml", "", NARROW), 40);
-    let lines = render::report_json(&report, &worlds::shrink(), NOW);
+    let lines = render::report_json(&report, &finished(&worlds::shrink()), NOW);
     assert_eq!((lines.len(), &lines[0]["type"], &lines[0]["number"]), (2, &json!("step_errored"), &json!(4)));
     let json = &lines[1];
     assert_eq!(json["outcome"]["broken_off"]["number"], 4);
@@ -180,8 +180,8 @@ fn json_event_includes_the_standard_log_fields_and_details_of_the_step() {
 }
 
 /// What is printed before the first step.
-fn stream(plan: &Plan) -> Vec<Value> {
-    let planned = render::planned_json(plan, ABOUT, NOW);
+fn stream(plan: &Draft) -> Vec<Value> {
+    let planned = render::planned_json(&finished(plan), ABOUT, NOW);
     let lines: Vec<Value> = [render::version_json(NOW)].into_iter().chain(planned).collect();
     lines.iter().for_each(crate::event);
     lines
@@ -203,7 +203,7 @@ fn json_event_stream_covers_a_run_from_version_to_summary() {
     lines.push(render::lock_json(Lock::Waiting, "it is held by ci@run/8841", NOW));
     lines.push(render::lock_json(Lock::Held, "ann@laptop/4711", NOW));
     lines.extend(events().iter().map(|event| render::event_json(event, Duration::from_secs(9), NOW)));
-    lines.extend(render::report_json(&stopped(), &plan, NOW));
+    lines.extend(render::report_json(&stopped(), &finished(&plan), NOW));
     shows(
         &messages(&lines),
         "\
@@ -251,7 +251,7 @@ fn apply_emits_a_change_summary_only_when_no_steps_are_left() {
     let plan = worlds::create();
     let kinds = |outcome: Outcome, left: &[&str]| -> Vec<Value> {
         let left = left.iter().map(|title| (*title).to_owned()).collect();
-        let lines = render::report_json(&Report { outcome, done: 1, left }, &plan, NOW);
+        let lines = render::report_json(&Report { outcome, done: 1, left }, &finished(&plan), NOW);
         lines.iter().for_each(crate::event);
         lines.iter().map(|line| json!([line["type"], line["changes"]["operation"]])).collect()
     };

@@ -3,13 +3,13 @@
 
 use etcdctl_stack::{
     output::render,
-    plan::{Blocked, Contested, Plan},
+    plan::{Blocked, Contested, Draft},
     value::object::Kind,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::{plans::ABOUT, valid, worlds};
+use crate::{finished, plans::ABOUT, valid, worlds};
 
 #[test]
 fn the_published_schemas_match_the_types() {
@@ -26,7 +26,7 @@ fn the_published_schemas_match_the_types() {
 
 #[test]
 fn strict_plan_schema_rejects_unknown_and_missing_keys() {
-    let plan = render::json(&worlds::shrink(), ABOUT);
+    let plan = render::json(&finished(&worlds::shrink()), ABOUT);
     valid::plan(&plan);
     let schema = valid::strict(render::schema());
     for place in ["", "/summary", "/resource_changes/0", "/resource_changes/0/change", "/steps/0", "/etcd"] {
@@ -68,7 +68,7 @@ fn json_for_a_planning_failure_has_the_same_keys_as_a_plan() {
     let without = render::json_without_plan("orders.toml", &[finding]);
     valid::plan(&without);
     let keys = |value: &Value| value.as_object().map(|fields| fields.keys().cloned().collect::<Vec<_>>());
-    assert_eq!(keys(&without), keys(&render::json(&worlds::grow(), ABOUT)));
+    assert_eq!(keys(&without), keys(&render::json(&finished(&worlds::grow()), ABOUT)));
     assert_eq!((&without["errored"], &without["stack"]["name"]), (&json!(true), &Value::Null));
 }
 
@@ -107,7 +107,7 @@ fn plan_json_has_structured_conflicts_and_replace_paths() {
         contested: Some(Box::new(contested)),
         ..Blocked::new("plan::conflict", "it is set by kubectl".into(), "take it")
     };
-    let plan = Plan { blocked: vec![blocked], ..worlds::unchanged() };
+    let plan = Draft { blocked: vec![blocked], ..worlds::unchanged() };
     let json = crate::json(&plan, ABOUT);
     let expected = json!({
         "address": "StatefulSet/etcd-orders/orders",
@@ -121,7 +121,7 @@ fn plan_json_has_structured_conflicts_and_replace_paths() {
         "meaning": null,
     });
     assert_eq!(json["conflicts"], json!([expected]));
-    let lines = render::planned_json(&plan, ABOUT, Timestamp::UNIX_EPOCH);
+    let lines = render::planned_json(&finished(&plan), ABOUT, Timestamp::UNIX_EPOCH);
     lines.iter().for_each(crate::event);
     assert_eq!((&lines[0]["type"], &lines[0]["conflict"]), (&json!("conflict"), &expected));
 }

@@ -3,18 +3,18 @@
 
 use etcdctl_stack::{
     output::render::{self, Detail, Style, View},
-    plan::{FieldChange, Plan, Source},
+    plan::{Draft, FieldChange, Source},
 };
 use serde_json::{Value, json};
 
 use crate::{
-    NARROW, WIDE, fits,
+    NARROW, WIDE, finished, fits,
     plans::{ABOUT, VIEW},
     shows, worlds,
 };
 
 /// A growing stack to which the cluster adds a label, a container and defaults.
-fn added() -> Plan {
+fn added() -> Draft {
     let mut plan = worlds::grow();
     let field = |path: &str, after: Value, source: Source| FieldChange {
         source,
@@ -33,7 +33,7 @@ fn added() -> Plan {
 }
 
 fn object(detail: Detail, style: Style) -> String {
-    let text = render::plan(&added(), View { detail, ..VIEW }, style);
+    let text = render::plan(&finished(&added()), View { detail, ..VIEW }, style);
     let lines = text.lines().skip_while(|line| !line.starts_with("Objects")).skip(1);
     lines.take_while(|line| line.starts_with("  ")).map(|line| format!("{line}\n")).collect()
 }
@@ -78,7 +78,7 @@ fn plan_json_includes_the_source_of_each_field() {
 
 #[test]
 fn double_verbose_plan_shows_objects_in_full() {
-    let text = render::plan(&worlds::create(), View { detail: Detail::Whole, ..VIEW }, WIDE);
+    let text = render::plan(&finished(&worlds::create()), View { detail: Detail::Whole, ..VIEW }, WIDE);
     let budget = r#"  + PodDisruptionBudget/etcd-orders/orders  predicted
       at least 2 members stay up
       full object:

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, desired},
     output::render,
-    plan::{Intent, plan},
+    plan::{Intent, PlanInputs, plan},
     report::status::{ClusterStatus, Next, State, of},
     stack::parse_and_check,
     value::member::{Alarm, Id, Member, Membership, Role, Status},
@@ -19,7 +19,7 @@ use etcdctl_stack::{
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use crate::{WIDE, shows};
+use crate::{WIDE, finished, shows};
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 const CLUSTER: Id = Id(0x9f1e);
@@ -173,9 +173,9 @@ fn with_learner() -> Observed {
 /// certificates.
 fn told(observed: &Observed) -> ClusterStatus {
     let desired = stack();
-    let mut plan = plan(&desired, observed, &Intent::default(), NOW);
+    let mut plan = plan(PlanInputs::new(&desired, observed, &Intent::default(), NOW)).into_draft();
     plan.blocked.retain(|blocked| blocked.code == "plan::missing_rights");
-    of(&plan, &desired, observed, NOW)
+    of(&finished(&plan), &desired, observed, NOW)
 }
 
 /// What `status` prints, without the line about the stack file, which comes from

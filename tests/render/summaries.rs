@@ -2,12 +2,12 @@
 
 use etcdctl_stack::output::render;
 
-use crate::{NARROW, WIDE, fits, plans::NOTHING, shows, worlds};
+use crate::{NARROW, WIDE, finished, fits, plans::NOTHING, shows, worlds};
 
 #[test]
 fn summary_prints_one_line_per_stack_with_the_most_severe_first() {
-    let (create, grow, blocked, unchanged) =
-        (worlds::create(), worlds::grow(), worlds::blocked(), worlds::unchanged());
+    let [create, grow, blocked, unchanged] =
+        [worlds::create(), worlds::grow(), worlds::blocked(), worlds::unchanged()].each_ref().map(finished);
     let plans = [
         ("a.toml", Ok(&unchanged)),
         ("b.toml", Ok(&create)),

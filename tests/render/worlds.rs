@@ -2,8 +2,8 @@
 
 use etcdctl_stack::{
     plan::{
-        Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Etcd, FieldChange,
-        Outcome, Plan, Source, Step, Tally, Verb, Warning, WarningCode,
+        Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Draft, Etcd,
+        FieldChange, Outcome, Source, Step, Tally, Verb, Warning, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -14,8 +14,8 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 /// A stack that is as it should be.
-pub fn unchanged() -> Plan {
-    Plan {
+pub fn unchanged() -> Draft {
+    Draft {
         guard: Default::default(),
         keys: None,
         stack: "orders".into(),
@@ -36,6 +36,7 @@ pub fn unchanged() -> Plan {
         steps: Vec::new(),
         blocked: Vec::new(),
         warnings: Vec::new(),
+        rollback: None,
         checks: Vec::new(),
         etcd: Some(etcd()),
         recorded: Some(etcd().cluster_id),
@@ -51,11 +52,11 @@ pub fn unchanged() -> Plan {
 }
 
 /// The first apply of a stack, in a namespace that is not there yet.
-pub fn create() -> Plan {
+pub fn create() -> Draft {
     let namespace = ObjectKey::cluster_wide(Kind::Namespace, "etcd-orders");
     let mut secret = made(key(Kind::Secret, "orders-server"), json!({}));
     secret.notes = vec!["issue certificate `orders server`, 29 names, for 365 days".into()];
-    Plan {
+    Draft {
         namespace_exists: false,
         changes: vec![
             made(namespace, json!({})),
@@ -99,7 +100,7 @@ pub fn create() -> Plan {
 }
 
 /// Volumes that grow, and the StatefulSet made anew to adopt the running pods.
-pub fn larger() -> Plan {
+pub fn larger() -> Draft {
     let size = |path: &str| vec![field(path, Some("8Gi".into()), Some("16Gi".into()))];
     let claim = Change {
         verb: Verb::Update,
@@ -115,7 +116,7 @@ pub fn larger() -> Plan {
     let grow = "grow PersistentVolumeClaim/etcd-orders/data-orders-0 8Gi -> 16Gi";
     let anew =
         "recreate StatefulSet/etcd-orders/orders without restarting its pods: storage size 8Gi -> 16Gi";
-    Plan {
+    Draft {
         changes: vec![stateful_set, claim],
         steps: vec![step(grow, Some(3)), step(anew, Some(3))],
         can_lose: 1,
@@ -124,7 +125,7 @@ pub fn larger() -> Plan {
 }
 
 /// From three members to five, with a label and an annotation besides.
-pub fn grow() -> Plan {
+pub fn grow() -> Draft {
     let fields = vec![
         field("metadata.annotations[\"example.com/runbook\"]", Some("old".into()), None),
         field("metadata.labels.team", None, Some("payments".into())),
@@ -137,7 +138,7 @@ pub fn grow() -> Plan {
         fields,
         ..made(key(Kind::StatefulSet, "orders"), json!({ "spec": { "replicas": 5 } }))
     };
-    Plan {
+    Draft {
         changes: vec![change],
         unchanged: vec![key(Kind::Service, "orders"), key(Kind::Service, "orders-peer")],
         steps: vec![
@@ -153,7 +154,7 @@ pub fn grow() -> Plan {
 }
 
 /// From five members to three, whose volumes go.
-pub fn shrink() -> Plan {
+pub fn shrink() -> Draft {
     let retire = |ordinal: usize| {
         step(
             &format!(
@@ -169,7 +170,7 @@ pub fn shrink() -> Plan {
             format!("delete PersistentVolumeClaim/etcd-orders/{claim}: `storage.on_scale_down` is `delete`");
         Step { costs: vec![Cost::DataLoss { claim }], ..step(&title, Some(ordinal)) }
     };
-    Plan {
+    Draft {
         changes: vec![changed(vec![field("spec.replicas", Some(5.into()), Some(3.into()))])],
         steps: vec![
             Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", Some(5)) },
@@ -186,14 +187,14 @@ pub fn shrink() -> Plan {
 }
 
 /// Another image: three members restart, one by one.
-pub fn restart() -> Plan {
+pub fn restart() -> Draft {
     let restart = |ordinal: usize, leads: &str| {
         let member = format!("orders-{ordinal}");
         let tally = Some(Tally { voters: 3, quorum: 2, can_lose: 0 });
         let costs = vec![Cost::Restart { member: member.clone() }];
         Step { costs, tally, ..step(&format!("restart {member}{leads}"), None) }
     };
-    Plan {
+    Draft {
         changes: vec![changed(vec![image()])],
         steps: vec![
             step("apply StatefulSet/etcd-orders/orders", None),
@@ -208,12 +209,12 @@ pub fn restart() -> Plan {
 }
 
 /// Another image for the only member there is.
-pub fn restart_alone() -> Plan {
+pub fn restart_alone() -> Draft {
     let down = Step {
         costs: vec![Cost::Downtime { member: "orders-0".into() }],
         ..step("restart orders-0", Some(1))
     };
-    Plan {
+    Draft {
         changes: vec![changed(vec![image()])],
         steps: vec![step("apply StatefulSet/etcd-orders/orders", None), down],
         etcd: Some(Etcd { leader: Some("orders-0".into()), ..etcd_of(1) }),
@@ -224,7 +225,7 @@ pub fn restart_alone() -> Plan {
 }
 
 /// One of three removed, emptied and joined anew.
-pub fn replace() -> Plan {
+pub fn replace() -> Draft {
     let empty = Action::Empty { ordinal: 1, name: "orders-1".into(), claim_uid: "5a0e".into() };
     let title = "delete PersistentVolumeClaim/etcd-orders/data-orders-1 and the pod of orders-1, then wait \
                  until both are recreated";
@@ -233,7 +234,7 @@ pub fn replace() -> Plan {
         costs: vec![Cost::DataLoss { claim: "data-orders-1".into() }],
         ..step(title, Some(2))
     };
-    Plan {
+    Draft {
         steps: vec![
             Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", Some(3)) },
             step("remove orders-1, so that a new member can take its place", Some(2)),
@@ -247,7 +248,7 @@ pub fn replace() -> Plan {
 }
 
 /// The same of another member.
-pub fn replace_another() -> Plan {
+pub fn replace_another() -> Draft {
     let mut plan = replace();
     for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::Empty { ordinal, name, .. } = action {
@@ -258,8 +259,8 @@ pub fn replace_another() -> Plan {
 }
 
 /// Everything that a plan of a cluster in use has besides what differs.
-fn grow_without_warnings() -> Plan {
-    Plan { warnings: Vec::new(), ..grow() }
+fn grow_without_warnings() -> Draft {
+    Draft { warnings: Vec::new(), ..grow() }
 }
 
 /// The StatefulSet with these differences.
@@ -273,8 +274,8 @@ fn image() -> FieldChange {
 }
 
 /// A growing cluster with two things in the way, one in a server's own words.
-pub fn blocked() -> Plan {
-    Plan {
+pub fn blocked() -> Draft {
+    Draft {
         blocked: vec![
             Blocked {
                 code: "plan::unhealthy".into(),

@@ -16,14 +16,18 @@ use crate::{
             build,
             recipe::{self, On, PointNote},
         },
-        route::{FolderFrom, Route, Saver},
         snapshot::{self, foreign},
         store::{self, Location, Store},
     },
     desired::Names,
     plan::{Restore, Warning, WarningCode, is_key_restore},
     stack::Stack,
-    value::{key::Key, point::Point, snapshot_name::is_compressed},
+    value::{
+        key::Key,
+        point::Point,
+        route::{FolderFrom, Route, Saver},
+        snapshot_name::is_compressed,
+    },
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
@@ -166,7 +170,7 @@ impl<'a> Finder<'a> {
     /// Returns the store that `backup` saves to.
     pub fn store(&self) -> Result<Store<'a>, store::Error> {
         match Store::in_bucket(self.stack) {
-            Some(store) if Route::of(self.stack, Saver::Backup(self.from)) != Route::Folder => Ok(store),
+            Some(store) if self.stack.snapshot_route(Saver::Backup(self.from)) != Route::Folder => Ok(store),
             _ => Ok(Store::in_folder(self.stack, self.require_folder()?.to_owned())),
         }
     }

@@ -1,12 +1,11 @@
 //! Chooses the local folder for snapshots: `--snapshot-dir`, then `ESTACK_SNAPSHOT_DIR`, then a default.
 
+use crate::value::route::FolderFrom;
 use std::{
     env,
     ffi::OsString,
     path::{Path, PathBuf},
 };
-
-use crate::backup::route::FolderFrom;
 
 /// The environment variable that sets the snapshot folder.
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";

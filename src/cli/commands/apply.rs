@@ -2,6 +2,7 @@
 //! to check that the approval still holds, and execute the steps.
 
 use std::{
+    cell::Cell,
     path::PathBuf,
     time::{Duration, Instant},
 };
@@ -12,15 +13,9 @@ use crate::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
         exit::Exit,
-        files::{applied, folders, plan_file, recording, snapshots, stacks},
+        files::{applied, destination, folders, plan_file, recording, snapshots, stacks},
         process,
-        terminal::{
-            commands::{Commands, Found},
-            consent,
-            events::Events,
-            output::Output,
-            parent::Parent,
-        },
+        terminal::{commands, consent, events::Events, output::Output, parent::Parent, progress::Progress},
     },
     engine::{
         handle::{NotReady, Proposal, Ready, Settings},
@@ -31,18 +26,20 @@ use crate::{
         plan_file::Made,
         render::{self, About, Detail, View},
     },
+    plan::{Caller, destination::Database},
     report::{Outcome, unfinished},
 };
 
 mod chart;
-mod full_pvc;
 mod person;
 mod required_digest;
 mod resume;
 mod running;
 mod several;
 
-use running::{Applying, RunResult};
+use running::Applying;
+
+const SIGINT: u8 = 2;
 
 /// Runs `apply` on stack files, saved plans, folders, or a stack selected with `--namespace`.
 pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -119,7 +116,7 @@ async fn plan_and_apply(
     if arguments.how.child {
         process::set_process_name();
     }
-    output.set_commands(Commands::of(&loaded, global));
+    output.set_commands(commands::for_stack(&loaded, global));
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.approval_from_arguments(output)?;
     let events = Events::of(arguments, output);
@@ -134,9 +131,16 @@ async fn plan_and_apply(
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.report_cluster_error(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
+    let caller = Caller {
+        destination: Some(destination::for_run(&loaded.checked.stack, folder, how.strict_snapshot)),
+        chart_pvc: destination::chart_pvc(Database::Smallest),
+        commands: Some(commands::for_stack(&loaded, global)),
+        helm_allowances: None,
+        warnings: notes,
+    };
     let started = Instant::now();
-    let mut proposal = loop {
-        let proposal = cluster.propose(&loaded, intent.clone(), approval.as_ref()).await;
+    let proposal = loop {
+        let proposal = cluster.propose(&loaded, intent.clone(), &caller, approval.as_ref()).await;
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
@@ -146,7 +150,6 @@ async fn plan_and_apply(
         }
         tokio::time::sleep(Duration::from_secs(2)).await;
     };
-    proposal.planned.plan.warnings.extend(notes);
     let Some(ready) = show_and_check(proposal, PlanRound::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };
@@ -154,16 +157,31 @@ async fn plan_and_apply(
         allowances: approving.obtain_allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
-        snapshots: snapshot_folder::folder(folder),
+        is_file_from_journal: global.namespace.is_some(),
+        person: person::move_prompt_handler(ready.planned(), arguments.stop_source.clone(), output)?,
     };
-    let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
-    let RunResult { report, signal } = applying.run(&ready, &parent).await?;
+    // The live progress display would overwrite the prompts of a move.
+    let mut progress_output = output.clone();
+    progress_output.live &= settings.person.is_none();
+    let applying = Applying {
+        cluster,
+        loaded: &loaded,
+        ready: &ready,
+        approving,
+        allowances: settings.allowances.clone(),
+        global,
+        output,
+        parent: &parent,
+        progress: Progress::new(&progress_output, how.json, ready.intent().end),
+        signal: Cell::new(SIGINT),
+    };
+    let report = cluster.apply(&ready, settings, &applying).await?;
     if report.outcome == Outcome::Completed {
         recording::record_after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
     }
     Ok(match &report.outcome {
         Outcome::Completed if report.left.is_empty() => Exit::Success,
-        Outcome::Interrupted | Outcome::BrokenOff { .. } => Exit::Signal(signal),
+        Outcome::Interrupted | Outcome::BrokenOff { .. } => Exit::Signal(applying.signal.get()),
         Outcome::Completed | Outcome::Stopped { .. } | Outcome::LockLost(_) => Exit::Stopped,
     })
 }
@@ -180,20 +198,13 @@ enum PlanRound {
 /// Shows a plan and checks everything except its allowances. Returns `None` if a `destroy` or `release` has nothing
 /// left to do.
 fn show_and_check<'a>(
-    mut proposal: Proposal<'a>,
+    proposal: Proposal<'a>,
     round: PlanRound,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
     output: &Output,
 ) -> Result<Option<Ready<'a>>, Exit> {
-    let folder = approving.arguments.how.snapshot_dir.as_deref();
-    let flags = snapshots::Flags { snapshot_dir: folder, is_strict: approving.arguments.how.strict_snapshot };
-    snapshots::warn_about_destination(&mut proposal.planned.plan, &loaded.checked.stack, flags);
-    snapshots::check_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder);
-    full_pvc::block_if_full(&mut proposal.planned, full_pvc::Database::Smallest);
-    snapshots::check_resumed(&mut proposal.planned, folder, flags.is_strict);
-    Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, output.now());
     print_and_validate_plan(&proposal, round, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
@@ -228,7 +239,7 @@ fn print_and_validate_plan(
     if (!plan.is_applicable() || plan.is_empty())
         && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
-        let advice = Commands::of(loaded, global).complete_advice_commands(advice, Found(planned, now));
+        let advice = commands::for_stack(loaded, global).complete_advice_commands(advice, planned.found(now));
         text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
     }
     if arguments.how.json || has_unseen_plan {

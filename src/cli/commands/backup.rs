@@ -5,12 +5,7 @@ use std::{collections::BTreeSet, time::Duration};
 use serde_json::json;
 
 use crate::{
-    backup::{
-        Failure, Source, Stored, Taken, Work,
-        route::{Route, Saver},
-        snapshot,
-        store::Location,
-    },
+    backup::{Failure, Source, Stored, Taken, Work, snapshot, store::Location},
     cli::{
         arguments::{
             Backup, Drill, Folder, Global,
@@ -24,6 +19,7 @@ use crate::{
     engine::{handle::Handle, observe::look, stack_file::StackFile},
     output::render,
     plan::settle,
+    value::route::Saver,
     world::observed::{Members, Observed},
 };
 
@@ -33,7 +29,7 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
     let given = arguments.folder.snapshot_dir.as_deref();
     let should_drill = !arguments.no_drill;
-    let route = Route::of(&desired.stack, Saver::Backup(folder_origin(given)));
+    let route = desired.stack.snapshot_route(Saver::Backup(folder_origin(given)));
     let folder = folder(given);
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let taken =

@@ -14,7 +14,7 @@ use crate::{
         terminal::output::Output,
     },
     clients::kubernetes,
-    engine::{observe::with_kept_defaults, stack_file::StackFile},
+    engine::{observe::gather_with_kept_defaults, stack_file::StackFile},
     output::render,
     plan::{self, Drift, Intent},
     report::{LastApply, last_apply},
@@ -102,8 +102,8 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
     };
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
-    let planned = with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
-    let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
+    let gathered = gather_with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
+    let drift = plan::drift(&gathered.desired, &gathered.observed, since.finished_at);
     Ok(Outcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 

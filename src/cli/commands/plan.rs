@@ -14,7 +14,7 @@ use crate::{
             release, stacks,
         },
         fleet::{self, Entry, contexts::Look},
-        terminal::{commands::Commands, consent, output::Output},
+        terminal::{commands, consent, output::Output},
     },
     engine::stack_file::StackFile,
     output::render,
@@ -103,7 +103,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
 }
 
 async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) -> Result<Exit, Exit> {
-    entry.loaded.iter().for_each(|loaded| output.set_commands(Commands::of(loaded, options.global)));
+    entry.loaded.iter().for_each(|loaded| output.set_commands(commands::for_stack(loaded, options.global)));
     let planned = options.plan(entry, &Look::new(options.global), output).await;
     if let Err(PlanError::Cluster(error)) = &planned {
         output.report_cluster_error(error);
@@ -119,9 +119,16 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
     };
     let printed = output.print_result(&text);
     let exit = options.exit_code(&planned);
-    let PlanOfFile { loaded, plan, unfinished, .. } = planned.map_err(|_| Exit::Error)?;
+    let planned = planned.map_err(|_| Exit::Error)?;
     let refuse = |what: &str, help: Option<&str>| output.error(what, help);
-    consent::check_named_deletions(&options.allowances, &plan, &loaded.names(), unfinished.as_ref(), refuse)?;
+    let names = planned.loaded.names();
+    consent::check_named_deletions(
+        &options.allowances,
+        planned.outline(),
+        &names,
+        planned.unfinished.as_ref(),
+        refuse,
+    )?;
     Ok(exit.worse(printed))
 }
 

@@ -18,11 +18,7 @@ use crate::{
             self, Entry,
             contexts::{self, Look},
         },
-        terminal::{
-            commands::{self, Commands},
-            output::Output,
-            signal::Signals,
-        },
+        terminal::{commands, output::Output, signal::Signals},
     },
     clients::kubernetes,
     engine::{
@@ -31,7 +27,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render,
-    plan::Intent,
+    plan::{Caller, Intent},
     report::{
         metrics,
         status::{self, ClusterStatus, State},
@@ -75,7 +71,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             let name = names.first().and_then(|name| name.to_str());
             applied::print_helm_failures(namespace, name, global, output).await;
             let loaded = loaded?;
-            output.set_commands(Commands::of(&loaded, global));
+            output.set_commands(commands::for_stack(&loaded, global));
             return report_single_stack(loaded, arguments, global, output).await;
         }
         (None, _) => {}
@@ -119,8 +115,9 @@ async fn report_single_stack(
     };
     let target = stacks::target_arguments(&loaded, global);
     if let Some(path) = &arguments.against.against {
-        let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
-            .map_err(|_| Exit::Error)?;
+        let planned =
+            recording::plan(&loaded, Path::new(""), path, &Intent::default(), Caller::default(), output)
+                .map_err(|_| Exit::Error)?;
         return print_status(&loaded, &planned, arguments, global, output);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
@@ -170,7 +167,7 @@ async fn report_single_stack(
 
 /// Plans the stack and fetches the additional data that `status` needs.
 pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
-    let mut planned = cluster.preview(loaded, &Intent::default()).await?;
+    let mut planned = cluster.preview(loaded, &Intent::default(), &Caller::default()).await?;
     read_for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
 }
@@ -182,7 +179,7 @@ fn requested_metrics(global: &Global) -> render::Metrics {
 /// Builds the status, and fills in its suggested commands so that they can be run as printed.
 pub fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timestamp) -> ClusterStatus {
     let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
-    Commands::of(loaded, global).complete_in_status(&mut status, commands::Found(planned, now));
+    commands::for_stack(loaded, global).complete_in_status(&mut status, planned.found(now));
     status
 }
 

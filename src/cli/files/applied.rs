@@ -7,7 +7,7 @@ use crate::{
     cli::{
         arguments::{DEFAULT_STACK_FILE, Global},
         exit::Exit,
-        terminal::{commands::Commands, output::Output},
+        terminal::{commands, output::Output},
     },
     clients::kubernetes::Reader,
     desired::Names,
@@ -31,7 +31,7 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
             stacks::open(path, &mut stacks::Reported::without_warnings(), output).map_err(|_| Exit::Error)?
         }
     };
-    output.set_commands(Commands::of(&loaded, global));
+    output.set_commands(commands::for_stack(&loaded, global));
     Ok(loaded)
 }
 

@@ -21,7 +21,7 @@ use crate::{
         observe::{Planned, look},
         stack_file::StackFile,
     },
-    plan::{Against, Intent},
+    plan::{Against, Caller, Intent},
     value::{limit, shell::quoted},
     world::recording::Recording,
 };
@@ -150,6 +150,7 @@ pub fn plan(
     below: &Path,
     path: &Path,
     intent: &Intent,
+    caller: Caller,
     output: &Output,
 ) -> Result<Planned, String> {
     let file = if is_folder_path(path) { path_in_folder(path, below, loaded) } else { path.to_owned() };
@@ -158,7 +159,7 @@ pub fn plan(
         reason
     })?;
     let against = Against { file: file.display().to_string(), applied_at: recording.applied_at() };
-    Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
+    Ok(loaded.plan_offline(recording.observed(), intent, caller, output.now(), against))
 }
 
 /// Helm's `global` values can supply some settings. Returns those settings from the recording, as TOML. Errors are

@@ -16,7 +16,7 @@ use crate::{
     clients::{input, kubernetes::Reader},
     desired::Names,
     engine::{handle::Handle, stack_file::StackFile},
-    plan::{Intent, helm},
+    plan::{Caller, Intent, helm},
     stack::helm::{Allow, Presence, RENDERED, Release},
     value::limit,
     world::observed::Lookup,
@@ -91,7 +91,10 @@ pub async fn complete_from_cluster(
         && !settings.allow.once.is_empty()
         && let Ok(loaded) = loaded
     {
-        let planned = cluster.plan(&loaded, &Intent::default()).await.map_err(|error| error.to_string())?;
+        let planned = cluster
+            .plan(&loaded, &Intent::default(), &Caller::default())
+            .await
+            .map_err(|error| error.to_string())?;
         settings.granted = helm::allowances_granted_by_token(
             &settings.allow.once,
             &loaded.checked.stack,

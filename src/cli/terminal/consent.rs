@@ -241,7 +241,7 @@ mod tests {
     use super::*;
     use crate::{
         desired::desired,
-        plan::{Cost, Intent, Step, plan},
+        plan::{Cost, Intent, PlanInputs, Step, plan},
         stack::{Stack, parse_and_check},
         world::{observed::journal::StepCount, recording::Recording},
     };
@@ -256,8 +256,14 @@ mod tests {
         let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
         let costs = vec![Cost::DataLoss { claim: claim.into() }];
         let step = Step { costs, ..Step::new("delete it", Vec::new()) };
-        let made = plan(&desired(&stack()), &observed, &Intent::default(), Timestamp::UNIX_EPOCH);
-        Plan { steps: vec![step], blocked: Vec::new(), unread: Vec::new(), changes: Vec::new(), ..made }
+        let made =
+            plan(PlanInputs::new(&desired(&stack()), &observed, &Intent::default(), Timestamp::UNIX_EPOCH));
+        made.edited(|plan| {
+            plan.steps = vec![step];
+            plan.blocked.clear();
+            plan.unread.clear();
+            plan.changes.clear();
+        })
     }
 
     #[test]
@@ -274,7 +280,10 @@ mod tests {
             "after": cron_job(2).body, "wanted": null, "fields": [], "notes": [], "adopting": [],
         });
         let changes = vec![serde_json::from_value(change).unwrap()];
-        let plan = Plan { changes, recorded: "1".parse().ok(), ..plan_deleting_pvc("a") };
+        let plan = plan_deleting_pvc("a").edited(|plan| {
+            plan.changes = changes;
+            plan.recorded = "1".parse().ok();
+        });
         let prompt = prompt_for_several_plans(&[&plan]);
         let start = "In stack `orders`, backups will be deleted, because `backup.keep` falls from 3 to 2.";
         assert!(prompt.starts_with(start), "{prompt}");
@@ -294,7 +303,7 @@ mod tests {
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
         assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
         assert_eq!(help, "the plan deletes the data of data-orders-4");
-        let nothing = Plan { steps: Vec::new(), ..plan.clone() };
+        let nothing = plan.edited(|plan| plan.steps.clear());
         assert_eq!(explain_unneeded_allowance(&allow(&["data-orders-3"]), &nothing, &names, None), None);
     }
 
@@ -341,10 +350,7 @@ mod tests {
     fn prompt_lists_restarts_and_deletions() {
         let plan = plan_deleting_pvc("data-orders-4");
         assert_eq!(restart_notice(&plan), "");
-        let costs = |costs: Vec<Cost>| {
-            let step = Step { costs, ..plan.steps[0].clone() };
-            Plan { steps: vec![step], ..plan.clone() }
-        };
+        let costs = |costs: Vec<Cost>| plan.edited(|plan| plan.steps[0].costs = costs);
         let member = |ordinal: usize| format!("orders-{ordinal}");
         let restarts = costs(vec![Cost::Restart { member: member(1) }, Cost::Restart { member: member(0) }]);
         assert_eq!(restart_notice(&restarts), " This plan restarts orders-1, orders-0.");
@@ -360,8 +366,10 @@ mod tests {
     fn prompt_for_several_plans_lists_their_combined_costs() {
         let deletes = plan_deleting_pvc("data-orders-4");
         let down = vec![Cost::Downtime { member: "users-0".into() }];
-        let step = Step { costs: down, ..deletes.steps[0].clone() };
-        let down = Plan { stack: "users".into(), steps: vec![step], ..deletes.clone() };
+        let down = deletes.edited(|plan| {
+            plan.stack = "users".into();
+            plan.steps[0].costs = down;
+        });
         assert_eq!(
             prompt_for_several_plans(&[&deletes, &down]),
             "Apply the plans of orders, users? They permanently delete the data of data-orders-4. They restart users-0. \

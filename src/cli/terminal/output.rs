@@ -5,7 +5,6 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use super::commands::Commands;
 use crate::{
     cli::{
         arguments::{Color, Global},
@@ -14,6 +13,7 @@ use crate::{
     },
     clients::kubernetes,
     output::render::{Style, live},
+    plan::commands::Commands,
     value::{transfer::ERROR_PREFIX, url::without_logins},
 };
 

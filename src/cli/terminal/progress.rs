@@ -195,7 +195,7 @@ impl Progress {
 
     /// Prints the run's final report. `flags` are added to the suggested command for resuming the run.
     pub fn print_report(
-        self,
+        &self,
         report: &Report,
         plan: &Plan,
         target: &str,

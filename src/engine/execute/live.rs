@@ -53,7 +53,7 @@ mod members;
 mod snapshots;
 mod source;
 
-pub(crate) use source::Person;
+pub use source::Person;
 
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
 /// this long if a run has died.

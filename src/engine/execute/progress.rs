@@ -14,7 +14,7 @@ impl<W: World> Run<'_, W> {
         call: impl AsyncFnOnce(&Held<'_, W>) -> Result<T, Failure>,
     ) -> Result<CallOutcome<T>, Halt> {
         let Run { world, stop, events, number, said, .. } = self;
-        // Without the box, the run's future is nested too deeply to compile in crates that use this library.
+        // Without the box, the run's future is nested too deeply to compile in the tests.
         let mut call = Box::pin(call(world));
         let number = *number;
         // An abort needs no waker, because `watched` polls this future every second during a transfer.

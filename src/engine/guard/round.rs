@@ -7,7 +7,6 @@ use tokio::time::sleep;
 
 use super::{Ended, Guard, carry_out, pace::Next, repair::STEP_TIMEOUT};
 use crate::{
-    backup::route::{Route, Saver},
     clients::kubernetes::{Error, Since},
     desired::{
         Desired, Names,
@@ -21,7 +20,7 @@ use crate::{
     plan::guard::{Decision, Inactive, Notice, Reason, Task, decide},
     report::Event,
     stack::Stack,
-    value::{object::Kind, repair::Repair},
+    value::{object::Kind, repair::Repair, route::Saver},
     world::observed::{Lookup, guard::ClusterView},
 };
 
@@ -90,7 +89,7 @@ impl Guard<'_> {
             }
             Err(error) => return Err(error.into()),
         };
-        world.set_snapshot_route(Route::of(&desired.stack, Saver::Guard)).await;
+        world.set_snapshot_route(desired.stack.snapshot_route(Saver::Guard)).await;
         let done = self.run_task_under_lock(&desired, &world).await;
         world.unlock().await;
         done

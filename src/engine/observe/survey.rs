@@ -37,7 +37,7 @@ use crate::{
     },
     desired::{Desired, ORDINALS, holder, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key},
     plan::{
-        Intent, Plan, Restore, adoptions, in_its_folder, plan, questions,
+        Draft, Intent, Restore, adoptions, draft, in_its_folder, questions,
         reads::{self, Milestone, Read, Reads},
         recovering_pod, settle, snapshot_objects_to_dry_run, to_compare,
     },
@@ -160,15 +160,15 @@ impl<'a> Survey<'a> {
         Ok((desired, observed))
     }
 
-    /// Computes the plan, fetching more data and replanning until the plan has everything it depends on.
-    pub async fn plan(
+    /// Drafts the plan, and reads more and drafts again until the draft has everything that it depends on.
+    pub async fn read_for_draft(
         &mut self,
         desired: &Desired,
         observed: &mut Observed,
-        now: Timestamp,
-    ) -> Result<Plan, Error> {
+    ) -> Result<Draft, Error> {
+        let now = self.reader.to_server_time((self.clock)());
         loop {
-            let made = plan(desired, observed, self.intent, now);
+            let made = draft(desired, observed, self.intent, now);
             let mut lacking = reads::missing_reads(&made, self.intent, desired, observed, &self.done);
             if self.is_preview {
                 lacking.remove(&Read::SavedSnapshotThoroughly);

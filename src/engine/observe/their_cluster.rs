@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{look, observe};
+use super::{Purpose, gather, look};
 use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
-    plan::{Intent, MISSING_RIGHTS, Plan},
+    plan::{Blocked, Intent, MISSING_RIGHTS},
     stack::{HostNames, Theirs, from_cluster, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
@@ -94,20 +94,20 @@ fn needs_qualified_host_names(names: &Names, observed: &Observed) -> bool {
     !facts.covers_host(&names.host(0)) && facts.covers_host(&format!("{}.{}", names.host(0), names.domain))
 }
 
-/// Plans the adoption with this stack file and returns the plan if it is blocked, so that `init` can report
-/// the reasons early.
-pub(crate) async fn blocked_adoption_plan(
+/// Plans the adoption with this stack file and returns what blocks it, so that `init` can report that early. Returns
+/// `None` if there is no plan.
+pub(crate) async fn adoption_blockers(
     reader: &Reader,
     file: &str,
     clock: fn() -> Timestamp,
-) -> Option<Plan> {
+) -> Option<Vec<Blocked>> {
     let stack = parse_and_check("the new file", file).ok()?.stack;
     let adopt = [Named { kind: Kind::StatefulSet, name: stack.name.clone() }].into();
-    let mut plan = observe(reader, &stack, &Intent { adopt, ..Intent::default() }, clock).await.ok()?.plan;
+    let intent = Intent { adopt, ..Intent::default() };
+    let gathered = gather(None, Purpose::Run, reader, &stack, &intent, clock).await.ok()?;
+    let plan = gathered.plan_without_file(&intent, reader.to_server_time(clock())).plan;
     // Ignore missing permissions, because another user may apply the plan.
-    plan.blocked.retain(|stop| stop.code != MISSING_RIGHTS);
-    plan.unread.clear();
-    (!plan.blocked.is_empty()).then_some(plan)
+    Some(plan.blocked.iter().filter(|blocked| blocked.code != MISSING_RIGHTS).cloned().collect())
 }
 
 /// Returns the StatefulSet with the options that its members actually run with. If no member is running, returns

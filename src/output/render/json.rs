@@ -74,7 +74,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         conflicts: conflicts(plan),
         etcd: plan.etcd.as_ref().map(|cluster| convert_etcd(plan, cluster)),
         steps: plan.steps.iter().enumerate().map(convert_step).collect(),
-        checks: plan.checks.iter().map(convert_check).collect(),
+        checks: plan.listed_checks().iter().map(convert_check).collect(),
         warnings: plan.warnings.iter().map(ToString::to_string).collect(),
         diagnostics: diagnostics(plan, &missing),
         ..Document::of_file(file)

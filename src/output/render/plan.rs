@@ -243,8 +243,6 @@ fn checks_section(plan: &Plan, style: Style) -> String {
     let done: Vec<String> = plan
         .checks
         .iter()
-        // The footer announces the rollback.
-        .filter(|check| check.name != Check::ROLLBACK)
         .filter_map(|check| match check.outcome {
             Outcome::Pass => Some(format!("{} ok", check.detail)),
             Outcome::Fail => Some(format!("{}: NOT OK", check.detail)),
@@ -296,13 +294,20 @@ fn warnings_section(plan: &Plan, style: Style) -> String {
     with_trailing_blank_line(plan.warnings.iter().map(warning).collect())
 }
 
-pub(crate) fn blocked_section(plan: &Plan, style: Style) -> String {
+fn blocked_section(plan: &Plan, style: Style) -> String {
     let mut text = String::new();
     let mark = style.bad("✗");
     for reason in unread(plan) {
         let _infallible = writeln!(text, "{}\n", style.wrap(&format!("{mark} "), 2, &reason));
     }
-    for blocked in &plan.blocked {
+    text + &blockers(&plan.blocked, style)
+}
+
+/// Renders the reasons that block a plan, each with its facts and its help.
+pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
+    let mut text = String::new();
+    let mark = style.bad("✗");
+    for blocked in all {
         text += &style.line(&format!("{mark} "), 2, &blocked.reason);
         for plan::Fact { label, text: fact } in &blocked.facts {
             let first = format!("    {}", style.dim(&format!("{label:<9}")));
@@ -334,7 +339,8 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     }
     let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
     text += &style.line("", 0, &summarize_impact(plan));
-    if let Some(notice) = plan.rollback_notice() {
+    if let Some(rollback) = plan.rollback {
+        let notice = format!("{}.", rollback.describe());
         text += &style.line("", 0, &notice);
     }
     if !plan.complete {

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::Desired,
-    plan::{Action, Change, Check, Foreign, Plan, Verb, action_hashes, model::change},
+    plan::{Action, Change, Check, Draft, Foreign, Rollback, Verb, action_hashes, model::change},
     value::{
         canonical::sha256,
         object::{Kind, ObjectKey},
@@ -48,8 +48,8 @@ pub struct Basis {
     pub steps: String,
 }
 
-/// Hashes a plan, part by part.
-pub fn basis(plan: &Plan, desired: &Desired, observed: &Observed) -> Basis {
+/// Hashes a plan, part by part. `dry_runs` are the checks of pods and PVCs that an approval covers.
+pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[Check]) -> Basis {
     let imported = desired.names.imported();
     let keys = || observed.live.objects.keys();
     let affected_identities =
@@ -74,7 +74,7 @@ pub fn basis(plan: &Plan, desired: &Desired, observed: &Observed) -> Basis {
         steps: sha256(&json!({
             "actions": action_hashes(&plan.steps),
             "goes": affected_identities.collect::<Vec<_>>(),
-            "dry_runs": approved_checks(plan),
+            "dry_runs": approved_checks(plan, dry_runs),
         })),
     }
 }
@@ -85,7 +85,7 @@ fn pvc_entry(Claim { name, uid, terminating, .. }: &Claim) -> (String, String) {
 }
 
 /// Returns an object's live state together with its dry-run result.
-fn object_input(plan: &Plan, observed: &Observed, key: &ObjectKey) -> Value {
+fn object_input(plan: &Draft, observed: &Observed, key: &ObjectKey) -> Value {
     let proposal =
         observed.proposals.get(key).filter(|proposal| !is_unaltered_role_binding(plan, key, proposal));
     let object = observed.live.object(key);
@@ -101,7 +101,7 @@ fn object_input(plan: &Plan, observed: &Observed, key: &ObjectKey) -> Value {
 ///
 /// Only an administrator can dry-run a binding to a Role that does not exist yet. Such a result is not hashed, so that
 /// the Helm chart's Job gets the same digest as the administrator who reviewed the plan.
-fn is_unaltered_role_binding(plan: &Plan, key: &ObjectKey, proposal: &Proposal) -> bool {
+fn is_unaltered_role_binding(plan: &Draft, key: &ObjectKey, proposal: &Proposal) -> bool {
     if key.kind != Kind::RoleBinding {
         return false;
     }
@@ -217,9 +217,8 @@ fn cluster_identity(observed: &Observed) -> Value {
 
 /// Returns the results of the pod and PVC dry runs, as the plan shows them, and any announcement of a rollback. The
 /// response bodies are left out, because the reviewer never sees them and webhooks can make arbitrary changes to pods.
-fn approved_checks(plan: &Plan) -> Vec<Value> {
-    let is_approved = |name: &str| Check::DRY_RUNS.contains(&name) || name == Check::ROLLBACK;
-    let shown = plan.checks.iter().filter(|check| is_approved(&check.name));
+fn approved_checks(plan: &Draft, dry_runs: &[Check]) -> Vec<Value> {
+    let shown = dry_runs.iter().cloned().chain(plan.rollback.map(Rollback::to_check));
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
 }
 

@@ -4,28 +4,19 @@
 //! Changing it is a step like any other, so the reviewer sees the change and the digest covers it.
 
 use crate::{
-    desired::Desired,
-    plan::{Action, Plan, Step, Warning, WarningCode},
-    world::observed::Observed,
+    plan::{Action, Draft, Step, Warning, WarningCode},
+    world::observed::Live,
 };
 
-impl Plan {
+impl Draft {
     /// Adds a step if the journal disagrees with `require_expect`, the value in the Helm release that is being planned.
     ///
     /// The requirement is turned on in the first step and off in the last, so it also holds if the run fails halfway.
-    pub(crate) fn add_expect_requirement(
-        &mut self,
-        require_expect: bool,
-        desired: &Desired,
-        observed: &Observed,
-    ) {
+    pub(in crate::plan) fn add_expect_requirement(&mut self, require_expect: bool, live: &Live) {
         if !self.is_applicable() || self.intended.end.is_some() {
             return;
         }
-        match (
-            require_expect,
-            observed.live.journal.found().and_then(|journal| journal.expect_required_since),
-        ) {
+        match (require_expect, live.journal.found().and_then(|journal| journal.expect_required_since)) {
             (true, Some(_)) | (false, None) => return,
             (true, None) => {
                 let title = "require a reviewed plan for every Helm upgrade and rollback";
@@ -43,11 +34,6 @@ impl Plan {
                      change etcd without a review. To keep the requirement, set that value to true",
                 ));
             }
-        }
-        self.basis = super::basis::basis(self, desired, observed);
-        // An offline plan has no digest.
-        if self.digest.is_some() {
-            self.digest = Some(super::digest::Digest::of(&self.basis));
         }
     }
 }

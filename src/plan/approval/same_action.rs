@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CLUSTER_ID, LOG_FOLDER, install},
-    plan::{Action, FieldChange, Foreign, Plan, Source, Step},
+    plan::{Action, Draft, FieldChange, Foreign, Source, Step},
     value::{
         canonical::sha256,
         certificate::Writes,
@@ -47,7 +47,7 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 /// Every action and every removed member must have been approved. If the run has yet to save an approved snapshot,
 /// the plan must not skip that snapshot. A plan skips it with `--skip-snapshot`, or if a restore has no member left
 /// to take the snapshot from.
-pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
+pub fn is_left_of(run: &Run, plan: &Draft, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
         && [&plan.steps, &without_saved_checksum(run, &plan.steps)]
@@ -87,7 +87,7 @@ fn kind_and_name(key: &ObjectKey) -> String {
 ///
 /// An approval only covers a resumed run if no new entries have appeared. Entries may disappear, because a
 /// completed step may have taken those fields.
-pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
+pub fn not_ours(plan: &Draft) -> BTreeMap<String, String> {
     let set = plan.foreign.iter().map(|foreign| {
         let Foreign { key, field, manager, fingerprint, .. } = foreign;
         (

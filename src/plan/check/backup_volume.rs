@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::placement::rejection_reason;
 use crate::{
     desired::Desired,
-    plan::{Check, Intent, Outcome, Plan, Step, Warning, WarningCode, model::blocked::NOBODY_ASKED},
+    plan::{Check, Draft, Intent, Outcome, Step, Warning, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
         observed::{Live, Lookup, Node, Volume},
         rules::placement::selects_node,
@@ -18,14 +18,14 @@ use crate::{
 
 /// Returns true if the plan gets this check, and therefore needs the PVC's volume. Plans without steps and the guard's
 /// repairs do not. A `destroy` or `release` only does if it saves a snapshot.
-pub fn applies_to(plan: &Plan, desired: &Desired, intent: &Intent) -> bool {
+pub fn applies_to(plan: &Draft, desired: &Desired, intent: &Intent) -> bool {
     let uses_pvc = intent.end.is_none() || plan.steps.iter().any(Step::saves_snapshot);
     desired.stack.backup_pvc_name().is_some() && !plan.steps.is_empty() && intent.scope.is_none() && uses_pvc
 }
 
 /// Warns if no node that accepts the stack's pods can mount the backup PVC. If that is unknown, adds a check that says
 /// why.
-pub fn check(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
+pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(pvc) = desired.stack.backup_pvc_name() else { return };
     if !applies_to(plan, desired, intent) {
         return;

@@ -4,7 +4,7 @@
 use super::backup_test::is_due;
 use crate::{
     desired::{Desired, ORDINALS},
-    plan::{Blocked, Code, Plan, Warning, WarningCode},
+    plan::{Blocked, Code, Draft, Warning, WarningCode},
     world::observed::Live,
 };
 
@@ -13,7 +13,7 @@ use crate::{
 /// A missing PVC only blocks a plan that adds or changes `[backup]` and does not resume a run. Other plans get a
 /// warning, so that repairs and restores can continue. If the PVC exists, a plan that adds or changes `[backup]`
 /// warns that deleting the namespace also deletes the backups. A restore warns that the PVC will need more room.
-pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
+pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_pvc_name() else { return };
     let namespace = &desired.names.namespace;
     let is_resumed = live.journal.found().is_some_and(|journal| journal.unfinished().is_some());

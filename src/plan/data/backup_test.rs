@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{Desired, parse_applied_stack},
-    plan::{Command, Intent, Plan},
+    plan::{Command, Draft, Intent},
     value::{
         object::{Kind, Object, items},
         point::format_utc_seconds,
@@ -27,7 +27,7 @@ use crate::{
 ///
 /// The last run's `[backup]` is ignored if that run was interrupted or was a `destroy` or `release`. Any `[backup]`
 /// then counts as changed. A plan that destroys or releases the stack never tests the backup.
-pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
+pub fn is_due(desired: &Desired, live: &Live, plan: &Draft) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
     let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);

@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 use crate::{
-    plan::{Plan, Verb, Warning, WarningCode},
+    plan::{Draft, Verb, Warning, WarningCode},
     value::{
         object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, items},
         quantity::{count, join_with_and},
@@ -56,7 +56,7 @@ pub(crate) struct BackupDeletion {
     pub is_certain: bool,
 }
 
-impl Plan {
+impl Draft {
     /// Returns true if the plan shortens the retention of the backups that the stack has been making.
     pub(crate) fn shortens_retention(&self) -> bool {
         self.backup_deletion().is_some_and(|deletion| deletion.is_certain)

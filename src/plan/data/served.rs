@@ -18,7 +18,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Action, Command, Cost, Expects, Intent, Plan, Step, Warning, WarningCode, model::facts::data_folder,
+        Action, Command, Cost, Draft, Expects, Intent, Step, Warning, WarningCode, model::facts::data_folder,
     },
     value::shell::{backquoted, sanitize_untrusted},
     world::{
@@ -132,7 +132,7 @@ pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
 
 /// Describes the writes that a plan discards, as in "discards any writes that the snapshot lacks". This accompanies
 /// all advice to use `--allow-rollback`. Returns `None` if the plan does not need that flag.
-pub fn describe_discarded_writes(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -> Option<String> {
     if !plan.needs().rollback {
         return None;
     }
@@ -212,7 +212,7 @@ fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &s
 /// some keys were restored.
 ///
 /// A pending restore never starts members on the current directory, so it only gets a warning about the newer data.
-pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
     let live = &observed.live;
     if plan.intended.end.is_some() {
         return;
@@ -308,7 +308,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 
 /// Warns that this restore leaves out data that clients have used. Called when an earlier restore has left the
 /// members pointing at a data directory that may be outdated.
-fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<Warning> {
+fn omitted_data_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<Warning> {
     let journal = live.journal.found()?;
     let record = reconciled_volume_record(desired, live).ok()?;
     let started = match &plan.intended.restore.as_ref()?.source {

@@ -10,7 +10,7 @@
 use crate::{
     desired::{Desired, Names, restore_pod_past_seen_revisions},
     plan::{
-        Action, Blocked, Code, Command, Expects, Plan, Warning, WarningCode,
+        Action, Blocked, Code, Command, Draft, Expects, Warning, WarningCode,
         model::{facts::recorded_cluster, given::Given},
     },
     value::{member::Id, object::Object, put_back::Origin},
@@ -153,7 +153,7 @@ pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Obje
 
 /// Returns the number of steps after which the cluster serves the restored data. At that point, the run records which
 /// data the user chose. Returns `None` if the plan chooses no data, or if it destroys or releases the stack.
-pub fn steps_until_restored_data_is_served(plan: &Plan, names: &Names) -> Option<usize> {
+pub fn steps_until_restored_data_is_served(plan: &Draft, names: &Names) -> Option<usize> {
     let serves = |action: &Action| serves_restored_data(action, names);
     let last = plan.steps.iter().rposition(|step| step.actions.iter().any(serves));
     (plan.intended.chooses_data_to_keep() && plan.intended.end.is_none())

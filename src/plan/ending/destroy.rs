@@ -8,7 +8,7 @@
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Code, Intent, Plan, Warning, WarningCode,
+        Blocked, Code, Draft, Intent, Warning, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             served,
@@ -43,7 +43,7 @@ mod snapshot;
 pub use keeping::takes_claims_along;
 
 /// Adds the steps and warnings for destroying the stack to `plan`, or the reasons that block it.
-pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
     let without_claims;
     let observed = if desired.names.data_in_pods {
         let claims = Lookup::Found(Vec::new());
@@ -128,7 +128,7 @@ fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 
 /// Blocks the plan if a deleted object owns objects outside the stack. Garbage collection would delete those objects
 /// too.
-fn block_cascading_deletes(plan: &mut Plan, live: &Live) {
+fn block_cascading_deletes(plan: &mut Draft, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
         plan.blocked.push(Blocked::because(
@@ -156,7 +156,7 @@ fn pods_to_stop(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<us
 
 /// Resolves the names given with `--delete` to their current UIDs. The result also includes the objects that an
 /// interrupted destroy was asked to delete.
-fn resolve_delete_requests(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
+fn resolve_delete_requests(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
     let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
     let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
     for named in &intent.delete {
@@ -202,7 +202,7 @@ fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
 
 /// Selects the objects to delete, apart from PVCs and the namespace. An object is kept unless we are sure
 /// that this stack created it.
-fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
+fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deletions {
     let mut deletions = Deletions::default();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
@@ -238,7 +238,7 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
 
 /// Selects the PVCs to delete, each with its reason. A PVC is deleted if `--delete` names it. If `storage.on_destroy`
 /// is `delete`, every PVC with this cluster's data is deleted too.
-fn pvcs_to_delete(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
+fn pvcs_to_delete(plan: &Draft, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
     let deletes_by_default = desired.destroys_claims();
     let claims = live.claims.found().into_iter().flatten();
     let targets = claims.filter_map(|claim| {
@@ -256,7 +256,7 @@ fn pvcs_to_delete(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &
 }
 
 /// Returns true if the journal or the PVC's annotation shows that the PVC belongs to this cluster.
-fn holds_cluster_data(plan: &Plan, live: &Live, claim: &Claim) -> bool {
+fn holds_cluster_data(plan: &Draft, live: &Live, claim: &Claim) -> bool {
     let journal = live.journal.found();
     let is_member_pvc =
         journal.is_some_and(|journal| journal.members.values().any(|record| record.claim_uid == claim.uid));
@@ -282,7 +282,7 @@ fn kept_pvc_and_ca_names(desired: &Desired, live: &Live, deletions: &Deletions) 
 }
 
 fn warn_about_kept_objects(
-    plan: &mut Plan,
+    plan: &mut Draft,
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,

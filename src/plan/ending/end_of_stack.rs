@@ -11,7 +11,7 @@ use super::{destroy, release};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Command, Intent, Plan, check, compare,
+        Action, Blocked, Code, Command, Draft, Intent, check, compare,
         empty::empty,
         model::facts::{reported_version, running_version},
         ownership::inventory::{self, recorded_inventory, still_existing},
@@ -33,7 +33,7 @@ pub fn plan_destroy_or_release(
     observed: &Observed,
     intent: &Intent,
     now: Timestamp,
-) -> Option<Plan> {
+) -> Option<Draft> {
     let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
     if begun.is_none() && intent.end.is_none() {
         return None;
@@ -48,7 +48,7 @@ pub fn plan_destroy_or_release(
         (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
         (_, None) => {}
     }
-    Some(plan.with_basis_and_digest(desired, observed))
+    Some(plan)
 }
 
 /// Returns a plan with no steps that is blocked for the given reasons.
@@ -58,20 +58,20 @@ pub fn plan_blocked_by(
     intent: &Intent,
     reasons: Vec<Blocked>,
     now: Timestamp,
-) -> Plan {
+) -> Draft {
     let mut plan = plan_without_steps(desired, observed, now);
     plan.intended.end = intent.end;
     plan.blocked.extend(reasons);
-    plan.with_basis_and_digest(desired, observed)
+    plan
 }
 
 /// Returns a plan with no steps, after checking the permissions and the journal's inventory.
-fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
+fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) -> Draft {
     let live = &observed.live;
     let (check, missing) = check::check_permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let version = reported_version(observed).or_else(|| running_version(desired, live));
-    Plan {
+    Draft {
         // Prefer the running version to the stack file's, because it wrote the data that is kept.
         version: version.unwrap_or(desired.stack.version).to_string(),
         blocked: missing.into_iter().chain(inventory::copied_journal_blocker(desired, live)).collect(),
@@ -84,7 +84,7 @@ fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) ->
 }
 
 /// Reports an interrupted destroy or release, and how to resume or abandon it.
-fn unfinished_run_reason(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
+fn unfinished_run_reason(plan: &Draft, run: &Run, begun: Ending) -> Blocked {
     let command = Command::apply(Intent { end: Some(begun), ..Intent::default() });
     let (code, what) = match begun {
         Ending::Destroy => (Code::UnfinishedDestroy, "is being destroyed"),
@@ -107,7 +107,7 @@ fn unfinished_run_reason(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
 }
 
 /// Returns the kinds of objects that a plan deletes, and therefore needs permission to delete.
-pub fn deletes(plan: &Plan) -> BTreeSet<Kind> {
+pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let kinds = actions.flat_map(|action| match action {
         Action::Delete { key, .. } | Action::DeleteNamespace { key, .. } | Action::Orphan { key, .. } => {

@@ -8,7 +8,7 @@ use super::{destroy::pvc_key, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Change, Command, Intent, Plan, Verb, Warning, WarningCode,
+        Change, Command, Draft, Intent, Verb, Warning, WarningCode,
         data::{folders, served},
         model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Adds the steps and warnings for releasing the stack to `plan`.
-pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
+pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     let live = &observed.live;
     plan.intended = Intended { end: Some(Ending::Release), ..Intended::default() };
     let mut targets = Vec::new();

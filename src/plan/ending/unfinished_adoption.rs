@@ -11,7 +11,7 @@
 use super::back_to_helm;
 use crate::{
     desired::{Desired, Names},
-    plan::{Action, Plan, Step, Warning, WarningCode},
+    plan::{Action, Draft, Step, Warning, WarningCode},
     value::{
         certificate::Side,
         member::{Id, same_address},
@@ -30,7 +30,7 @@ pub fn has_foreign_pods(live: &Live) -> bool {
 }
 
 /// Adds the step that restores the peer URLs, and the warnings about what is left for the user to do.
-pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
+pub fn undo_adoption(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     let names = &desired.names;
     let roster = Roster::of(names, observed);
     // Old and new pods need both peer URLs to reach each other.

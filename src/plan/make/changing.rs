@@ -3,7 +3,7 @@
 
 use super::request::{Cluster, Parts, Request};
 use crate::plan::{
-    Plan, Step,
+    Draft, Step,
     actions::Inputs,
     approval::resolve,
     check::placement::{self, OldVolume},
@@ -24,7 +24,7 @@ use crate::plan::{
 
 /// Builds the plan. If `snapshot` is `Owed`, the first stage that needs a snapshot saves it, and the later stages reuse
 /// it.
-pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
+pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, intent, .. } = request;
     let live = &observed.live;
     let recorded = recorded_cluster(desired, live).map(|recorded| {
@@ -71,7 +71,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add_later_versions(&mut plan, given, after, requested_snapshot);
-    plan.with_basis_and_digest(desired, observed)
+    plan
 }
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus

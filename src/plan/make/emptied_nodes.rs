@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait, Warning, WarningCode},
+    plan::{Action, Check, Cost, Draft, Intent, Outcome, Step, Wait, Warning, WarningCode},
     value::quantity::count,
     world::{
         observed::{Live, Lookup},
@@ -36,7 +36,7 @@ struct KeptPvc<'a> {
 }
 
 /// Adds checks, warnings and costs to a plan that stops all members on autoscaled nodes.
-pub fn add_autoscaler_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
+pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(Step::stops_all_members) else { return };
     let mut kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     if !desired.stack.placement.autoscaler {
@@ -83,7 +83,7 @@ pub fn add_autoscaler_risk(plan: &mut Plan, desired: &Desired, live: &Live, inte
 /// Returns the PVCs of the members that `step` stops. Skips PVCs that the plan deletes anyway or whose node is already
 /// gone.
 fn pvcs_on_emptied_nodes<'a>(
-    plan: &Plan,
+    plan: &Draft,
     step: &Step,
     desired: &Desired,
     live: &'a Live,
@@ -107,7 +107,7 @@ fn pvcs_on_emptied_nodes<'a>(
 /// resumes a run whose snapshot was found there. Tells the user about a snapshot that cannot be relied on.
 ///
 /// A snapshot read from the members' volumes does not count, because it is only saved to the local directory.
-fn is_snapshot_safe(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> bool {
+fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let Some(store) = desired.stack.bucket_for_pods() else { return false };
     if let Some(pvc) = store.pvc_name() {
         let volume = live.backup_volume.as_ref().and_then(Lookup::found);

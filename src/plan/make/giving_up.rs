@@ -10,7 +10,7 @@
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Command, Ending, Intent, OPERATIONS, Plan, Warning, WarningCode,
+        Blocked, Code, Command, Draft, Ending, Intent, OPERATIONS, Warning, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             restore, served,
@@ -90,7 +90,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
 /// Prepends the warnings for `--abandon`, `destroy` and `release`. They say which unfinished run is discarded,
 /// whether the cluster stays down, and whether its next start would use older data. Blocked plans get none of these
 /// warnings.
-pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
     let run = observed.live.journal.found().and_then(Journal::unfinished);
     let moving = Unfinished::of(desired, observed);
     match (intent.end, run) {

@@ -5,7 +5,7 @@
 
 use crate::{
     plan::{
-        Action, Blocked, Code, Plan, Precondition, RestartReason, Step, Warning, WarningCode,
+        Action, Blocked, Code, Draft, Precondition, RestartReason, Step, Warning, WarningCode,
         actions::{Inputs, apply, with_live_membership_fields},
         compare::Comparison,
         data::snapshot::Snapshot,
@@ -25,7 +25,7 @@ use crate::{
 /// The new steps are predicted from `state`, the members' state after the existing steps. Blocks the plan if
 /// `state` is `None` or has an unhealthy member, or if the plan is incomplete, changes the number of voters or
 /// recreates an object.
-pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
+pub fn add_later_versions(plan: &mut Draft, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last() else { return };
     if !plan.is_applicable() {

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::request::{Cluster, Request};
 use crate::{
     plan::{
-        Action, Blocked, Change, Code, Expects, Fill, IssueReason, Plan, Precondition, RestartReason, Scope,
+        Action, Blocked, Change, Code, Draft, Expects, Fill, IssueReason, Precondition, RestartReason, Scope,
         Step, Verb,
         actions::{Inputs, pvc_without_spec, restart_pod},
         check,
@@ -36,7 +36,7 @@ use crate::{
 
 /// Plans the repairs in `scope`: recreating a pod, changing members, or just renewing certificates. Repairs never
 /// prune objects, so the journal's inventory stays the same.
-pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
+pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, .. } = request;
     narrow_to_scope(&mut request, scope);
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
@@ -64,8 +64,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     plan.complete &= given.intended.repairs.keys().all(|repair| scope.has(*repair));
     let Comparison { changes, blocked, unread, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
-    Plan { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
-        .with_basis_and_digest(desired, observed)
+    Draft { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
 }
 
 /// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
@@ -154,7 +153,7 @@ fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
 /// Fills in the steps and checks for a repair that involves members. The usual procedures choose the steps, while
 /// `RepairBounds` limits whether the cluster may be resized and which members may join.
 fn plan_member_repair(
-    plan: &mut Plan,
+    plan: &mut Draft,
     given: Given<'_>,
     scope: &Scope,
     inputs: &Inputs<'_>,

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Foreign, Intent, Plan, Warning, WarningCode,
+        Blocked, Draft, Foreign, Intent, Warning, WarningCode,
         actions::Inputs,
         approval::resolve::{self, Resolved},
         check,
@@ -141,9 +141,8 @@ pub struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings. The caller
-    /// must call `with_basis_and_digest` once the plan is complete.
-    pub fn into_plan(self) -> Plan {
+    /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings.
+    pub fn into_plan(self) -> Draft {
         let Parts { given, inputs, found, foreign, access, members, around } = self;
         let Given { desired, observed, roster, intended, .. } = given;
         let Moves { voters, can_lose, complete, .. } = members;
@@ -175,7 +174,7 @@ impl Parts<'_> {
         warnings.extend(check::guard::empty_volume_warning(desired, &observed.live));
         warnings.extend(check::ambient::warning(desired, &observed.live));
         changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
-        let mut plan = Plan {
+        let mut plan = Draft {
             changes,
             unchanged,
             foreign,

@@ -14,7 +14,7 @@ use super::request::{Cluster, Parts, Request};
 use crate::{
     desired::ORDINALS,
     plan::{
-        Blocked, Code, Command, Intent, Plan,
+        Blocked, Code, Command, Draft, Intent,
         actions::Inputs,
         compare::Comparison,
         data::{
@@ -40,7 +40,7 @@ use crate::{
 };
 
 /// Plans the switch to the data in `restored`. Changes to users and roles are left to the next plan.
-pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
+pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id_after_restore(&observed.live, restored);
     let given = request.given(Cluster { bootstrapped: false, recorded, restore: Some(restored) });
@@ -76,7 +76,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     plan.saved = restore::reusable_snapshot(given).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
-    plan.with_basis_and_digest(desired, observed)
+    plan
 }
 
 /// Returns the restore's membership changes and their warnings. The current members' health is not checked, because

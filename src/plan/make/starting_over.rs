@@ -19,7 +19,7 @@ use super::{changing, request::Request};
 use crate::{
     desired::{Desired, with_replicas},
     plan::{
-        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait, Warning,
+        Action, Blocked, Code, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait, Warning,
         WarningCode,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
@@ -88,7 +88,13 @@ pub fn requested_recovery(
 }
 
 /// Plans a new stack with the keys from `source`, and prepends the steps that save and remove the old cluster.
-pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
+pub fn plan(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    source: Source,
+    now: Timestamp,
+) -> Draft {
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
     let emptied = state_without_old_cluster(desired, observed);
@@ -113,7 +119,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();
-    plan.with_basis_and_digest(desired, observed)
+    plan
 }
 
 const KEYS_ONLY_WARNING: &str = "only keys are recovered, up to 256 MiB. Leases are lost, as are users \

@@ -3,10 +3,9 @@
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::plan;
 use crate::{
     desired::{Desired, desired},
-    plan::{Check, Ending, Intent, Outcome, Plan, action_hashes, predict, reads, settle},
+    plan::{Check, Ending, Intent, Outcome, Plan, PlanInputs, action_hashes, plan, predict, reads, settle},
     stack::parse_and_check,
     world::{
         observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
@@ -65,7 +64,7 @@ impl Scene {
     }
 
     fn plan(&self) -> Plan {
-        plan(&self.desired, &self.observed, &self.intent, Timestamp::UNIX_EPOCH)
+        plan(PlanInputs::new(&self.desired, &self.observed, &self.intent, Timestamp::UNIX_EPOCH))
     }
 
     fn needs(&self, read: reads::Read) -> bool {
@@ -106,7 +105,7 @@ fn destroy_is_blocked_if_the_final_snapshot_is_gone_or_cannot_be_read() {
         let mut scene = Scene::second_destroy();
         scene.observed.live.has_snapshot = false;
         scene.observed.live.saved_snapshot = Some(found);
-        let help = scene.plan().blocked.pop().unwrap().help.unwrap();
+        let help = scene.plan().into_draft().blocked.pop().unwrap().help.unwrap();
         assert!(help.contains(reason) && help.ends_with("`--skip-snapshot`"), "{help}");
         scene.intent.skip_snapshot = true;
         assert!(scene.plan().is_applicable());

@@ -1,7 +1,7 @@
 //! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
 
 use crate::{
-    plan::{Blocked, Code, Plan, Warning, WarningCode},
+    plan::{Blocked, Code, Draft, Warning, WarningCode},
     world::{
         observed::{Mixup, journal::Restored},
         roster::Roster,
@@ -10,7 +10,7 @@ use crate::{
 
 /// Blocks the plan unless it replaces each affected member, restores the cluster or destroys or releases the stack.
 /// Otherwise a restart could let such a member serve the wrong data again.
-pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
+pub fn check(plan: &mut Draft, roster: &Roster<'_>) {
     let intended = &plan.intended;
     let mut reasons = Vec::new();
     for known in roster.members() {

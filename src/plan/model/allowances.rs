@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    plan::{Consent, Plan, needed},
+    plan::{Consent, Draft, needed},
     value::object::Named,
 };
 
@@ -56,7 +56,7 @@ impl<T: Ord + Clone> Which<T> {
 
 impl Allowances {
     /// Returns the allowances that the plan needs but the user has not given.
-    pub fn missing(&self, plan: &Plan) -> Consent {
+    pub fn missing(&self, plan: &Draft) -> Consent {
         let mut missing = needed(plan);
         missing.data_loss.retain(|claim| !self.data_loss.allows(claim));
         missing.at_risk.retain(|claim| !self.data_loss.allows(claim));
@@ -69,7 +69,7 @@ impl Allowances {
     }
 
     /// Returns the PVCs and other objects that the user named but the plan does not delete.
-    pub fn beside_the_plan(&self, plan: &Plan) -> (Vec<String>, Vec<Named>) {
+    pub fn beside_the_plan(&self, plan: &Draft) -> (Vec<String>, Vec<Named>) {
         let mut needs = plan.needs();
         needs.data_loss.extend(plan.pvcs_on_emptied_nodes());
         (

@@ -156,8 +156,6 @@ impl Check {
     pub(crate) const QUORUM: &str = "quorum";
     /// The name of the check that the members' pods can be scheduled.
     pub(crate) const NODES: &str = "nodes";
-    /// The check that a new pod template could be rolled back. A plan only has this check if it passes.
-    pub(crate) const ROLLBACK: &str = "rollback";
     /// The name of the check that a pod can mount the PVC in `backup.claim`.
     pub(crate) const BACKUP_PVC: &str = "backup_pvc";
     /// The name of the check that an earlier run's snapshot still exists. A plan only has it while that is unknown.

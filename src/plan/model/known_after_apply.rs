@@ -4,13 +4,13 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CLUSTER_ID, install},
-    plan::{Action, Fill, Plan},
+    plan::{Action, Draft, Fill},
     value::object::ObjectKey,
 };
 
 /// Returns a JSON mask shaped like the object, with `true` for each field whose value is generated during the
 /// apply.
-pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
+pub fn unknown(plan: &Draft, key: &ObjectKey) -> Value {
     let mut unknown = json!({});
     for action in plan.steps.iter().flat_map(|step| &step.actions) {
         match action {

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    plan::{Action, Cost, Plan, Step, Tally, Verb},
+    plan::{Action, Cost, Draft, Step, Tally, Verb},
     value::object::{Kind, Named},
     world::observed::journal::Ending,
 };
@@ -45,7 +45,7 @@ pub struct Consent {
 }
 
 /// Returns the allowances needed to apply the plan, in step order.
-pub fn needed(plan: &Plan) -> Consent {
+pub fn needed(plan: &Draft) -> Consent {
     let mut needed = Consent::default();
     for cost in plan.steps.iter().flat_map(|step| &step.costs) {
         match cost {
@@ -104,7 +104,7 @@ pub struct Counts {
     pub delete: usize,
 }
 
-impl Plan {
+impl Draft {
     /// Counts objects by what happens to them.
     pub fn counts(&self) -> Counts {
         Counts {
@@ -163,15 +163,6 @@ impl Plan {
     /// to a bucket.
     pub(crate) fn relies_on_bucket(&self) -> bool {
         !self.pvcs_on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
-    }
-
-    /// Updates the costs for a snapshot that is saved to a local directory instead of the stack's bucket.
-    pub(crate) fn update_costs_for_local_snapshot(&mut self) {
-        for cost in self.steps.iter_mut().flat_map(|step| &mut step.costs) {
-            if let Cost::EmptiedNode { in_bucket, .. } = cost {
-                *in_bucket = false;
-            }
-        }
     }
 
     /// Returns the members that restart, ordered by their first restart.

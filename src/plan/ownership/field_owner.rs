@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::adopt;
 use crate::{
     desired::CERTIFICATE_KEYS,
-    plan::{Action, Blocked, Code, Contested, Fact, Plan, model::given::Given},
+    plan::{Action, Blocked, Code, Contested, Draft, Fact, model::given::Given},
     value::{
         field::{self, Owned, Owner, Path},
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
@@ -36,7 +36,7 @@ pub fn fields_to_take(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<
 }
 
 /// Returns the fields of an object that a plan takes from other managers, by force-applying or removing them.
-pub fn forces(plan: &Plan, key: &ObjectKey) -> BTreeSet<Conflict> {
+pub fn forces(plan: &Draft, key: &ObjectKey) -> BTreeSet<Conflict> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let taken = actions.flat_map(|action| match action {
         Action::Apply { object, take, .. } | Action::Issue { object, take, .. } if object.key == *key => {

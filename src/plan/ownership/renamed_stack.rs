@@ -36,6 +36,11 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     })
 }
 
+/// Returns true if [`renamed`] needs to know which stacks have a stack file.
+pub(crate) fn may_be_renamed(desired: &Desired, live: &Live) -> bool {
+    is_new(desired, live) && !live.neighbours.stacks.is_empty()
+}
+
 /// Returns true if the stack has neither a StatefulSet nor a PVC.
 pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)

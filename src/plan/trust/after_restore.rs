@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Action, Plan, Warning, WarningCode},
+    plan::{Action, Draft, Warning, WarningCode},
     value::{access::Change, shell::backquoted},
     world::observed::{Intended, Members, Observed, journal::Source},
 };
@@ -46,7 +46,7 @@ pub fn client_restart_warning(
 /// Returns true if the only remaining work of a restore is to make users and roles match the stack file.
 ///
 /// The original plan announced this work, but could not list the steps without knowing the snapshot's users.
-pub fn only_sets_users(remaining: &Plan) -> bool {
+pub fn only_sets_users(remaining: &Draft) -> bool {
     let sets_user = |action: &Action| {
         matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable)
             || matches!(action, Action::Bind { .. })

@@ -11,7 +11,7 @@ use super::{applications, rotation};
 use crate::{
     desired::{Desired, bindings::binding_for_annotated_copy},
     plan::{
-        Action, Blocked, Change, Code, Cost, Plan, Step, Verb, Warning, WarningCode,
+        Action, Blocked, Change, Code, Cost, Draft, Step, Verb, Warning, WarningCode,
         model::facts::certificate_in,
     },
     value::{
@@ -104,7 +104,7 @@ pub fn can_recover_password(desired: &Desired, live: &Live, secret: &str) -> Opt
 }
 
 /// Adds the actions that write or empty bindings. Call this after all other steps have been planned.
-pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
+pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
     let mut first = steps_to_empty_secret_copies(
         plan,
         bindings_from_secret_annotations(desired, live).filter(|old| !is_wanted(desired, old)),
@@ -191,7 +191,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
 }
 
 /// Extends a guard's repair plan to update the binding of each certificate that it renews.
-pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
+pub fn add_to_repair(plan: &mut Draft, desired: &Desired, live: &Live) {
     for (_, binding) in desired.bindings() {
         if require_writable(&binding, live).is_ok_and(|bound| !lacks_password(&binding, &bound, live)) {
             insert_after_issuing(plan, &binding, vec![bind_action(&binding, Binds::Renewal)]);
@@ -201,7 +201,7 @@ pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
 
 /// Extends a `destroy` plan to empty the copied Secrets. This happens before the originals are deleted, because
 /// only the originals record where the copies are.
-pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
+pub fn add_to_destroy(plan: &mut Draft, desired: &Desired, live: &Live) {
     let deletes_secret =
         |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
     let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
@@ -224,7 +224,7 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
 }
 
 fn steps_to_empty_secret_copies(
-    plan: &mut Plan,
+    plan: &mut Draft,
     old: impl Iterator<Item = Binding>,
     live: &Live,
 ) -> Vec<Step> {
@@ -258,7 +258,7 @@ fn steps_to_empty_secret_copies(
 ///
 /// Also removes the expected Secret version from the actions that set this password, so that they use whichever
 /// version exists when they run.
-fn prepare_generated_password(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> bool {
+fn prepare_generated_password(plan: &mut Draft, desired: &Desired, live: &Live, secret: &str) -> bool {
     let mut is_set = false;
     for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::ChangeAuth { change, password } = action
@@ -283,7 +283,7 @@ fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
 
 /// Inserts `due` after the first action that issues the binding's certificate. If later steps reissue the certificate,
 /// inserts a binding update there too. Returns true if anything was inserted.
-fn insert_after_issuing(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
+fn insert_after_issuing(plan: &mut Draft, binding: &Binding, mut due: Vec<Action>) -> bool {
     let mut was_inserted = false;
     for step in &mut plan.steps {
         if let Some(at) = step.actions.iter().position(|action| issues_original_certificate(action, binding))
@@ -306,7 +306,7 @@ fn bind_action(binding: &Binding, binds: Binds) -> Action {
     Action::Bind { binding: binding.clone(), binds }
 }
 
-fn add_change_note(plan: &mut Plan, Binding { object, .. }: &Binding, verb: Verb, note: String) {
+fn add_change_note(plan: &mut Draft, Binding { object, .. }: &Binding, verb: Verb, note: String) {
     plan.unchanged.retain(|key| *key != object.key);
     if let Some(change) = plan.changes.iter_mut().find(|change| change.key == object.key) {
         return change.notes.push(note);
@@ -333,7 +333,7 @@ fn describe_access(desired: &Desired, user: &str) -> String {
 }
 
 fn premature_ca_retirement(
-    plan: &Plan,
+    plan: &Draft,
     desired: &Desired,
     live: &Live,
     binding: &Binding,

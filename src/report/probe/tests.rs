@@ -4,7 +4,7 @@ use super::*;
 use crate::{
     desired::probe::pod,
     engine::{observe::Planned, stack_file::StackFile},
-    plan::{Against, Intent},
+    plan::{Against, Caller, Intent, PlanInputs},
     report::status,
     value::{binding::Bound, member::Alarm, vitals::Vitals},
     world::{
@@ -38,6 +38,7 @@ fn plan_quickstart_with(more: &str) -> Planned {
     StackFile::of("stack.toml", &text).unwrap().plan_offline(
         recording.observed(),
         &Intent::default(),
+        Caller::default(),
         NOW,
         against,
     )
@@ -331,7 +332,7 @@ fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network()
     let edit = json!({ "manager": "kubectl-replace", "operation": "Update", "fieldsV1": fields });
     set.body["metadata"]["managedFields"].as_array_mut().unwrap().push(edit);
     observed.proposals = crate::plan::predict(desired, &observed.live, &Intent::default());
-    *plan = crate::plan::plan(desired, observed, &Intent::default(), NOW);
+    *plan = crate::plan::plan(PlanInputs::new(desired, observed, &Intent::default(), NOW));
 
     assert_eq!(with_probe_in_shop(&planned, |probing| probing.status.remedy.clone()), None);
     let next = diagnose_for_stack(&planned, &[DROPPED; 4]).next;

@@ -145,7 +145,7 @@ impl Person {
             if refused.contains(&next) || refused.len() > MOST {
                 return Err(format!("the advice goes in a circle: {help}"));
             }
-            blocked = reader.world.plan_with(&next).blocked;
+            blocked = reader.world.plan_with(&next).into_draft().blocked;
             refused.push(next);
         }
         Ok(())

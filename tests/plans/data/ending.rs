@@ -274,7 +274,7 @@ fn destroy_does_not_restart_members_for_a_snapshot_if_a_pvc_was_recreated() {
         (world.claims()[1].uid, world.claims()[1].cluster_id) = ("new".into(), None);
         world.plan()
     };
-    let blocked = plan(DELETES_DATA).blocked;
+    let blocked = plan(DELETES_DATA).into_draft().blocked;
     assert!(
         blocked.iter().any(|stop| stop.help.as_ref().is_some_and(|help| help.contains("--replace orders-1")))
     );
@@ -333,7 +333,7 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
 
     world.live.has_snapshot = false;
     let help = |world: &World| {
-        let blocked = world.plan().blocked;
+        let blocked = world.plan().into_draft().blocked;
         assert_eq!(blocked.len(), 1, "{blocked:?}");
         assert_eq!(
             blocked[0].reason,
@@ -591,7 +591,7 @@ fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_
     let told = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
                 Deployment.apps";
     assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
-    let digest = plan.digest;
+    let digest = plan.digest.clone();
     world.live.neighbours = Neighbours::default();
     assert_eq!(world.plan().digest, digest, "they come and go");
 }
@@ -606,8 +606,8 @@ fn destroying_or_releasing_an_absent_stack_has_no_changes() {
 
 #[test]
 fn destroy_and_its_delete_flags_change_the_plan_digest() {
-    let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().digest;
-    let apply = World::founded().plan().digest;
+    let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().into_draft().digest;
+    let apply = World::founded().plan().into_draft().digest;
     let (destroy, claim) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
     assert!(apply != destroy && destroy != claim && apply != claim);
 }

@@ -44,7 +44,7 @@ fn plan_digest_covers_the_options_and_both_revisions_of_a_prefix_restore() {
     let (plan, digest) = (asking("").plan(), |change: fn(&mut World)| {
         let mut world = asking("");
         change(&mut world);
-        world.plan().digest
+        world.plan().into_draft().digest
     });
     valid(&plan);
     assert!(!plan.needs().rollback && titles(&plan)[1].starts_with("put back 1 key under `/app/`"));
@@ -88,7 +88,7 @@ fn prefix_restore_is_blocked_without_quorum_or_before_etcd_3_5_18() {
 #[test]
 fn resumed_prefix_restore_suggests_the_saved_snapshot_if_the_revision_was_compacted() {
     let mut world = asking("");
-    world.journal().run = Some(run(world.plan().intended, saved()));
+    world.journal().run = Some(run(world.plan().into_draft().intended, saved()));
     world.intent = Intent::default();
     world.live.keys = Some(Err(NotCompared::Compacted { oldest: 8, log: None }));
     let help = format!("--restore {}@7 --prefix /app/ --abandon`", saved().expect("one").path);

@@ -2,7 +2,7 @@
 //! and `--restore` saves their data before it stops them.
 
 use etcdctl_stack::{
-    plan::{Plan, Restore, action_hashes, is_left_of},
+    plan::{Plan, PlanInputs, Restore, action_hashes, is_left_of},
     report::run_summary,
     value::{
         certificate::Side,
@@ -119,7 +119,7 @@ fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
         world.body(&set)["spec"]["replicas"] = 0.into();
         let stopping = world.plan();
         assert!(titles(&stopping)[0].starts_with("stop "), "{:?}", titles(&stopping));
-        assert_eq!(stopping.saved.map(|saved| saved.path).as_deref(), Some("last.db"));
+        assert_eq!(stopping.saved.clone().map(|saved| saved.path).as_deref(), Some("last.db"));
     }
 }
 
@@ -130,7 +130,7 @@ fn abandoning_a_restore_points_to_the_snapshot_saved_from_the_last_survivor() {
     saved_by_a_restore(&mut world);
     losing(&mut world, &[0]);
     (world.intent.restore, world.intent.abandon) = (None, true);
-    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    let help: String = world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
     assert!(help.contains("`last.db`") && !help.contains("resume"), "{help}");
 }
 
@@ -204,7 +204,7 @@ fn recover_is_suggested_when_a_survivor_with_password_auth_does_not_respond() {
     losing(&mut world, &[0, 1]);
     world.pods()[2].plain = [Side::Client].into();
     world.members = Members::Failed("no answer within the deadline".into());
-    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    let help: String = world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
     assert!(help.contains("keep the PVC of orders-2") && help.contains("--recover"), "{help}");
 }
 
@@ -238,7 +238,8 @@ fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data()
     assert!(titles(&world.plan())[0].starts_with("stop "));
     world.status("orders-2").revision = 9000;
     // Not compared with an offline plan: a recording holds no revisions.
-    let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+    let plan =
+        etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
     assert!(titles(&plan)[0].starts_with("save a snapshot of orders-2"));
 }
 

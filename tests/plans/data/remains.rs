@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::plan_file::Saved,
-    plan::{Remedy, Restore, plan, remedy},
+    plan::{PlanInputs, Remedy, Restore, plan, remedy},
     report::status::{self, State},
     value::{certificate::Side, member::Id},
     world::{
@@ -219,7 +219,8 @@ fn restore_bumps_the_revision_past_every_known_backup() {
     has_snapshot(&mut world, Id(7), 2_000_000_125);
     world.live.snapshots.found[0].path = "/backups/later.db".into();
     // `World::plan` expects the same from a recording, which has no backups.
-    let steps = plan(&world.desired, &world.observed(), &world.intent, NOW).steps;
+    let steps =
+        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW)).into_draft().steps;
     assert!(format!("{steps:?}").contains("--bump-revision=3000000000"));
 }
 

@@ -85,7 +85,7 @@ fn restore_plan_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
             bytes: 9,
             contents: Default::default(),
         });
-        world.plan().digest
+        world.plan().into_draft().digest
     };
     assert_eq!(digest("/a/one.db", "5a"), digest("/b/one.db", "5a"));
     assert_ne!(digest("/a/one.db", "5a"), digest("/a/one.db", "5b"));

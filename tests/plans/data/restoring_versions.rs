@@ -30,8 +30,8 @@ fn begin(world: &mut World) -> Intended {
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     world.journal().run = Some(crate::harness::records::run(plan.intended.clone(), None));
-    world.journal().version = Some(plan.version);
-    plan.intended
+    world.journal().version = Some(plan.version.clone());
+    plan.intended.clone()
 }
 
 /// Requests a restore after these members have lost their volumes, and with them the quorum.
@@ -73,7 +73,7 @@ fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = snapshot();
-        let run = crate::harness::records::run(world.plan().intended, None);
+        let run = crate::harness::records::run(world.plan().into_draft().intended, None);
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
         journal.folder = Some("default.etcd".into());

@@ -5,7 +5,7 @@
 
 use etcdctl_stack::{
     desired::Desired,
-    plan::{Against, Intent, Plan, Restore, in_its_folder, offline, predict},
+    plan::{Against, Intent, Plan, PlanInputs, Restore, in_its_folder, plan, predict},
     world::{
         observed::{Journal, Lookup},
         recording::Recording,
@@ -35,7 +35,7 @@ fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) 
     observed.live = in_its_folder(&desired(), observed.live);
     observed.proposals = predict(&desired(), &observed.live, intent);
     let against = Against { file: "orders.json".into(), applied_at: None };
-    offline(&desired(), &observed, intent, NOW, against)
+    plan(PlanInputs { against: Some(&against), ..PlanInputs::new(&desired(), &observed, intent, NOW) })
 }
 
 #[track_caller]

@@ -8,7 +8,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
     },
-    plan::{self, Allowances, Intent, Plan},
+    plan::{self, Allowances, Intent, Plan, PlanInputs},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -107,7 +107,8 @@ fn comment_on_a_new_stack_shows_where_backups_go_and_what_pods_can_access() {
         keep = 1
         "#,
     );
-    let text = comment(plan::plan(&desired, &worlds::empty(&desired), &Intent::default(), NOW));
+    let text =
+        comment(plan::plan(PlanInputs::new(&desired, &worlds::empty(&desired), &Intent::default(), NOW)));
     let (table, folded) = text.split_once("<details>").expect("the changes are folded");
     for part in ["theirs.example", "keeping 1", "0.0.0.0/0"] {
         assert!(table.contains(part), "{part}: {table}");

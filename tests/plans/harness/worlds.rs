@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::stored::recorded;
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, SecretRequest, desired},
-    plan::{Action, Intent, Plan, Step, adoptions, plan, questions, settle},
+    plan::{Action, Intent, Plan, PlanInputs, Step, adoptions, plan, questions, settle},
     stack::parse_and_check,
     value::{
         certificate::{Authority, Facts, Handshake, Side, Usage},
@@ -151,7 +151,7 @@ impl World {
     }
 
     pub fn plan(&self) -> Plan {
-        let plan = plan(&self.desired, &self.observed(), &self.intent, NOW);
+        let plan = plan(PlanInputs::new(&self.desired, &self.observed(), &self.intent, NOW));
         told::valid(&plan);
         allowances::cover_every_deleted_pvc(&plan);
         // A recording has no keys, and nothing that a kubelet has measured.

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::Restore,
+    plan::{PlanInputs, Restore},
     report::status,
     value::{
         member::Alarm,
@@ -202,7 +202,8 @@ fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
         let stack = "go.etcd.io/bbolt.(*DB).grow(0x1)\n\tgo.etcd.io/bbolt@v1.4.3/db.go:1 +0x1";
         crashing(&mut world, 1, 3, stack).log =
             Some(logged("error", "growing db size failed", Some(refusal)));
-        let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+        let plan =
+            etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
         assert!(!reasons(&plan).iter().any(|(code, _)| *code == "plan::member_lost"), "{refusal}");
     }
 }

@@ -1,7 +1,7 @@
 //! Plans that bootstrap a new cluster, and the conditions that block a bootstrap.
 
 use etcdctl_stack::{
-    plan::{Intent, plan},
+    plan::{Intent, PlanInputs, plan},
     world::observed::{Claim, Journal, Lookup, Members, Proposal, Unread, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
@@ -15,7 +15,7 @@ use crate::harness::{
 #[test]
 fn new_cluster_bootstraps_one_member_and_adds_the_rest_as_learners() {
     let desired = stack("[cluster]\nmembers = 2\n");
-    let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
+    let plan = plan(PlanInputs::new(&desired, &empty(&desired), &Intent::default(), NOW));
     assert_eq!(
         titles(&plan),
         [
@@ -40,20 +40,25 @@ fn new_cluster_bootstraps_one_member_and_adds_the_rest_as_learners() {
 #[test]
 fn plan_digest_depends_on_the_stack_file_but_not_the_time() {
     let desired = stack("");
-    let one = plan(&desired, &empty(&desired), &Intent::default(), NOW);
-    let later = plan(&desired, &empty(&desired), &Intent::default(), Timestamp::constant(1_800_000_600, 0));
+    let one = plan(PlanInputs::new(&desired, &empty(&desired), &Intent::default(), NOW));
+    let later = plan(PlanInputs::new(
+        &desired,
+        &empty(&desired),
+        &Intent::default(),
+        Timestamp::constant(1_800_000_600, 0),
+    ));
     assert_eq!(one, later);
     let other = stack("labels = { team = \"db\" }\n");
-    assert_ne!(plan(&other, &empty(&other), &Intent::default(), NOW).digest, one.digest);
+    assert_ne!(plan(PlanInputs::new(&other, &empty(&other), &Intent::default(), NOW)).digest, one.digest);
 }
 
 #[test]
 fn plan_digest_ignores_the_kubeconfig_context_name() {
     let desired = stack("");
     let mut observed = empty(&desired);
-    let here = plan(&desired, &observed, &Intent::default(), NOW).digest;
+    let here = plan(PlanInputs::new(&desired, &observed, &Intent::default(), NOW)).into_draft().digest;
     observed.live.target.context = "in-cluster".into();
-    assert_eq!(plan(&desired, &observed, &Intent::default(), NOW).digest, here);
+    assert_eq!(plan(PlanInputs::new(&desired, &observed, &Intent::default(), NOW)).digest, here);
 }
 
 /// A claim during the bootstrap, before the cluster ID is known.
@@ -139,7 +144,7 @@ fn missing_namespace_blocks_the_plan_if_the_stack_may_not_create_it() {
     let desired = stack("create_namespace = false\n");
     let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false";
     assert_eq!(
-        reasons(&plan(&desired, &empty(&desired), &Intent::default(), NOW)),
+        reasons(&plan(PlanInputs::new(&desired, &empty(&desired), &Intent::default(), NOW))),
         [("plan::namespace_missing", reason)]
     );
     let mut world = World::with_namespace();
@@ -216,13 +221,13 @@ fn unreadable_journal_is_not_treated_as_absent() {
     world.live.journal = Lookup::Failed("forbidden".into());
     let plan = world.plan();
     assert_eq!(plan.unread, [Unread::read("the journal", "forbidden")]);
-    assert_eq!((plan.digest, plan.voters.after), (None, 0));
+    assert_eq!((plan.digest.clone(), plan.voters.after), (None, 0));
 }
 
 #[test]
 fn too_few_nodes_are_a_warning_because_an_autoscaler_may_add_some() {
     let desired = stack("[cluster]\nmembers = 5\n");
-    let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
+    let plan = plan(PlanInputs::new(&desired, &empty(&desired), &Intent::default(), NOW));
     let [warning] = &plan.warning_texts()[..] else { panic!("{:?}", plan.warnings) };
     assert!(
         warning.starts_with("3 of 3 nodes accept pods, but 5 members each need their own node: unless"),

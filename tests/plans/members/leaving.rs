@@ -326,7 +326,7 @@ fn plan_digest_covers_the_uid_of_a_pvc_to_delete() {
         let mut old = claim(&world.desired, 3);
         old.uid = uid.into();
         world.claims().push(old);
-        world.plan().digest
+        world.plan().into_draft().digest
     };
     assert_ne!(with("a"), with("b"));
 }
@@ -346,7 +346,7 @@ fn alarm_blocks_a_scale_down_unless_the_corrupt_member_is_being_removed() {
     let alarm = |id: u64, name: &str| Alarm { member_id: Id(id), name: name.into() };
     world.reading().alarms = vec![alarm(0xa4, "CORRUPT")];
     assert!(world.plan().is_applicable(), "{:?}", reasons(&world.plan()));
-    assert_eq!(world.plan().etcd.map(|etcd| etcd.healthy.len()), Some(4));
+    assert_eq!(world.plan().into_draft().etcd.map(|etcd| etcd.healthy.len()), Some(4));
     for (alarm, reason, help) in [
         (alarm(0xa1, "CORRUPT"), "CORRUPT on orders-1", "`etcdctl-stack apply FILE --replace orders-1`"),
         (alarm(0xa1, "9"), "9 on orders-1", "fix the cause"),

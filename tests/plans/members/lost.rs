@@ -153,7 +153,7 @@ fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
 fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_members() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
-    let help = world.plan().blocked.remove(0).help.expect("a way out");
+    let help = world.plan().into_draft().blocked.remove(0).help.expect("a way out");
     assert!(help.contains("--adopt-restored") && !help.contains("--replace"), "{help}");
     world.intent.adopt_restored = true;
     assert_eq!(world.plan().intended.adopt.len(), 3, "the run has to record that this data was chosen");

@@ -285,7 +285,7 @@ fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
     world.members = Members::Failed("connection refused".into());
     let plan = world.plan();
     assert_eq!(plan.unread, [Unread::members("connection refused")]);
-    assert_eq!((plan.digest, plan.steps.len()), (None, 0));
+    assert_eq!((plan.digest.clone(), plan.steps.len()), (None, 0));
 }
 
 #[test]

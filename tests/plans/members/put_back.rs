@@ -204,7 +204,7 @@ fn plan_digest_covers_restarts_but_ignores_unrelated_controller_revisions() {
     let digest = |change: Change<'_>| {
         let mut world = edited();
         change(&mut world);
-        world.plan().digest
+        world.plan().into_draft().digest
     };
     let approved = digest(&|_| {});
     let other = digest(&|world| {

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::render::{self, About, Hint},
-    plan::{Allowances, Change, Confidence, Digest, Plan, Verb},
+    plan::{Allowances, Change, Confidence, Digest, Draft, Plan, Verb},
     report::in_numbers,
     value::vitals::Vitals,
     world::observed::Permission,
@@ -11,9 +11,12 @@ use etcdctl_stack::{
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::harness::{
-    told,
-    worlds::{World, reasons},
+use crate::{
+    drafts::finished,
+    harness::{
+        told,
+        worlds::{World, reasons},
+    },
 };
 
 /// The changes to each object that differs, field by field.
@@ -101,7 +104,7 @@ fn scale_down_plan_text_matches_the_golden_file() {
         (0..30).map(|n| Permission { resource: format!("kind{n}"), ..first.clone() }).collect();
     let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
-    let plan = Plan { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan() };
+    let plan = finished(&Draft { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan().into_draft() });
     let hint = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
     let text = told::text(&plan, about, Some(hint), 100);
     assert!(include_str!("smaller.txt").contains(text.trim_end()), "not in smaller.txt:\n{text}");

@@ -158,7 +158,7 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     let mut world = World::wanting(QUOTA);
     world.members = Members::Failed("the operator's Secret may not be read".into());
     let plan = world.plan();
-    assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest), (1, 0, None));
+    assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest.clone()), (1, 0, None));
 }
 
 /// Gives these members a newer pod from another template, which is Ready but does not answer.

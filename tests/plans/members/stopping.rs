@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::plan_file::Saved,
-    plan::{Outcome, Plan, Remedy, plan},
+    plan::{Outcome, Plan, PlanInputs, Remedy, plan},
     report::status::{self, ClusterStatus, State},
     value::{
         certificate::{Refused, Side},
@@ -27,7 +27,7 @@ const HOLD: &str = "example.com/hold";
 
 /// Links and dry-runs are in no recording, so these plans are not compared with one.
 fn planned(world: &World) -> Plan {
-    plan(&world.desired, &world.observed(), &world.intent, NOW)
+    plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
 }
 
 fn status(world: &World) -> ClusterStatus {
@@ -220,7 +220,7 @@ fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer
 #[test]
 fn suggested_resume_command_includes_the_required_allowances() {
     let mut world = replacing(World::founded(), "orders-1");
-    let intended = planned(&world).intended;
+    let intended = planned(&world).into_draft().intended;
     world.intent = Default::default();
     world.journal().run = Some(run(intended, None));
     let Some(Remedy::Apply { flags, .. }) = status(&world).remedy else { panic!("no advice") };
@@ -341,6 +341,6 @@ fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
     let mut world = World::founded();
     let said = world.handshakes.get_mut("orders-1").and_then(|said| said.get_mut(&Side::Client));
     said.expect("a handshake").refused = Some(Refused::Authority);
-    assert_eq!(planned(&world).etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);
+    assert_eq!(planned(&world).into_draft().etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);
     assert_eq!(status(&world).voters_up, Some(2));
 }

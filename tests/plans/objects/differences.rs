@@ -110,7 +110,7 @@ fn missing_permission_blocks_only_a_plan_with_changes() {
     // Without anything to apply, no permissions are needed.
     assert_eq!(world.plan().blocked, Vec::new());
     world.intent.restart = true;
-    let blocked = world.plan().blocked;
+    let blocked = world.plan().into_draft().blocked;
     assert_eq!((blocked.len(), blocked[0].code.as_str()), (1, "plan::missing_rights"), "{blocked:?}");
     assert!(blocked[0].reason.starts_with("1 of 2 permissions is missing: get nodes"), "{blocked:?}");
 }
@@ -139,7 +139,7 @@ fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
         let plan = world.plan();
         let unread: Vec<String> = plan.unread.iter().map(ToString::to_string).collect();
         assert_eq!(unread, [format!("{words}: forbidden")]);
-        assert_eq!((plan.digest, plan.voters.after), (None, 3));
+        assert_eq!((plan.digest.clone(), plan.voters.after), (None, 3));
     }
 }
 

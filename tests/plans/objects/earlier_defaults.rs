@@ -5,8 +5,8 @@
 //! this with recordings from real releases.
 
 use etcdctl_stack::{
-    engine::observe::{Planned, from_recording},
-    plan::{Against, Plan, drift, settle},
+    engine::{observe::Planned, stack_file::StackFile},
+    plan::{Against, Caller, Plan, drift, settle},
     report::status,
     world::observed::{Intended, Members},
 };
@@ -16,7 +16,7 @@ use crate::{
     harness::{
         records::{run, snapshot},
         warnings::WarningTexts,
-        worlds::{NOW, TEMPLATE, World, codes, reasons, stack, titles},
+        worlds::{NOW, TEMPLATE, World, codes, reasons, stack, stack_file, titles},
     },
     members::in_pods::founded_with,
     objects::quotas,
@@ -65,7 +65,8 @@ fn planned(world: &World, rest: &str) -> Planned {
         }
     }
     let against = Against { file: "orders.json".into(), applied_at: None };
-    from_recording(&stack(rest).stack, observed, &world.intent, NOW, against)
+    let file = StackFile::of("FILE", &stack_file(rest)).expect("a valid stack file");
+    file.plan_offline(observed, &world.intent, Caller::default(), NOW, against)
 }
 
 fn waits(plan: &Plan) -> bool {

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     desired::restore_pod,
-    plan::plan,
+    plan::{PlanInputs, plan},
     world::observed::{Lookup, Proposal},
 };
 use serde_json::json;
@@ -128,7 +128,7 @@ fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
         let ingress = json!([{ "ports": [{ "port": open_port }] }]);
         let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
         world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
-        plan(&world.desired, &world.observed(), &world.intent, NOW)
+        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
             .warning_texts()
             .concat()
             .contains("port 15008")
@@ -148,7 +148,7 @@ fn plan_warns_until_the_probes_of_ambient_mode_may_reach_the_metrics_port() {
         let ingress = json!([{ "ports": [{ "port": 15008 }] }]);
         let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
         world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
-        plan(&world.desired, &world.observed(), &world.intent, NOW)
+        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
             .warning_texts()
             .concat()
             .contains("169.254.7.127")

@@ -116,7 +116,7 @@ fn inventory_drops_deleted_or_recreated_objects_but_keeps_unreadable_ones() {
 #[test]
 fn plan_digest_covers_the_uid_of_a_secret_to_prune() {
     let (mut world, key) = with_former_user();
-    let first = world.plan().digest;
+    let first = world.plan().into_draft().digest;
     world.body(&key)["metadata"]["uid"] = json!("another");
     world.journal().inventory.record(&key, "another");
     let plan = world.plan();

@@ -220,7 +220,7 @@ fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
         "`storage.size` is 4Gi, but PVC `data-orders-0` has 8Gi, PVC `data-orders-1` has 8Gi: a volume \
          can never shrink",
     );
-    let help = world.plan().blocked.remove(0).help.unwrap_or_default();
+    let help = world.plan().into_draft().blocked.remove(0).help.unwrap_or_default();
     assert!(help.starts_with("set `storage.size` to \"8Gi\". Alternatively"), "{help}");
 }
 

@@ -149,7 +149,7 @@ fn resumed_adoption_needs_no_flag_unless_the_object_was_recreated() {
     world.body(&key)["metadata"]["uid"] = json!("another");
     assert_eq!(codes(&world.plan()), ["plan::foreign_object"]);
     adopt(&mut world, "PodDisruptionBudget/orders");
-    let intended = world.plan().intended.adopt;
+    let intended = world.plan().into_draft().intended.adopt;
     assert_eq!(intended, [Adopted { object: key, uid: "another".into() }].into());
 }
 

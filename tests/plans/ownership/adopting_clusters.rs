@@ -362,8 +362,9 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     world.pods().truncate(1);
     world.reading().statuses.retain(|name, _| name == "orders-0");
     world.reading().linearizable = false;
-    let help =
-        |world: &World| world.plan().blocked.into_iter().filter_map(|one| one.help).collect::<String>();
+    let help = |world: &World| {
+        world.plan().into_draft().blocked.into_iter().filter_map(|one| one.help).collect::<String>()
+    };
     assert!(help(&world).contains("scale statefulset orders --replicas 3"), "{}", help(&world));
     world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
     for replicas in [1, 3] {

@@ -258,7 +258,7 @@ fn merge(into: &mut Value, from: &Value) {
 fn dangerous_field_error_shows_the_manager_and_the_effect_and_the_take_flag() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
-    let blocked = world.plan().blocked.remove(0);
+    let blocked = world.plan().into_draft().blocked.remove(0);
     let facts: Vec<(&str, &str)> =
         blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
     assert_eq!(
@@ -286,7 +286,7 @@ fn plan_digest_includes_the_manager_and_value_of_a_foreign_field_but_not_its_tim
         world.body(&key)["metadata"]["annotations"]["note"] = json!(value);
         sets(&mut world, &key, manager, json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }));
         world.body(&key)["metadata"]["managedFields"][0]["time"] = json!(time);
-        world.plan().digest.expect("all was read")
+        world.plan().into_draft().digest.expect("all was read")
     };
     let one = digest("helm", "x", "2026-11-17T09:12:44Z");
     assert_eq!(one, digest("helm", "x", "2026-11-18T09:12:44Z"));

@@ -53,7 +53,7 @@ fn field_conflict_shows_both_values_and_the_other_manager() {
         "`spec.minAvailable` of `PodDisruptionBudget/etcd-orders/orders` was set by kubectl-edit, and the \
          plan would change it",
     );
-    let blocked = world.plan().blocked.remove(0);
+    let blocked = world.plan().into_draft().blocked.remove(0);
     let facts: Vec<(&str, &str)> =
         blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
     assert_eq!(
@@ -107,7 +107,7 @@ fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
                    maxUnavailable cannot be both set";
     assert_eq!(reasons(&plan), [("plan::refused", refused)]);
     let plan = answer(Proposal::Failed("the API server did not answer within 20 s".into()));
-    assert_eq!((plan.unread.len(), plan.digest), (1, None));
+    assert_eq!((plan.unread.len(), plan.digest.clone()), (1, None));
 }
 
 #[test]

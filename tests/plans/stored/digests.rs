@@ -2,7 +2,7 @@
 //! volatile state such as the current leader, or with who runs the plan.
 
 use etcdctl_stack::{
-    plan::{Digest, Intent, Part},
+    plan::{Digest, Intent, Part, PlanInputs},
     value::{
         member::{Id, Role},
         object::Kind,
@@ -16,7 +16,7 @@ use crate::harness::worlds::{Change, NOW, World, days, stack, voter};
 const FIVE: &str = "[cluster]\nmembers = 5\n";
 
 fn digest(world: &World) -> Digest {
-    world.plan().digest.expect("all was read")
+    world.plan().into_draft().digest.expect("all was read")
 }
 
 #[test]
@@ -61,8 +61,11 @@ fn plan_digest_ignores_volatile_state_and_the_kubeconfig_context() {
 #[test]
 fn plan_digest_changes_over_time_only_if_the_plan_changes() {
     let world = World::wanting(FIVE);
-    let plan_at =
-        |at| etcdctl_stack::plan::plan(&world.desired, &world.observed(), &Intent::default(), at).digest;
+    let plan_at = |at| {
+        etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &world.observed(), &Intent::default(), at))
+            .into_draft()
+            .digest
+    };
     assert_eq!(plan_at(days(1)), plan_at(NOW));
     assert_ne!(plan_at(days(300)), plan_at(NOW));
 }

@@ -3,7 +3,7 @@
 //! cluster.
 
 use etcdctl_stack::{
-    plan::{Action, Against, Change, Plan, Source, Verb, offline, predict},
+    plan::{Action, Against, Change, Plan, PlanInputs, Source, Verb, plan, predict},
     value::{
         field::OURS,
         member::Status,
@@ -72,7 +72,10 @@ fn against(world: &World, recording: &Recording) -> Plan {
     let mut observed = recording.observed();
     observed.proposals = predict(&world.desired, &observed.live, &world.intent);
     let against = Against { file: "state/orders.json".into(), applied_at: recording.applied_at() };
-    offline(&world.desired, &observed, &world.intent, NOW, against)
+    plan(PlanInputs {
+        against: Some(&against),
+        ..PlanInputs::new(&world.desired, &observed, &world.intent, NOW)
+    })
 }
 
 /// What the stack changes of each object.

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     engine::stack_file::StackFile,
     output::plan_file::Saved,
-    plan::{Action, Against, Intent},
+    plan::{Action, Against, Caller, Intent},
     world::{observed::Journal, recording::Recording},
 };
 use serde_json::{Value, json};
@@ -38,7 +38,8 @@ fn only_the_plan_of_a_helm_release_turns_the_requirement_off() {
         let loaded = StackFile::of(file, &saved.made().unwrap().stack).unwrap();
         let observed = Recording::read(RECORDING).unwrap().observed();
         let against = Against { file: "shop-etcd.json".into(), applied_at: None };
-        let plan = loaded.plan_offline(observed, &Intent::default(), saved.made_at, against).plan;
+        let plan =
+            loaded.plan_offline(observed, &Intent::default(), Caller::default(), saved.made_at, against).plan;
         assert_eq!(plan.digest, None);
         plan.steps
             .iter()

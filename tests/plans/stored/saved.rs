@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::plan_file::{Content, Made, Saved, Unreadable},
-    plan::{Intent, WarningCode},
+    plan::{Draft, Intent, WarningCode},
     value::canonical::sha256,
     world::observed::{Lookup, journal::Run},
 };
@@ -11,7 +11,10 @@ use jiff::SignedDuration;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, World, stack};
+use crate::{
+    drafts::finished,
+    harness::worlds::{NOW, World, stack},
+};
 
 /// A file that version 0.1.0 wrote. It must always remain readable.
 const FIRST: &str = include_str!("../../fixtures/saved/1.0.json");
@@ -62,7 +65,10 @@ fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
         let read = Saved::read(&text).expect("it is whole");
         // The file holds only the messages of warnings.
         if let Content::Plan(made) = &mut one.content {
-            made.plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
+            let mut plan = Draft::clone(&made.plan);
+            plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
+            assert_eq!(read.made().map(|read| &*read.plan), Some(&plan));
+            made.plan = finished(&plan);
         }
         assert_eq!((&read, &read.text()), (&one, &text));
         let keys: Vec<String> = serde_json::from_str::<Value>(&text)
@@ -153,14 +159,14 @@ fn saved_plan_counts_as_used_once_a_later_run_with_its_digest_finishes() {
 fn finished_run_changes_the_digest_of_a_restart_plan() {
     let mut world = World::founded();
     world.intent.restart = true;
-    let before = world.plan().digest;
+    let before = world.plan().into_draft().digest;
     let run = json!({ "digest": "d", "actions": [], "who": "ci@run", "tool_version": "0.1.0",
         "started_at": NOW, "finished_at": NOW });
     world.journal().run = serde_json::from_value(run).expect("a run");
     assert_ne!(world.plan().digest, before);
     // No other one-time operation can be requested twice.
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
-    let before = world.plan().digest;
+    let before = world.plan().into_draft().digest;
     world.journal().run = serde_json::from_value(json!({ "digest": "d", "actions": [], "who": "ci@run",
         "tool_version": "0.1.0", "started_at": NOW, "finished_at": NOW }))
     .expect("a run");
@@ -172,7 +178,7 @@ fn digest_ignores_the_formatting_of_the_stack_file() {
     let digest = |text: &str| {
         let mut world = World::founded();
         world.desired = etcdctl_stack::plan::settle(&stack(text), &world.live);
-        world.plan().digest
+        world.plan().into_draft().digest
     };
     let one = "[cluster]\nmembers = 5\n[pod]\nlabels = { a = \"1\", b = \"2\" }\n[storage]\nsize = \"8Gi\"\n";
     let other = "# five\r\n[storage]\r\nsize = \"8192Mi\"\r\n[pod.labels]\r\nb = \"2\"\r\na = \"1\"\r\n[cluster]\r\nmembers = 5\r\n";
@@ -205,7 +211,7 @@ proptest! {
                 object.body = shuffled(&object.body, seed);
             }
         }
-        prop_assert_eq!(world.plan().digest, other.plan().digest);
+        prop_assert_eq!(world.plan().into_draft().digest, other.plan().into_draft().digest);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Plans for the connection Secret that is copied into an application's namespace.
 
 use etcdctl_stack::{
-    plan::{Action, plan},
+    plan::{Action, PlanInputs, plan},
     value::{
         access::Auth,
         binding::Bound,
@@ -26,7 +26,8 @@ fn outdated_app_secret_is_not_updated_if_no_password_is_available_for_it() {
         let bound = Bound { exists: true, is_ours: true, has_password, ..Bound::default() };
         world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
         // A recording does not say what is in a copy.
-        let mut actions = plan(&world.desired, &world.observed(), &world.intent, NOW)
+        let mut actions = plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
+            .into_draft()
             .steps
             .into_iter()
             .flat_map(|step| step.actions);

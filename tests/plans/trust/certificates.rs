@@ -351,7 +351,10 @@ fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
         world.delete(&key);
         let lost = format!("`{key}` is gone. It held a CA that this cluster's certificates depend on");
         stops(&world, "plan::authority_lost", &lost);
-        assert_eq!((world.plan().steps, world.plan().changes), (Vec::new(), Vec::new()));
+        assert_eq!(
+            (world.plan().into_draft().steps, world.plan().into_draft().changes),
+            (Vec::new(), Vec::new())
+        );
     }
 }
 

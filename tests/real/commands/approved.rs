@@ -10,16 +10,19 @@ use std::{
 };
 
 use etcdctl_stack::{
-    output::plan_file::{Content, Made, Saved},
-    plan::{Warning, WarningCode},
+    output::plan_file::{Content, Saved},
+    plan::{Draft, Warning, WarningCode},
     world::observed::Lookup,
 };
 use serde_json::{Value, json};
 
-use crate::harness::{
-    changing::{founded, members},
-    kubernetes::{Ended, Place, run, says, wait_until},
-    policies::{here, rules, writing},
+use crate::{
+    drafts::finished,
+    harness::{
+        changing::{founded, members},
+        kubernetes::{Ended, Place, run, says, wait_until},
+        policies::{here, rules, writing},
+    },
 };
 
 /// A change of labels, which restarts nobody.
@@ -70,10 +73,12 @@ impl Place {
 }
 
 /// A saved plan with one thing in it changed, as whole as it was.
-fn edited(path: &str, change: impl FnOnce(&mut Saved, &mut Made)) {
+fn edited(path: &str, change: impl FnOnce(&mut Saved, &mut Draft)) {
     let mut saved = Saved::read(&fs::read_to_string(path).expect("saved")).expect("whole");
     let mut made = saved.made().expect("a plan").clone();
-    change(&mut saved, &mut made);
+    let mut plan = Draft::clone(&made.plan);
+    change(&mut saved, &mut plan);
+    made.plan = finished(&plan);
     saved.content = Content::Plan(Box::new(made));
     fs::write(path, saved.text()).expect("a writable folder");
 }
@@ -90,17 +95,17 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     says(&place.carries_out(&plan).expect(0), &["Applied"]);
     assert_eq!(place.team(), "a");
     let (plan, _) = place.approved("b");
-    edited(&plan, |saved, made| {
+    edited(&plan, |saved, plan| {
         saved.tool_version = "0.0.1".into();
-        made.plan.target.context = "as-they-call-it".into();
-        made.plan.warnings.push(Warning::new(WarningCode::Saved, "worded otherwise"));
+        plan.target.context = "as-they-call-it".into();
+        plan.warnings.push(Warning::new(WarningCode::Saved, "worded otherwise"));
     });
     place.carries_out(&plan).expect(0);
     assert_eq!(place.team(), "b");
 
     // Another cluster.
     let (plan, _) = place.approved("c");
-    edited(&plan, |_, made| made.plan.target.cluster_uid = Lookup::Found("another".into()));
+    edited(&plan, |_, plan| plan.target.cluster_uid = Lookup::Found("another".into()));
     says(&place.carries_out(&plan).expect(4), &["the plan was made for another cluster: another"]);
     assert_eq!(place.team(), "b");
 

@@ -1,16 +1,17 @@
-//! Tests the engine as a library, with concurrent runs in one process and no terminal.
+//! Tests the engine on its own, with concurrent runs in one process and no terminal.
 
-use std::{cell::RefCell, fs, rc::Rc, time::Duration};
+use std::{cell::RefCell, fs, future::pending, rc::Rc, time::Duration};
 
 use etcdctl_stack::{
-    clients::kubernetes::{Clock, Connect},
+    clients::kubernetes::{Clock, Connect, Error},
     engine::{
+        apply::Refused,
         execute::Stop,
-        handle::{Handle, NotReady, Settings},
+        handle::{Handle, NotReady, Proposal, Ready, Settings, Supervisor},
         stack_file::StackFile,
     },
-    plan::{Allowances, Approval, Intent},
-    report::{Event, Outcome},
+    plan::{Allowances, Approval, Caller, Intent, Plan},
+    report::{Event, Outcome, Report},
     stack::parse_and_check,
 };
 use jiff::Timestamp;
@@ -24,36 +25,66 @@ fn stack_file(place: &Place) -> StackFile {
     StackFile { file: "stack.toml".to_owned(), text, checked }
 }
 
-/// Plans a stack and applies that plan, on a handle of its own. Notes its name after each step.
+/// Supervises a run without a user, and notes the stack's name after each step.
+struct StepLog<'a> {
+    stack: &'a str,
+    steps: &'a RefCell<Vec<String>>,
+}
+
+impl Supervisor for StepLog<'_> {
+    type Abort = &'static str;
+
+    fn on_lock_wait(&self, error: &Error) {
+        panic!("the stacks share a lock: {error}");
+    }
+
+    async fn watch(&self, _: &Stop) -> Self::Abort {
+        pending().await
+    }
+
+    fn approve_changed_plan<'a>(&self, _: Proposal<'a>) -> Result<Ready<'a>, Self::Abort> {
+        Err("the plan changed")
+    }
+
+    fn on_refusal(&self, _: &Refused, _: usize) -> Self::Abort {
+        "the run was refused"
+    }
+
+    fn on_event(&self, event: Event) {
+        if let Event::StepComplete { .. } = event {
+            self.steps.borrow_mut().push(self.stack.to_owned());
+        }
+    }
+
+    fn on_end(&self, _: &Report, _: &Plan) {}
+}
+
+/// Plans a stack and applies that plan, on a handle of its own.
 #[expect(clippy::disallowed_methods, reason = "here the test is the program that has the clock")]
 async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
     let handle = Handle::connect(&Connect::default(), Clock::new(Timestamp::now)).await.expect("a cluster");
     let intent = Intent::default();
-    let plan = handle.plan(&file, &intent).await.expect("a plan").plan;
+    let caller = Caller::default();
+    let plan = handle.plan(&file, &intent, &caller).await.expect("a plan").plan;
 
     let other = Approval { digest: "0".repeat(16), saved: None };
-    let proposal = handle.propose(&file, intent.clone(), Some(&other)).await.expect("a plan");
+    let proposal = handle.propose(&file, intent.clone(), &caller, Some(&other)).await.expect("a plan");
     assert!(matches!(proposal.ready(), Err(NotReady::NotApproved(_))));
 
-    let approval = Approval { digest: plan.digest.expect("a digest").0, saved: None };
-    let proposal = handle.propose(&file, intent.clone(), Some(&approval)).await.expect("a plan");
+    let approval = Approval { digest: plan.into_draft().digest.expect("a digest").0, saved: None };
+    let proposal = handle.propose(&file, intent.clone(), &caller, Some(&approval)).await.expect("a plan");
     let ready = proposal.ready().expect("an approved plan").expect("something to do");
     let settings = Settings {
         allowances: Allowances::default(),
         step_timeout: Duration::from_secs(300),
         lock_timeout: Duration::ZERO,
-        snapshots: None,
+        is_file_from_journal: false,
+        person: None,
     };
-    let mut note = |event| {
-        if let Event::StepComplete { .. } = event {
-            steps.borrow_mut().push(file.checked.stack.name.clone());
-        }
-    };
-    let Ok(report) = handle.apply(&ready, &settings, &Stop::default(), &mut note).await else {
-        panic!("refused")
-    };
+    let supervisor = StepLog { stack: &file.checked.stack.name, steps: &steps };
+    let report = handle.apply(&ready, settings, &supervisor).await.expect("a report");
     assert_eq!(report.outcome, Outcome::Completed);
-    assert!(handle.plan(&file, &intent).await.expect("a plan").plan.is_empty());
+    assert!(handle.plan(&file, &intent, &caller).await.expect("a plan").plan.is_empty());
 }
 
 #[tokio::test]

@@ -4,25 +4,21 @@
 
 use std::path::Path;
 
-use super::{apply_stack_file, full_pvc, required_digest};
+use super::{apply_stack_file, required_digest};
 use crate::{
     cli::{
         arguments::{Apply, Destroy, Global},
         exit::Exit,
         files::{
-            applied, release,
+            applied, destination, release,
             stacks::{self, Reported},
         },
-        terminal::{
-            commands::{Commands, Found},
-            consent,
-            output::Output,
-        },
+        terminal::{commands, consent, output::Output},
     },
     clients::input,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
     output::render::when,
-    plan::{Intent, helm},
+    plan::{Caller, Intent, destination::Database, helm},
     report::{unfinished, unread},
     stack::helm::{IN_JOBS, Release},
     value::{
@@ -123,20 +119,23 @@ async fn explain_failure(
     cluster: &Handle,
     global: &Global,
 ) -> String {
-    let mut planned = match cluster.preview(loaded, &Intent::default()).await {
+    let commands = commands::for_stack(loaded, global);
+    let caller = Caller {
+        chart_pvc: destination::chart_pvc(Database::Largest),
+        commands: Some(commands.clone()),
+        ..Caller::default()
+    };
+    let planned = match cluster.preview(loaded, &Intent::default(), &caller).await {
         Ok(planned) => planned,
         Err(error) => return error.to_string(),
     };
     if required_digest::is_missing(loaded, arguments, planned.observed.live.journal.found()) {
         return format!("{}; {}", required_digest::MISSING, required_digest::HELP);
     }
-    let commands = Commands::of(loaded, global);
     if planned.plan.is_applicable() && planned.plan.needs().rollback {
         let reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
-        return commands.complete_in_text(&reason, Some(Found(&planned, cluster.now())));
+        return commands.complete_in_text(&reason, Some(planned.found(cluster.now())));
     }
-    full_pvc::block_if_full(&mut planned, full_pvc::Database::Largest);
-    commands.complete_in_plan(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
     let live = &observed.live;
@@ -227,7 +226,7 @@ pub async fn uninstall(
 /// Whether the `destroy` needs an allowance that it lacks, because an autoscaler may remove the members' nodes.
 async fn lacks_consent_to_empty_nodes(loaded: &StackFile, arguments: &Apply, global: &Global) -> bool {
     let Ok(cluster) = global.cluster_for(loaded).await else { return false };
-    let planned = cluster.plan(loaded, &arguments.intents.unresolved_intent()).await;
+    let planned = cluster.plan(loaded, &arguments.intents.unresolved_intent(), &Caller::default()).await;
     planned.is_ok_and(|planned| !arguments.intents.allowances().missing(&planned.plan).at_risk.is_empty())
 }
 

@@ -38,7 +38,7 @@ mod tests {
         let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
         let claim = |name: &str| step(Cost::DataLoss { claim: name.to_owned() });
         let steps = vec![step(Cost::Downtime { member: "a-0".into() }), claim("data-a-2"), claim("data-a-1")];
-        let plan = Plan { steps, ..saved.made().unwrap().plan.clone() };
+        let plan = saved.made().unwrap().plan.edited(|plan| plan.steps = steps);
         let intent = Intent { restart: true, skip_snapshot: true, ..Intent::default() };
         let after = |outcome| {
             let report = Report { outcome, done: 2, left: vec![String::new()] };

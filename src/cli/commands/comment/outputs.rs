@@ -14,7 +14,7 @@ use std::{
 use crate::{
     cli::{commands::plan, exit::Exit},
     output::{plan_file::Saved, render::Limit},
-    plan::{Allowances, Counts, Plan},
+    plan::{Allowances, Counts},
 };
 
 /// Appends to the step summary. `text` renders the content to fit the remaining space.
@@ -32,7 +32,7 @@ pub fn append_summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result
 /// Appends the step's outputs as `name=value` lines. Counts are summed over all plans.
 pub fn append_outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
     let made = || plans.iter().filter_map(Saved::made).map(|made| &made.plan);
-    let counts: Vec<Counts> = made().map(Plan::counts).collect();
+    let counts: Vec<Counts> = made().map(|plan| plan.counts()).collect();
     let total = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
     let data_loss: usize = made().map(|plan| plan.needs().data_loss.len()).sum();
     let digest = match plans {

@@ -15,15 +15,13 @@ use crate::{
         document,
         exit::Exit,
         files::{
+            destination,
             folders::Found,
             plan_file::{self, Out},
             recording, snapshots, stacks,
         },
         fleet::{Entry, contexts::Look},
-        terminal::{
-            commands::{self, Commands},
-            output::Output,
-        },
+        terminal::{commands, output::Output},
     },
     clients::kubernetes,
     engine::stack_file::StackFile,
@@ -31,9 +29,8 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Allowances, Intent, Plan, Warning, WarningCode, helm},
+    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, helm},
     report::{Unfinished, unfinished},
-    stack::helm::Release,
     value::url::without_logins,
 };
 
@@ -57,10 +54,7 @@ pub struct PlanOptions<'a> {
 /// stacks.
 pub struct PlanOfFile<'e> {
     pub loaded: &'e StackFile,
-    /// The plan, [without its unused manifests](render::drop_unused_manifests).
-    pub plan: Plan,
-    /// The plan's full changes as JSON text, which takes less memory than a tree of values.
-    changes: Box<str>,
+    plan: CompactPlan,
     /// The unfinished run that this plan resumes.
     pub unfinished: Option<Unfinished>,
     /// The requested one-time operations.
@@ -75,18 +69,17 @@ pub struct PlanOfFile<'e> {
 impl PlanOfFile<'_> {
     /// Whether `apply` has anything to do.
     pub fn has_work(&self) -> bool {
-        has_work(&self.plan, self.unfinished.as_ref())
+        has_work(self.outline(), self.unfinished.as_ref())
     }
 
-    /// Rebuilds the plan with its full manifests.
-    fn full_plan(&self) -> Plan {
-        let changes = serde_json::from_str(&self.changes).expect("it was written from changes");
-        Plan { changes, ..self.plan.clone() }
+    /// Returns the plan without the manifests that summaries do not use.
+    pub fn outline(&self) -> &Plan {
+        self.plan.outline()
     }
 
     /// Returns the plan's outline for the Markdown and HTML renderers.
     pub fn for_document(&self) -> Saved {
-        self.to_saved(self.plan.clone())
+        self.to_saved(self.outline().clone())
     }
 
     fn to_saved(&self, plan: Plan) -> Saved {
@@ -180,49 +173,38 @@ impl<'a> PlanOptions<'a> {
             snapshots::report_backup_not_found(&error, output);
             PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
         })?;
-        let (mut planned, now) = match self.against {
+        let commands = commands::for_stack(loaded, self.global);
+        let caller = Caller {
+            destination: Some(destination::for_preview()),
+            chart_pvc: None,
+            commands: Some(commands.clone()),
+            helm_allowances: loaded.is_from_helm_template().then(|| self.allowances.clone()),
+            warnings: notes,
+        };
+        let (planned, now) = match self.against {
             Some(path) => {
-                let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
+                let planned = recording::plan(loaded, &entry.found.below, path, &intent, caller, output);
                 let planned = planned.map_err(|reason| PlanError::File(vec![no_plan_diagnostic(&reason)]))?;
                 (planned, output.now())
             }
             None => {
                 let cluster = look.cluster_for(loaded).await.map_err(PlanError::Cluster)?;
-                (cluster.preview(loaded, &intent).await.map_err(PlanError::Cluster)?, cluster.now())
+                (cluster.preview(loaded, &intent, &caller).await.map_err(PlanError::Cluster)?, cluster.now())
             }
         };
         intent.pin_key_revision(&planned.plan.intended);
-        planned.plan.warnings.extend(notes);
-        if loaded.is_from_helm_template() && !self.allowances.missing(&planned.plan).is_empty() {
-            let allow =
-                helm::required_helm_allowances(&loaded.checked.stack, &planned.plan, &planned.observed.live);
-            let values = Release::of(&loaded.text).and_then(|release| Some(release.settings?.values));
-            planned.plan.warnings.extend(allow.zip(values).map(|(allow, values)| {
-                Warning::new(WarningCode::HelmNeedsAllowance, helm::how_to_allow(&allow, &values))
-            }));
-        }
-        snapshots::warn_about_destination(
-            &mut planned.plan,
-            &loaded.checked.stack,
-            snapshots::Flags::default(),
-        );
-        let commands = Commands::of(loaded, self.global);
-        commands.complete_in_plan(&mut planned, now);
         let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
-        let found = commands::Found(&planned, now);
+        let found = planned.found(now);
         let live = &planned.observed.live;
-        let mut made = PlanOfFile {
+        Ok(PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
             advice: advice.map(|advice| commands.complete_advice_commands(advice, found)),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
-            changes: serde_json::to_string(&planned.plan.changes).expect("changes are data").into(),
-            plan: planned.plan,
-        };
-        render::drop_unused_manifests(&mut made.plan);
-        Ok(made)
+            plan: CompactPlan::of(planned.plan),
+        })
     }
 
     /// Converts a plan or a planning failure for the Markdown and HTML renderers.
@@ -246,7 +228,7 @@ impl<'a> PlanOptions<'a> {
     ) -> Result<(), Exit> {
         let Some(out) = &self.out else { return Ok(()) };
         let saved = match made {
-            Ok(made) => made.to_saved(made.full_plan()),
+            Ok(made) => made.to_saved(made.plan.full()),
             Err(_) => self.for_document(file, made),
         };
         plan_file::write(&out.path_for(file), &saved, output)
@@ -277,7 +259,7 @@ impl<'a> PlanOptions<'a> {
         let about = self.render_context(made);
         let detail = Detail::asked(self.global.verbose);
         let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
-        let plan = made.full_plan();
+        let plan = made.plan.full();
         let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
         if made.loaded.is_from_helm_template()
             && let Some(flag) = helm::helm_approval_flag(&made.loaded.text, &plan)
@@ -292,7 +274,7 @@ impl<'a> PlanOptions<'a> {
         match made {
             Ok(made) => {
                 let StackFile { text, checked, .. } = made.loaded;
-                document::json(&made.full_plan(), self.render_context(made), text, checked, made.made_at)
+                document::json(&made.plan.full(), self.render_context(made), text, checked, made.made_at)
             }
             Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
         }
@@ -304,7 +286,7 @@ impl<'a> PlanOptions<'a> {
             Ok(made) => {
                 let if_applicable =
                     if self.detailed_exitcode && made.has_work() { Exit::Changes } else { Exit::Success };
-                exit_code_for_plan(&made.plan, &self.allowances, if_applicable)
+                exit_code_for_plan(made.outline(), &self.allowances, if_applicable)
             }
             Err(_) => Exit::Error,
         }

@@ -123,7 +123,7 @@ async fn plan_each<'e>(
     let plans: Vec<_> = planned
         .iter()
         .flat_map(|(_, planned)| planned)
-        .map(|planned| (planned.loaded, &planned.plan))
+        .map(|planned| (planned.loaded, planned.outline()))
         .collect();
     clashes::find_duplicate_across_contexts(&plans).map_or(Ok(planned), Err)
 }
@@ -171,7 +171,7 @@ fn format_plans(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) ->
     let files: Vec<String> = planned.iter().map(|(entry, _)| entry.found.name()).collect();
     let plans = planned
         .iter()
-        .map(|(_, planned)| planned.as_ref().map(|planned| &planned.plan).map_err(PlanError::reason));
+        .map(|(_, planned)| planned.as_ref().map(|planned| planned.outline()).map_err(PlanError::reason));
     let rows: Vec<(&str, Result<&Plan, String>)> = files.iter().map(String::as_str).zip(plans).collect();
     text.push_str(&render::summary(&rows, &options.allowances, style));
     text

@@ -7,14 +7,17 @@ use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self, Stored,
-        route::{Carrier, Detour, Fallback, Route},
+        detour::{Carrier, Detour},
         snapshot::{Confirmed, Saved},
         store::{self, Location, Store},
     },
     clients::progress::report,
     desired::{Saving, snapshot_pod_key},
     engine::execute::{Failure, World as _},
-    value::transfer::Update,
+    value::{
+        route::{Fallback, Route},
+        transfer::Update,
+    },
 };
 
 impl LiveWorld {

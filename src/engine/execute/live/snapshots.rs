@@ -16,7 +16,7 @@ use super::LiveWorld;
 use crate::{
     backup::{
         self, Source, Stored,
-        route::{Detour, FolderFrom, Risk, Route, Saver},
+        detour::Detour,
         snapshot::{self, Confirmed, Place, Saved},
         store::{self, Location},
     },
@@ -27,6 +27,7 @@ use crate::{
     value::{
         member::Id,
         object::{Object, ObjectKey},
+        route::Route,
     },
     world::observed::{Lookup, journal::Snapshot},
 };
@@ -82,9 +83,6 @@ impl LiveWorld {
     /// timeout.
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
-        let saver =
-            Saver::Run(FolderFrom::from_library_setting(self.snapshots.folder.as_deref()), Risk::None);
-        self.snapshots.route = Route::of(&desired.stack, saver).into();
         self.snapshots.desired = Some(desired.clone());
         self.snapshots.idle_timeout = step_timeout;
         self

@@ -33,7 +33,7 @@ use crate::{
 
 /// Prompts the user, or runs their command, when a move needs their action. An error explains why the action
 /// was not taken.
-pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+pub type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 const DIFFERENT_DATA: &str =
     "the members of the source cluster have different data: run `etcdctl endpoint hashkv` to compare them";

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     output::plan_file::Content,
-    plan::{Change, Cost, Outcome, Plan, Source, Verb},
+    plan::{Change, Plan, Source, Verb},
 };
 
 /// Tells the reviewer how the plans in one group may differ.
@@ -44,7 +44,7 @@ impl ComparablePlan {
         let mut saved = told.saved.clone();
         let mut names = [saved.file.clone(), String::new(), String::new()];
         if let Content::Plan(made) = &mut saved.content {
-            clear_ignored_differences(&mut made.plan);
+            made.plan = made.plan.for_comparison();
             names[1] = made.plan.namespace.clone();
             names[2] = made.plan.stack.clone();
         }
@@ -104,21 +104,4 @@ fn unmasked_values(plan: &Plan) -> String {
             .collect(),
     };
     plan.changes.iter().map(of_change).collect()
-}
-
-fn clear_ignored_differences(plan: &mut Plan) {
-    plan.etcd = None;
-    plan.digest = None;
-    plan.target.context.clear();
-    if let Some(against) = &mut plan.against {
-        against.file.clear();
-    }
-    plan.checks.retain(|check| check.outcome != Outcome::Pass);
-    plan.foreign.retain(|field| field.lost || !plan.blocked.is_empty());
-    // The leader restarts last, so the restart order varies between otherwise identical plans.
-    for step in &mut plan.steps {
-        if let [Cost::Restart { member }] = step.costs.as_slice() {
-            step.title = step.title.replace(member, "a member");
-        }
-    }
 }

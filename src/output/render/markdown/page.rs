@@ -285,7 +285,7 @@ fn cost_section(plan: &Plan, style: AlertStyle) -> String {
     } else {
         alert
     };
-    costs + &plan.rollback_notice().map(|notice| format!("{}\n\n", words(&notice))).unwrap_or_default()
+    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(rollback.describe()))).unwrap_or_default()
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {
@@ -396,13 +396,14 @@ fn foreign_field_line(foreign: &Foreign) -> String {
 }
 
 fn checks_section(plan: &Plan) -> String {
-    if plan.checks.is_empty() {
+    let checks = plan.listed_checks();
+    if checks.is_empty() {
         return String::new();
     }
-    let with = |outcome: Outcome| plan.checks.iter().filter(move |check| check.outcome == outcome);
+    let with = |outcome: Outcome| checks.iter().filter(move |check| check.outcome == outcome);
     let passed_lines = with(Outcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
     let failed_lines = with(Outcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
-    let open = open(&plan.checks).into_iter();
+    let open = open(&checks).into_iter();
     let open = open.map(|(why, names)| format!("- ❔ {}: {}\n", words(&names.join(", ")), words(why)));
     let text: String = failed_lines.chain(passed_lines).chain(open).collect();
     let failed = with(Outcome::Fail).count();

@@ -1,7 +1,4 @@
 //! Tests which plans an approval covers.
-//!
-//! `src/plan/approval/approved.rs` includes this file as a module, because the public API only exposes
-//! this check through a `Handle` that is connected to a cluster.
 
 use serde_json::json;
 
@@ -16,14 +13,13 @@ use crate::{
 /// whose journal records the unfinished run.
 fn interrupted_run() -> (Plan, Live) {
     let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
-    let plan = Plan {
-        digest: Some(Digest("bbbb".to_owned())),
-        steps: vec![Step::new("compact", vec![Action::Compact])],
-        changes: Vec::new(),
-        foreign: Vec::new(),
-        intended: Intended::default(),
-        ..saved.made().expect("a plan").plan.clone()
-    };
+    let plan = saved.made().expect("a plan").plan.edited(|plan| {
+        plan.digest = Some(Digest("bbbb".to_owned()));
+        plan.steps = vec![Step::new("compact", vec![Action::Compact])];
+        plan.changes.clear();
+        plan.foreign.clear();
+        plan.intended = Intended::default();
+    });
     let run = json!({
         "digest": "aaaa", "actions": action_hashes(&plan.steps), "who": "ada", "tool_version": "0",
         "started_at": Timestamp::UNIX_EPOCH,
@@ -47,8 +43,8 @@ fn resuming_a_run_is_approved_only_by_its_original_plan_digest() {
 
 #[test]
 fn approval_does_not_cover_an_operation_added_afterwards() {
-    let (mut plan, live) = interrupted_run();
-    plan.intended.maintain = true;
+    let (plan, live) = interrupted_run();
+    let plan = plan.edited(|plan| plan.intended.maintain = true);
     assert_eq!(check_approval("aa", &plan, &live), Err(NotApproved::Changed));
 }
 

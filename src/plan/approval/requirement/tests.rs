@@ -6,7 +6,7 @@ use super::*;
 use crate::{
     desired::desired,
     output::plan_file::Saved,
-    plan::{Intended, action_hashes, resumes},
+    plan::{Intended, Plan, action_hashes, resumes},
     stack::parse_and_check,
     world::{
         observed::{Journal, Lookup},
@@ -25,14 +25,14 @@ fn plan_with(require_expect: bool, since: Option<Timestamp>) -> Plan {
         Recording::read(include_str!("../../../../tests/fixtures/recordings/1.5.json")).unwrap().observed();
     observed.live.journal = Lookup::Found(Journal { expect_required_since: since, ..Journal::default() });
     let steps = vec![Step::new("compact", vec![Action::Compact])];
-    let plan = Plan { steps, blocked: Vec::new(), intended: Intended::default(), ..made.plan.clone() };
-    let mut plan = plan.with_basis_and_digest(&desired, &observed);
-    plan.add_expect_requirement(require_expect, &desired, &observed);
-    plan
+    let mut plan =
+        Draft { steps, blocked: Vec::new(), intended: Intended::default(), ..Draft::clone(&made.plan) };
+    plan.add_expect_requirement(require_expect, &observed.live);
+    plan.finish(&desired, &observed, &[])
 }
 
 fn actions(plan: Plan) -> Vec<Action> {
-    plan.steps.into_iter().flat_map(|step| step.actions).collect()
+    plan.steps.iter().flat_map(|step| step.actions.clone()).collect()
 }
 
 #[test]

@@ -6,7 +6,7 @@ use serde_json::json;
 use super::*;
 use crate::{
     desired::desired,
-    plan::{plan, predict, reads, settle},
+    plan::{Plan, PlanInputs, plan, predict, reads, settle},
     stack::parse_and_check,
     world::{
         observed::{Observed, Traits},
@@ -46,7 +46,7 @@ fn volume_on(key: &str, value: &str) -> Option<Lookup<Volume>> {
 fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Option<Lookup<Volume>>) -> Plan {
     let mut observed = observed.clone();
     observed.live.backup_volume = backup_volume;
-    plan(desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH)
+    plan(PlanInputs::new(desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH))
 }
 
 fn result(plan: &Plan) -> Option<(Outcome, &str)> {
@@ -90,12 +90,12 @@ fn backup_pvc_is_not_checked_if_its_volume_or_the_nodes_are_unknown() {
 #[test]
 fn backup_volume_is_only_read_for_a_plan_with_steps() {
     let stack = stack_with(BACKUP);
-    let is_read = |plan: &Plan| {
+    let is_read = |plan: &Draft| {
         let done = reads::for_changes(&stack.1.live);
         reads::missing_reads(plan, &Intent::default(), &stack.0, &stack.1, &done)
             .contains(&reads::Read::BackupVolume)
     };
     let plan = plan_for(&stack, None);
     assert!(is_read(&plan));
-    assert!(!is_read(&Plan { steps: Vec::new(), changes: Vec::new(), ..plan }));
+    assert!(!is_read(&Draft { steps: Vec::new(), changes: Vec::new(), ..plan.into_draft() }));
 }

@@ -6,7 +6,7 @@
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
-    Blocked, Claim, Deletions, Desired, Live, Named, Plan, holds_cluster_data, is_ca_secret, kept_pvcs,
+    Blocked, Claim, Deletions, Desired, Draft, Live, Named, holds_cluster_data, is_ca_secret, kept_pvcs,
     pvc_key,
 };
 use crate::plan::Code;
@@ -17,7 +17,12 @@ const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
 
 /// Returns the ordinals whose PVCs are kept. Blocks the plan if those PVCs would be deleted anyway or become
 /// unusable.
-pub fn check_kept_pvcs(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<usize> {
+pub fn check_kept_pvcs(
+    plan: &mut Draft,
+    desired: &Desired,
+    live: &Live,
+    deletions: &Deletions,
+) -> Vec<usize> {
     let kept: Vec<&Claim> = kept_pvcs(live, deletions).collect();
     let reasons = [
         retention_policy_reason(desired, live, deletions),
@@ -102,7 +107,7 @@ fn stops_members(desired: &Desired, deletions: &Deletions) -> bool {
 /// Blocks the plan if it deletes a CA but keeps PVCs, because members with data need their original CAs to
 /// start.
 fn ca_needed_reason(
-    plan: &Plan,
+    plan: &Draft,
     desired: &Desired,
     live: &Live,
     deletions: &Deletions,

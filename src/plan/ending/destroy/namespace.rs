@@ -2,7 +2,7 @@
 //! the stack, and contain nothing that the plan keeps.
 
 use super::{
-    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret,
+    Blocked, Deletions, Desired, Draft, Kind, Live, Lookup, Named, Target, is_ca_secret,
     kept_pvc_and_ca_names, recorded_inventory,
 };
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
@@ -11,7 +11,7 @@ use crate::plan::Code;
 /// Returns the namespace if it was named with `--delete` and this tool created it. Blocks the plan if it was
 /// named but is not safe to delete.
 pub fn namespace_to_delete(
-    plan: &mut Plan,
+    plan: &mut Draft,
     desired: &Desired,
     live: &Live,
     deletions: &Deletions,

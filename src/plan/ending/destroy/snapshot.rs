@@ -1,7 +1,7 @@
 //! Saves a snapshot before the members stop, if possible.
 
 use super::{
-    Deletions, Desired, Ending, Intent, Journal, Live, Members, Observed, Plan,
+    Deletions, Desired, Draft, Ending, Intent, Journal, Live, Members, Observed,
     clients::{can_be_disconnected, has_untested_template, is_disconnected, survives_restart},
     recorded_cluster,
 };
@@ -31,7 +31,7 @@ struct Obstacle {
 /// Returns true if the run saves a snapshot. If it cannot, a plan that deletes data is blocked unless an
 /// earlier run's snapshot is available or the user passes `--skip-snapshot`.
 pub fn snapshot(
-    plan: &mut Plan,
+    plan: &mut Draft,
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
@@ -139,7 +139,7 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
 /// Warns or blocks the plan when no snapshot can be saved. `saved` holds the path of an earlier run's snapshot. If
 /// there is no such snapshot, its error holds advice for the user.
 fn block_or_warn_without_snapshot(
-    plan: &mut Plan,
+    plan: &mut Draft,
     saved: Result<String, String>,
     live: &Live,
     deletions: &Deletions,

@@ -108,16 +108,16 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
 }
 
 /// Returns `observed` with the peer URLs corrected, or unchanged if correcting them is unnecessary or unsafe.
-pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Observed> {
+pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observed>) -> Cow<'a, Observed> {
     if observed.live.former.found().is_none() || !is_adoption_unstarted(desired, &observed.live) {
-        return Cow::Borrowed(observed);
+        return observed;
     }
-    let roster = Roster::of(&desired.names, observed);
+    let roster = Roster::of(&desired.names, &observed);
     let misaddressed = misaddressed_members(desired, &roster);
-    if misaddressed.is_empty() || refusal(desired, observed, &roster).is_some() {
-        return Cow::Borrowed(observed);
+    if misaddressed.is_empty() || refusal(desired, &observed, &roster).is_some() {
+        return observed;
     }
-    let mut changed = observed.clone();
+    let mut changed = Observed::clone(&observed);
     if let (Members::Read(reading), Lookup::Found(former)) = (&mut changed.members, &mut changed.live.former)
     {
         for (known, member) in misaddressed {

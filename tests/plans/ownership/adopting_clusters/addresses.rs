@@ -25,7 +25,7 @@ fn adoption_replaces_ip_addresses_in_peer_urls_with_dns_names() {
     );
     let peer_urls = vec!["http://orders-0.orders.etcd-orders.svc:2380".to_owned()];
     assert_eq!(plan.steps[0].actions, [Action::SetPeerUrls { name: "orders-0".into(), peer_urls }]);
-    assert_eq!(plan.etcd.expect("they answer").healthy, ["n1", "n2", "n3"]);
+    assert_eq!(plan.etcd.clone().expect("they answer").healthy, ["n1", "n2", "n3"]);
 }
 
 #[test]

@@ -16,7 +16,7 @@ use crate::{
     },
     clients::kubernetes::Error,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
-    plan::Intent,
+    plan::{Caller, Intent},
 };
 
 /// Runs `apply`. Unlike on the command line, `--expect` also accepts any empty plan.
@@ -82,7 +82,8 @@ async fn wait_until_idle(
 ) -> Result<Option<Idle>, Error> {
     let mut was_locked = false;
     loop {
-        let Planned { plan, observed, .. } = cluster.plan(loaded, &Intent::default()).await?;
+        let Planned { plan, observed, .. } =
+            cluster.plan(loaded, &Intent::default(), &Caller::default()).await?;
         let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if is_locked && Instant::now() >= deadline {
             return Ok(None);
@@ -92,7 +93,7 @@ async fn wait_until_idle(
         if !is_locked && !was_locked {
             let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             return Ok(Some(Idle {
-                empty_plan: if plan.is_empty() { plan.digest.map(|digest| digest.0) } else { None },
+                empty_plan: if plan.is_empty() { plan.digest.clone().map(|digest| digest.0) } else { None },
                 last_run: run.map(|run| (run.started_at, run.finished_at)),
             }));
         }

@@ -40,16 +40,16 @@ impl<'a> Approver<'a> {
             stacks.into_iter().partition(|stack| stack.saved.is_some());
         let ready = if files.is_empty() { Vec::new() } else { self.plan(files).await? };
         if self.needs_prompt() && !ready.is_empty() {
-            let plans: Vec<&Plan> = ready.iter().map(|(_, planned)| &planned.plan).collect();
+            let plans: Vec<&Plan> = ready.iter().map(|(_, planned)| planned.outline()).collect();
             if !consent::prompt_for_answer(&consent::prompt_for_several_plans(&plans), "yes", self.output) {
                 self.output.say("None of these stacks was changed.");
                 return Err(Exit::Error);
             }
         }
         for (stack, planned) in ready {
-            let shown = planned.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
+            let shown = planned.outline().digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
             let terms = if self.arguments.how.auto_approve {
-                Terms::Any { shown, subject: stack_and_cluster_hash(planned.loaded, &planned.plan) }
+                Terms::Any { shown, subject: stack_and_cluster_hash(planned.loaded, planned.outline()) }
             } else {
                 Terms::Digest(shown)
             };
@@ -90,18 +90,18 @@ impl<'a> Approver<'a> {
                 stack.set_stage(Stage::Refused(Exit::Error, "could not be planned"));
                 continue;
             };
-            let Plan { namespace_exists, namespace, target, .. } = &planned.plan;
-            match plan::exit_code_for_plan(&planned.plan, &allowances, Exit::Success) {
+            let plan = planned.outline();
+            match plan::exit_code_for_plan(plan, &allowances, Exit::Success) {
                 Exit::Success if !planned.has_work() => stack.set_stage(Stage::Unchanged),
                 Exit::Success
-                    if *namespace_exists
-                        || new_namespaces.insert((target.context.clone(), namespace.clone())) =>
+                    if plan.namespace_exists
+                        || new_namespaces.insert((plan.target.context.clone(), plan.namespace.clone())) =>
                 {
                     ready.push((stack, planned));
                 }
                 // The API server can only dry-run this stack's objects once the namespace exists.
                 Exit::Success => deferred.push(stack.label.as_str()),
-                Exit::Blocked if planned.plan.is_applicable() => {
+                Exit::Blocked if plan.is_applicable() => {
                     stack.set_stage(Stage::Refused(Exit::Blocked, "needs an allowance"))
                 }
                 Exit::Blocked => stack.set_stage(Stage::Refused(Exit::Blocked, "is blocked")),

@@ -1,7 +1,6 @@
 //! Tracks the attempts to upload a local snapshot that the plan expects to be in the bucket.
 
-use super::Fallback;
-use crate::stack::Stack;
+use crate::{stack::Stack, value::route::Fallback};
 
 /// What uploads a local snapshot to the bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,0 +1,59 @@
+//! Finds out where a run on this machine would save its snapshot, and what could keep it from doing so.
+
+use std::{env, io, path::Path};
+
+use rustix::fs::{Access, access};
+
+use crate::{
+    backup::{bucket::require_safe_for_snapshots, snapshot::partial},
+    cli::arguments::snapshot_folder::{folder, folder_origin},
+    plan::destination::{ChartPvc, Database, Destination, Lifetime, Obstacles},
+    stack::Stack,
+    value::route::FolderFrom,
+};
+
+/// The variable in which the chart names the PVC that is mounted at the snapshot directory.
+const CHART_PVC_VARIABLE: &str = "ESTACK_SNAPSHOT_PVC";
+
+/// Returns the destination for a plan that is only shown. Nothing is checked, because another machine may apply the
+/// plan.
+pub fn for_preview() -> Destination {
+    unchecked(None)
+}
+
+/// Returns the destination for a run on this machine. `snapshot_dir` is the value of `--snapshot-dir`.
+pub fn for_run(stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
+    let destination = unchecked(snapshot_dir);
+    let folder_error = destination.folder.as_deref().and_then(|folder| require_writable(folder).err());
+    let bucket_error = stack.backup.as_ref().and_then(|backup| require_safe_for_snapshots(backup).err());
+    let obstacles = Obstacles {
+        folder: folder_error.map(|error| error.to_string()),
+        bucket: bucket_error.map(|error| error.to_string()),
+    };
+    Destination { is_strict, obstacles: Some(obstacles), ..destination }
+}
+
+/// Returns the PVC for snapshots, or `None` outside the Helm chart's Jobs or if its free space is unknown.
+pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
+    let name = env::var(CHART_PVC_VARIABLE).ok()?;
+    Some(ChartPvc { name, free: partial::room_in(&folder(None)?)?, must_fit })
+}
+
+fn unchecked(snapshot_dir: Option<&Path>) -> Destination {
+    let folder = folder(snapshot_dir);
+    let from = folder_origin(snapshot_dir);
+    let lifetime = if folder.as_ref().is_some_and(|folder| folder.starts_with(env::temp_dir())) {
+        Lifetime::Temporary
+    } else if crate::cli::is_automated() && from == FolderFrom::Default {
+        Lifetime::CiRunner
+    } else {
+        Lifetime::Persistent
+    };
+    Destination { folder, from, lifetime, is_strict: false, obstacles: None }
+}
+
+/// Fails unless a folder can be written, or created.
+fn require_writable(folder: &Path) -> io::Result<()> {
+    let nearest_existing = folder.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
+    Ok(access(nearest_existing.join("."), Access::WRITE_OK)?)
+}

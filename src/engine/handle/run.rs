@@ -1,0 +1,133 @@
+//! The one way to apply a plan: lock, plan again, compare, execute, verify and unlock.
+
+use std::time::Duration;
+
+use super::{Handle, Proposal, Ready};
+use crate::{
+    clients::kubernetes::Error,
+    engine::{
+        apply::{Locked, Refused, Replanned, Runner},
+        execute::{Options, Person, Stop},
+        identity,
+        observe::Planned,
+    },
+    plan::{Allowances, Intent, Plan},
+    report::{Event, Report},
+};
+
+/// How a plan is applied.
+pub struct Settings {
+    /// The costs that the user accepts, such as downtime or data loss.
+    pub allowances: Allowances,
+    /// The timeout for each wait within a step.
+    pub step_timeout: Duration,
+    /// How long to wait for another run to release the lock.
+    pub lock_timeout: Duration,
+    /// Whether the stack file was read from the journal. If so, the run is refused once another run has applied a
+    /// different file.
+    pub is_file_from_journal: bool,
+    /// Responds to the questions of a `--move-in`.
+    pub person: Option<Person>,
+}
+
+/// Shows a run to the user, and makes the decisions that are the user's.
+pub trait Supervisor {
+    /// The result of a run that has no report.
+    type Abort;
+
+    /// Reports that the run is waiting for another run to release the lock.
+    fn on_lock_wait(&self, error: &Error);
+
+    /// Runs beside the run from the moment that it holds the lock, and may ask it to stop. If this future completes,
+    /// the run is aborted in the middle of its step.
+    fn watch(&self, stop: &Stop) -> impl Future<Output = Self::Abort>;
+
+    /// Decides whether to continue with a plan that changed before the run got the lock.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless the changed plan is approved, and has the allowances that it needs.
+    fn approve_changed_plan<'a>(&self, changed: Proposal<'a>) -> Result<Ready<'a>, Self::Abort>;
+
+    /// Reports why no step was started under the lock. `steps_before` counts the steps that came before the lock.
+    fn on_refusal(&self, refused: &Refused, steps_before: usize) -> Self::Abort;
+
+    /// Reports progress.
+    fn on_event(&self, event: Event);
+
+    /// Reports how the run of `plan` ended. This comes before the lock is released, which is slow if the API server is
+    /// down.
+    fn on_end(&self, report: &Report, plan: &Plan);
+}
+
+impl Handle {
+    /// Acquires the lock, applies the plan and releases the lock.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run was refused before its steps began, or was aborted. Other failures are in the report.
+    pub async fn apply<S: Supervisor>(
+        &self,
+        ready: &Ready<'_>,
+        settings: Settings,
+        supervisor: &S,
+    ) -> Result<Report, S::Abort> {
+        let Proposal { planned, file, intent, caller, .. } = &ready.proposal;
+        let runner = Runner {
+            cluster: &self.cluster,
+            plan: async move |intent: &Intent| self.plan(file, intent, caller).await,
+            intent: intent.clone(),
+            permissions: &settings.allowances,
+            options: Options {
+                approved: ready.digest.clone(),
+                steps_before: 0,
+                who: self.who.clone(),
+                tool_version: env!("CARGO_PKG_VERSION").to_owned(),
+                stack: file.text.clone(),
+                step_timeout: settings.step_timeout,
+            },
+            lock_timeout: settings.lock_timeout,
+            is_file_from_journal: settings.is_file_from_journal,
+            destination: caller.destination.clone().unwrap_or_default(),
+            clock: self.clock.local_clock(),
+            is_dead: identity::is_dead,
+        };
+        let locked = Box::pin(runner.begin(planned, settings.person, |error| supervisor.on_lock_wait(error)))
+            .await
+            .map_err(|error| supervisor.on_refusal(&Refused::Cluster(error), 0))?;
+        let stop = Stop::default();
+        let ended = tokio::select! {
+            // The supervisor must be listening for signals before the first step starts.
+            biased;
+            abort = supervisor.watch(&stop) => Err(abort),
+            ended = Box::pin(run_under_lock(&locked, ready, &stop, supervisor)) => ended,
+        };
+        locked.unlock().await;
+        ended
+    }
+}
+
+/// Plans again, and executes the new plan if it is approved.
+async fn run_under_lock<S: Supervisor>(
+    locked: &Locked<'_, impl AsyncFn(&Intent) -> Result<Planned, Error>>,
+    ready: &Ready<'_>,
+    stop: &Stop,
+    supervisor: &S,
+) -> Result<Report, S::Abort> {
+    let first = ready.planned();
+    let replanned = locked.plan_again(first).await;
+    let replanned = replanned.map_err(|refused| supervisor.on_refusal(&refused, locked.steps_before()))?;
+    let execute = async |planned: &Planned, approved: &Ready<'_>| {
+        let mut events = |event| supervisor.on_event(event);
+        let report = locked.execute_and_verify(first, planned, &approved.digest, stop, &mut events).await;
+        supervisor.on_end(&report, &approved.planned().plan);
+        report
+    };
+    Ok(match replanned {
+        Replanned::Approved(planned) => execute(&planned, ready).await,
+        Replanned::Changed(planned) => {
+            let changed = supervisor.approve_changed_plan(ready.propose_newer_plan(planned))?;
+            execute(changed.planned(), &changed).await
+        }
+    })
+}

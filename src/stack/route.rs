@@ -1,0 +1,53 @@
+//! Chooses the route of a stack's new snapshots.
+
+use super::Stack;
+use crate::value::route::{Fallback, FolderFrom, Route, Saver};
+
+impl Stack {
+    /// Returns how a snapshot that `saver` takes gets to its destination.
+    pub fn snapshot_route(&self, saver: Saver) -> Route {
+        use FolderFrom::{Argument, Variable};
+        let has_pods = self.bucket_for_pods().is_some();
+        match saver {
+            Saver::Guard => Route::Uploaded,
+            // `ESTACK_SNAPSHOT_DIR` overrides the bucket for a run, but not for `backup`.
+            Saver::Backup(Argument) | Saver::Run(Argument | Variable, _) => Route::Folder,
+            Saver::Backup(_) if has_pods => Route::ByPod(Fallback::Upload),
+            Saver::Backup(_) if self.backup.is_some() => Route::Uploaded,
+            Saver::Run(_, fallback) if has_pods => Route::ByPod(fallback),
+            Saver::Backup(_) | Saver::Run(..) => Route::Folder,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{
+        FolderFrom::{Argument, Default, Variable},
+        Route::{ByPod, Folder, ThroughHere, Uploaded},
+        *,
+    };
+
+    #[test]
+    fn snapshot_route_depends_on_the_caller_and_the_backup_settings() {
+        let bucket = "[backup]\nbucket = \"s3://backups\"\n";
+        let stacks = ["", bucket, &format!("{bucket}image = \"tool:1\"\nsecret = \"keys\"")].map(|rest| {
+            let text = format!("[stack]\nname = \"a\"\nnamespace = \"b\"\n{rest}");
+            crate::stack::parse_and_check("a.toml", &text).unwrap().stack
+        });
+        // The three routes are for a stack with no bucket, with a bucket, and with both a bucket and a pod image.
+        for (saver, routes) in [
+            (Saver::Backup(Argument), [Folder; 3]),
+            (Saver::Backup(Variable), [Folder, Uploaded, ByPod(Fallback::Upload)]),
+            (Saver::Run(Variable, Fallback::Folder), [Folder; 3]),
+            (Saver::Run(Default, Fallback::Folder), [Folder, Folder, ByPod(Fallback::Folder)]),
+            (Saver::Run(Default, Fallback::StopAtRisk), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
+            (Saver::Run(Argument, Fallback::StopAtRisk), [Folder; 3]),
+            (Saver::Guard, [Uploaded; 3]),
+        ] {
+            assert_eq!(stacks.each_ref().map(|stack| stack.snapshot_route(saver)), routes, "{saver:?}");
+        }
+        let cut_off = [ByPod(Fallback::Stop), Uploaded].map(Route::by_port_forward);
+        assert_eq!(cut_off, [ThroughHere(Fallback::Stop), Uploaded]);
+    }
+}

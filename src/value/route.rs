@@ -1,0 +1,59 @@
+//! Where a new snapshot is stored, and whether a pod or this machine transfers it. A plan prints this route, and the
+//! run follows it.
+
+/// How a snapshot gets from a member to its destination.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// The snapshot is saved in the local directory.
+    Folder,
+    /// A pod transfers the snapshot from the member to the bucket.
+    ByPod(Fallback),
+    /// The snapshot is saved locally, and then copied to the bucket by a pod or by this machine.
+    ThroughHere(Fallback),
+    /// The snapshot is saved locally, and then this machine moves it to the bucket.
+    Uploaded,
+}
+
+/// What happens if a pod cannot store the snapshot. A run tries to upload a local snapshot before it falls back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fallback {
+    /// The snapshot stays in the folder.
+    Folder,
+    /// This machine uploads the snapshot.
+    Upload,
+    /// The run stops.
+    Stop,
+    /// The run stops, because keeping the snapshot only locally would need an allowance. Data can be lost when an
+    /// autoscaler removes nodes with local volumes.
+    StopAtRisk,
+}
+
+/// Who saves a snapshot.
+#[derive(Clone, Copy, Debug)]
+pub enum Saver {
+    /// The `backup` command.
+    Backup(FolderFrom),
+    /// A run that the user started, with what it does if a pod cannot store the snapshot.
+    Run(FolderFrom, Fallback),
+    /// A guard. Its pod can reach the bucket, and its local directory is ephemeral.
+    Guard,
+}
+
+/// How the snapshot directory was configured.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FolderFrom {
+    /// `--snapshot-dir`.
+    Argument,
+    /// `ESTACK_SNAPSHOT_DIR`.
+    Variable,
+    /// No directory was specified.
+    #[default]
+    Default,
+}
+
+impl Route {
+    /// Adapts the route for members that no pod can reach, as during a `destroy`.
+    pub fn by_port_forward(self) -> Self {
+        if let Route::ByPod(fallback) = self { Route::ThroughHere(fallback) } else { self }
+    }
+}
