@@ -89,7 +89,7 @@ impl Scene {
         let mut formats = vec![
             render::plan(&plan, view, style),
             format!("{:#}", render::json(&plan, about)),
-            render::status(&status, "a.toml", style),
+            render::status(&status, "a.toml", render::Metrics::Hidden, style),
         ];
         let made =
             Made { stack: String::new(), intent: self.intent.clone(), plan, unfinished, last_run: None };

@@ -64,7 +64,6 @@ pub use drift::{drift, drift_json, json_without_drift};
 pub use event::{cluster_down, event, report};
 pub use flags::asked;
 pub use history::history;
-pub(crate) use html::clusters_with_contexts as clusters_in_contexts_html;
 pub use html::{clusters as clusters_html, plans as plans_html};
 pub use json::{json, json_without_plan, schema};
 pub use markdown::{Limit, Links, Markdown, News, Told, Unit, by_danger, markdown};
@@ -75,9 +74,7 @@ pub(crate) use probe::probe;
 pub use prometheus::prometheus;
 pub(crate) use remedy::advice;
 pub use remedy::remedy;
-pub(crate) use status::{Metrics, status_with_metrics};
-pub use status::{status, statuses};
-pub(crate) use stream::run_event_json;
+pub use status::{Metrics, status, statuses};
 pub use stream::{
     Lock, event_json, events_schema, lock_json, planned_json, report_json, stopped_json, version_json,
 };

@@ -154,7 +154,7 @@ impl GuardStatus {
         }
         samples.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with_label("repair", "unproven"));
         if now.duration_since(*confirmed_at) < MAX_METRICS_AGE {
-            samples.extend(metrics::stack_samples_at(desired, observed, Some(now)));
+            samples.extend(metrics::of_stack(desired, observed, now));
         }
         samples
     }

@@ -121,18 +121,8 @@ pub(crate) fn streamer_samples(namespace: &str, stack: &str, health: Health) -> 
     result.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
 
-/// Returns a stack's metrics. This function does not know the current time, so a member that has loaded an expired
-/// CA counts as healthy.
-pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
-    stack_samples_at(desired, observed, None)
-}
-
-/// Returns a stack's metrics. If `now` is given, healthy voters are counted exactly as in `status`.
-pub(crate) fn stack_samples_at(
-    desired: &Desired,
-    observed: &Observed,
-    now: Option<Timestamp>,
-) -> Vec<Sample> {
+/// Returns a stack's metrics. Healthy voters are counted exactly as in `status`.
+pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -> Vec<Sample> {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);

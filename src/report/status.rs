@@ -269,7 +269,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         }
     }
     let voters = reading.map(|reading| reading.membership.voters());
-    let healthy = plan::healthy::voters(desired, observed, &roster, Some(now));
+    let healthy = plan::healthy::voters(desired, observed, &roster, now);
     let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
         reading.into_iter().flat_map(links::reported_failures).partition(|gap| gap.is_cut);
     let healthy_voters = healthy.len();

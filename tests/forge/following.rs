@@ -17,7 +17,7 @@ use crate::{
 const EDIT: &str = "PATCH /repos/acme/etcd/issues/comments/";
 
 fn line(event: &Event) -> String {
-    format!("{}\n", render::event_json(event, Duration::ZERO, Timestamp::UNIX_EPOCH))
+    format!("{}\n", render::event_json(event, None, Duration::ZERO, Timestamp::UNIX_EPOCH))
 }
 
 fn start(number: usize) -> String {

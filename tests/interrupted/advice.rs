@@ -75,7 +75,12 @@ impl OnCall {
         let world = &self.world;
         let (observed, plan) = (world.observed(&Intent::default()), world.plan());
         let status = status::of(&plan, &world.desired, &observed, world.read().now);
-        let text = render::status(&status, "orders.toml", Style { color: false, width: 10_000 });
+        let text = render::status(
+            &status,
+            "orders.toml",
+            render::Metrics::Hidden,
+            Style { color: false, width: 10_000 },
+        );
         let last = text.lines().find(|line| line.starts_with("Next: ") || line.starts_with("No copy"));
         if status.state == State::Unhealthy && last.is_none_or(|line| line.ends_with("to see what is wrong"))
         {

@@ -94,7 +94,12 @@ fn advice_in_every_phase(world: &Simulator) -> String {
     for _ in 0..70 {
         let observed = world.observed(&Intent::default());
         let status = status::of(&world.plan(), &world.desired, &observed, world.read().now);
-        let text = render::status(&status, "orders.toml", Style { color: false, width: 10_000 });
+        let text = render::status(
+            &status,
+            "orders.toml",
+            render::Metrics::Hidden,
+            Style { color: false, width: 10_000 },
+        );
         assert!(text.lines().next().is_some_and(|headline| headline.contains("restarting")), "{text}");
         assert!(status.attention.concat().contains("restarting"), "{text}");
         advice.insert(text.split_once("Next: ").expect("a next step").1.to_owned());

@@ -221,7 +221,7 @@ impl Drop for ClusterWide {
 /// Everything of a stack, read as a plan reads it.
 pub async fn live(reader: &Reader, desired: &Desired) -> Result<Live, Error> {
     let mut live = reader.live(desired, reader.target().await?, reader.pods(&desired.names)).await?;
-    let store_surroundings = reader.read_surroundings(desired).await?;
+    let store_surroundings = reader.surroundings(desired).await?;
     store_surroundings(&mut live);
     Ok(live)
 }

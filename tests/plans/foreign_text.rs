@@ -128,7 +128,7 @@ fn printed(world: &World) -> String {
     let plan = etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &observed, &world.intent, NOW));
     let status = status::of(&plan, &world.desired, &observed, NOW);
     let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
-    render::status(&status, "orders.toml", Style { color: false, width: 90 })
+    render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 90 })
         + &told::text(&plan, about, None, 90)
 }
 

@@ -84,7 +84,7 @@ fn compare_plan(name: &str, scenario: Scenario) {
 fn compare_status(name: &str, scenario: Scenario) {
     let Planned { plan, desired, observed } = planned(scenario);
     let status = status::of(&plan, &desired, &observed, NOW);
-    let text = render::status(&status, FILE, Style { color: false, width: WIDTH });
+    let text = render::status(&status, FILE, render::Metrics::Hidden, Style { color: false, width: WIDTH });
     compare(&format!("statuses/{name}"), &text, json!(status));
 }
 

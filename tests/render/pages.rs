@@ -89,7 +89,7 @@ fn fleet() -> Vec<ClusterStatus> {
 
 fn clusters(all: &[ClusterStatus]) -> String {
     let files: Vec<String> = all.iter().map(|one| format!("stacks/{}.toml", one.stack)).collect();
-    let rows: Vec<_> = files.iter().zip(all).map(|(file, one)| (file.as_str(), Ok(one))).collect();
+    let rows: Vec<_> = files.iter().zip(all).map(|(file, one)| (file.as_str(), Ok(one), None)).collect();
     render::clusters_html(&rows, NOW)
 }
 
@@ -137,7 +137,7 @@ fn hostile_text_cannot_inject_markup_into_html_status() {
         (status.problems, status.notes, status.unread) =
             (vec![bad.clone()], vec![bad.clone()], vec![bad.clone()]);
         status.pending.summary.clone_from(&bad);
-        let rows = [(bad.as_str(), Ok(&status)), (bad.as_str(), Err(bad.clone()))];
+        let rows = [(bad.as_str(), Ok(&status), None), (bad.as_str(), Err(bad.clone()), None)];
         is_whole(&render::clusters_html(&rows, NOW)).unwrap_or_else(|what| panic!("{bad}: {what}"));
     }
 }

@@ -52,7 +52,7 @@ fn run_prints_a_line_when_a_step_waits_or_saves_a_snapshot_or_completes() {
     fits(&lines.join("\n"), 40);
     let saved = Event::StepSaved { number: 2, path: "/home/ann/orders.db".into() };
     assert_eq!(render::event(&saved, WIDE).as_deref(), Some(" …  2 saved /home/ann/orders.db"));
-    assert_eq!(render::event_json(&saved, Duration::ZERO, NOW)["type"], "step_saved");
+    assert_eq!(render::event_json(&saved, None, Duration::ZERO, NOW)["type"], "step_saved");
     // A name that cannot be broken pushes the time to a line of its own.
     let title = "apply PodDisruptionBudget/look-1/lookers".into();
     let long = Event::StepComplete { number: 3, title, milliseconds: 0 };
@@ -164,7 +164,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 #[test]
 fn json_event_includes_the_standard_log_fields_and_details_of_the_step() {
     let lines: Vec<_> =
-        events().iter().map(|event| render::event_json(event, Duration::from_secs(9), NOW)).collect();
+        events().iter().map(|event| render::event_json(event, None, Duration::from_secs(9), NOW)).collect();
     assert_eq!(
         lines[1],
         json!({
@@ -202,7 +202,7 @@ fn json_event_stream_covers_a_run_from_version_to_summary() {
     let mut lines = stream(&plan);
     lines.push(render::lock_json(Lock::Waiting, "it is held by ci@run/8841", NOW));
     lines.push(render::lock_json(Lock::Held, "ann@laptop/4711", NOW));
-    lines.extend(events().iter().map(|event| render::event_json(event, Duration::from_secs(9), NOW)));
+    lines.extend(events().iter().map(|event| render::event_json(event, None, Duration::from_secs(9), NOW)));
     lines.extend(render::report_json(&stopped(), &finished(&plan), NOW));
     shows(
         &messages(&lines),

@@ -181,7 +181,7 @@ fn told(observed: &Observed) -> ClusterStatus {
 /// What `status` prints, without the line about the stack file, which comes from
 /// the plan.
 fn text(observed: &Observed) -> String {
-    let text = render::status(&told(observed), "orders.toml", WIDE);
+    let text = render::status(&told(observed), "orders.toml", render::Metrics::Hidden, WIDE);
     text.lines().filter(|line| !line.starts_with("stack file")).map(|line| format!("{line}\n")).collect()
 }
 
@@ -405,7 +405,7 @@ fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     for ordinal in [0, 2] {
         self::reading(&mut observed).statuses.insert(name(ordinal), Err("timed out".into()));
     }
-    let text = render::status(&told(&observed), "orders.toml", WIDE);
+    let text = render::status(&told(&observed), "orders.toml", render::Metrics::Hidden, WIDE);
     assert!(text.contains("links passed  Service, quorum") && !text.contains("no quorum"), "{text}");
 }
 

@@ -130,7 +130,7 @@ async fn report_single_stack(
             let output = output.clone().resized();
             if redraws {
                 screen = match planned {
-                    Ok(planned) => render::status_with_metrics(
+                    Ok(planned) => render::status(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
                         requested_metrics(global),
@@ -184,7 +184,7 @@ pub fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Ti
 }
 
 fn metric_samples(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
-    metrics::stack_samples_at(&planned.desired, &planned.observed, Some(now))
+    metrics::of_stack(&planned.desired, &planned.observed, now)
 }
 
 /// A stack's status and metrics, or an error message.
@@ -230,7 +230,7 @@ async fn report_several_stacks(
             });
             format!("{:#}\n", Value::from_iter(values))
         }
-        Format::Html => render::clusters_in_contexts_html(&Vec::from_iter(rows), output.now()),
+        Format::Html => render::clusters_html(&Vec::from_iter(rows), output.now()),
         Format::Prometheus => {
             let mut samples = Vec::new();
             for (file, entry, fetched) in &all {
@@ -279,7 +279,7 @@ fn print_status(
     let status = status_of(loaded, planned, global, output.now());
     let target = &stacks::target_arguments(loaded, global);
     let text = if arguments.format() == Format::Html {
-        render::clusters_in_contexts_html(&[(target, Ok(&status), context)], output.now())
+        render::clusters_html(&[(target, Ok(&status), context)], output.now())
     } else if arguments.format() == Format::Prometheus {
         render::prometheus(&metrics::stack_file_samples(
             &loaded.file,
@@ -292,10 +292,7 @@ fn print_status(
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
         let separator = if arguments.watch { "\n" } else { "" };
-        format!(
-            "{}{separator}",
-            render::status_with_metrics(&status, target, requested_metrics(global), output.answer)
-        )
+        format!("{}{separator}", render::status(&status, target, requested_metrics(global), output.answer))
     };
     output.print_partial_result(&text).map(|()| exit_code(&status, arguments))
 }

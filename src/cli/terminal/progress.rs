@@ -94,7 +94,7 @@ impl Progress {
             (DisplayMode::Json, _) => {
                 let _printed = self.output.print_result(&format!(
                     "{}\n",
-                    render::run_event_json(event, self.end, elapsed, self.output.now())
+                    render::event_json(event, self.end, elapsed, self.output.now())
                 ));
             }
             (_, Event::Warning { code, .. }) if code == ROLLED_BACK => {

@@ -211,10 +211,7 @@ impl Reader {
     /// # Errors
     ///
     /// As [`Reader::live`].
-    pub async fn read_surroundings(
-        &self,
-        desired: &Desired,
-    ) -> Result<impl FnOnce(&mut Live) + use<>, Error> {
+    pub async fn surroundings(&self, desired: &Desired) -> Result<impl FnOnce(&mut Live) + use<>, Error> {
         let (revisions, storage_classes, nodes, quotas, kubernetes, mut rights) = tokio::try_join!(
             self.controller_revisions(desired),
             self.storage_classes(),

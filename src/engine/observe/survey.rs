@@ -396,7 +396,7 @@ impl<'a> Survey<'a> {
                 |to, value| to.live.evidence = value,
             ),
             Read::Surroundings => {
-                deferred_update(reader.read_surroundings(desired).await?, |to, apply| apply(&mut to.live))
+                deferred_update(reader.surroundings(desired).await?, |to, apply| apply(&mut to.live))
             }
             Read::PermissionsToAdopt => {
                 deferred_update(reader.permissions_to_adopt(names).await?, |to, value| {

@@ -17,7 +17,6 @@ mod members;
 mod plans;
 
 pub use clusters::clusters;
-pub(crate) use clusters::clusters_with_contexts;
 pub use plans::plans;
 
 const STYLE: &str = include_str!("html/style.css");

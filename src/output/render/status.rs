@@ -18,20 +18,17 @@ use crate::{
     value::{link::Link, member::Role, repair::Repair},
 };
 
-/// Renders a cluster's status. `target` names the stack in suggested commands.
-pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
-    status_with_metrics(status, target, Metrics::Hidden, style)
-}
-
 /// Whether a status includes the members' performance metrics.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Metrics {
+pub enum Metrics {
+    /// As with `--verbose`.
     Shown,
+    /// The default.
     Hidden,
 }
 
-/// Like `status`, but can include the members' performance metrics.
-pub fn status_with_metrics(status: &ClusterStatus, target: &str, metrics: Metrics, style: Style) -> String {
+/// Renders a cluster's status. `target` names the stack in suggested commands.
+pub fn status(status: &ClusterStatus, target: &str, metrics: Metrics, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&member_table(&status.members, style));
     text.push_str(&problems_and_warnings(status, style));

@@ -341,14 +341,9 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
     json_line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
 }
 
-/// Converts a progress event to a JSON line. `elapsed` is the time since the current step started.
-pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
-    run_event_json(event, None, elapsed, now)
-}
-
-/// Like `event_json`, but also handles runs that destroy or release the stack. `end` selects the command that is
-/// suggested for resuming the run.
-pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Timestamp) -> Value {
+/// Converts a progress event to a JSON line. `end` selects the command that is suggested for resuming the run, and
+/// `elapsed` is the time since the current step started.
+pub fn event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Timestamp) -> Value {
     let (message, rest) = match event.clone() {
         Event::StepStart { number, of, title } => {
             (format!("step {number} of {of}: {title}"), Line::StepStart { number, of, title })

@@ -42,7 +42,7 @@ pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now:
     let live = &observed.live;
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let healthy = healthy::members(desired, observed, roster, Some(now));
+    let healthy = healthy::members(desired, observed, roster, now);
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
         members: reading.membership.members.clone(),

@@ -19,17 +19,15 @@ use crate::{
     },
 };
 
-/// Returns the healthy voters and learners in ordinal order, or nothing if the member list could not be read. The
-/// CAs that members have loaded are only checked if `now` is given.
+/// Returns the healthy voters and learners in ordinal order, or nothing if the member list could not be read.
 pub fn members<'a>(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'a>,
-    now: Option<Timestamp>,
+    now: Timestamp,
 ) -> Vec<&'a Member> {
     let Some(reading) = roster.reading else { return Vec::new() };
-    let refusing =
-        now.map(|now| outlived(desired, observed, &Default::default(), now).refusing).unwrap_or_default();
+    let refusing = outlived(desired, observed, &Default::default(), now).refusing;
     let if_healthy = |known: &Known<'a>| {
         let member = roster.entry_by_url_or_name(known)?;
         let is_healthy = known.mixup().is_none()
@@ -45,7 +43,7 @@ pub fn voters<'a>(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'a>,
-    now: Option<Timestamp>,
+    now: Timestamp,
 ) -> Vec<&'a str> {
     let healthy = members(desired, observed, roster, now).into_iter();
     healthy.filter(|member| member.role == Role::Voter).map(|member| member.name.as_str()).collect()

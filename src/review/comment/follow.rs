@@ -104,7 +104,7 @@ mod tests {
 
     fn step_start_line() -> String {
         let event = Event::StepStart { number: 2, of: 3, title: "restart".into() };
-        render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string()
+        render::event_json(&event, None, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string()
     }
 
     fn summary_line(outcome: Outcome) -> String {
@@ -153,7 +153,7 @@ mod tests {
     fn snapshot_paths_are_collected_from_events() {
         let mut followed = Followed::default();
         let event = Event::StepSaved { number: 2, path: "/a.db".into() };
-        followed.line(&render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string());
+        followed.line(&render::event_json(&event, None, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string());
         assert_eq!(followed.snapshots(), ["/a.db"]);
     }
 

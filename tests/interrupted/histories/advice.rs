@@ -51,7 +51,8 @@ impl Person {
         let world = &self.world;
         let observed = world.observed(&Intent::default());
         let status = status::of(&world.plan(), &world.desired, &observed, world.read().now);
-        let text = render::status(&status, "FILE", Style { color: false, width: 10_000 });
+        let text =
+            render::status(&status, "FILE", render::Metrics::Hidden, Style { color: false, width: 10_000 });
         let state = world.read();
         let stack_serves = state.is_reached_by_clients() && state.alarms.is_empty();
         let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());

@@ -46,7 +46,8 @@ fn all_silent(seconds: i64, log: &[Line]) -> World {
 #[track_caller]
 fn says(world: &World, words: &[&str], never: &[&str]) {
     let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
-    let text = render::status(&status, "orders.toml", Style { color: false, width: 1000 });
+    let text =
+        render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
     assert!(words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
     assert!(!never.iter().any(|word| text.contains(word)), "{never:?}\n{text}");
 }

@@ -81,7 +81,8 @@ fn status(world: &World) -> ClusterStatus {
 #[track_caller]
 fn says(world: &World, state: State, words: &[&str]) {
     let status = status(world);
-    let text = render::status(&status, "orders.toml", Style { color: false, width: 1000 });
+    let text =
+        render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
     assert!(status.state == state && words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
     assert!(!text.contains("--replace") && !text.contains("--recover"), "{text}");
 }

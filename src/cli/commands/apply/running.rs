@@ -106,7 +106,7 @@ impl Supervisor for Applying<'_> {
         if how.child && !how.json && matches!(event, Event::StepSaved { .. }) {
             self.output.print_result(&format!(
                 "{}\n",
-                render::event_json(&event, Duration::ZERO, self.output.now())
+                render::event_json(&event, None, Duration::ZERO, self.output.now())
             ));
         }
         self.progress.show_event(&event);

@@ -21,20 +21,11 @@ use crate::{
     report::status::{ClusterStatus, MemberStatus, PendingState, State},
 };
 
-/// A stack file's name, with either the stack's status or an error message.
-type FileStatus<'a> = (&'a str, Result<&'a ClusterStatus, String>);
-
 /// A stack file's name, the stack's status or an error message, and the kubeconfig context that the file sets.
 type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
 
 /// Renders the status of the clusters as an HTML page. Clusters that need attention come first.
-pub fn clusters(all: &[FileStatus<'_>], made_at: Timestamp) -> String {
-    let rows: Vec<Row<'_>> = all.iter().map(|(file, status)| (*file, status.clone(), None)).collect();
-    clusters_with_contexts(&rows, made_at)
-}
-
-/// Like `clusters`, but also shows each cluster's kubeconfig context.
-pub(crate) fn clusters_with_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
+pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
     let mut sorted: Vec<&Row<'_>> = all.iter().collect();
     sorted.sort_by_key(|row| status_tone(row));
     let needing_attention = all.iter().filter(|row| status_tone(row) < Tone::Calm).count();
