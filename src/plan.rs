@@ -82,7 +82,6 @@ pub use crate::world::step::{
     Action, Cost, Expects, Fill, IssueReason, MovePart, NewestSnapshot, Precondition, RestartReason,
     SnapshotFile, Step, Tally, Wait,
 };
-pub(crate) use approval::approved::find_completed_run;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
@@ -106,7 +105,7 @@ pub use finish::{Caller, PlanInputs, PlannedFile, plan};
 pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub use model::allowances::{Allowances, Which};
-pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
+pub use model::blocked::{Blocked, Check, Contested, Fact, MISSING_RIGHTS, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;
 pub(crate) use model::command::Command;

@@ -13,7 +13,6 @@ use crate::{
     plan::{Intent, Plan},
     report::Unfinished,
     value::canonical::{canonical, minor, sha256},
-    world::observed::Journal,
 };
 
 mod earlier;
@@ -156,11 +155,4 @@ impl Saved {
     }
 }
 
-impl Made {
-    /// If this plan has already been applied, returns who applied it and when that run started.
-    ///
-    /// A saved plan can be applied only once. An interrupted run does not count, because it can be resumed.
-    pub fn used<'a>(&self, journal: &'a Journal) -> Option<(&'a str, Timestamp)> {
-        crate::plan::find_completed_run(&self.plan.digest.as_ref()?.0, self.last_run, journal)
-    }
-}
+impl Made {}

@@ -1,7 +1,7 @@
 //! Tests in-memory stacks (`storage.kind = "memory"`), with a fault injected at each call. Deleting a pod
 //! of such a stack also deletes its member's data.
 
-use etcdctl_stack::plan::{DATA_GONE, Intent};
+use etcdctl_stack::plan::Intent;
 
 use crate::{
     drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, titles},
@@ -31,7 +31,7 @@ pub fn is_over(world: &Simulator) -> Result<(), String> {
     world.let_time_pass(40);
     let plan = world.plan();
     let codes: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect();
-    match (world.foundings(), world.leader(), codes.contains(&DATA_GONE)) {
+    match (world.foundings(), world.leader(), codes.contains(&"plan::data_gone")) {
         (1, None, true) => Ok(()),
         (all, leader, _) => {
             Err(format!("{all} bootstraps, leader {leader:?}, {codes:?}, {:?}", titles(&plan)))

@@ -124,7 +124,7 @@ impl Approval {
 }
 
 /// Looks for a finished run with this digest that started later than `after`. Returns who ran it and when it started.
-pub fn find_completed_run<'a>(
+fn find_completed_run<'a>(
     digest: &str,
     after: Option<Timestamp>,
     journal: &'a Journal,

@@ -13,12 +13,6 @@ use crate::value::{
     shell::{LAST_RESORT, backquoted, without_commands},
 };
 
-/// The code for a lost quorum.
-pub const NO_QUORUM: &str = Code::NoQuorum.as_str();
-
-/// The code for a cluster whose members have lost their data.
-pub const DATA_GONE: &str = Code::DataGone.as_str();
-
 /// The code for missing permissions.
 pub const MISSING_RIGHTS: &str = Code::MissingPermissions.as_str();
 

@@ -1,13 +1,12 @@
 //! The file format of saved plans: deterministic output, compatibility with older formats, and
-//! rejection of damaged files. Also checks that an approval cannot be used twice.
+//! rejection of damaged files.
 
 use etcdctl_stack::{
     output::plan_file::{Content, Made, Saved, Unreadable},
     plan::{Draft, Intent, WarningCode},
     value::canonical::sha256,
-    world::observed::{Lookup, journal::Run},
+    world::observed::Lookup,
 };
-use jiff::SignedDuration;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -130,29 +129,6 @@ fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     for other in ["", "[stack]\nname = \"orders\"\n", "{}", "[1]", json.as_str()] {
         assert!(matches!(error(other), Unreadable::NotAPlan(_)), "{other}");
     }
-}
-
-#[test]
-fn saved_plan_counts_as_used_once_a_later_run_with_its_digest_finishes() {
-    let world = World::wanting("[cluster]\nmembers = 5\n");
-    let mut one = made(&world);
-    let digest = one.plan.digest.clone().expect("all was read").0;
-    let mut journal = World::founded().journal().clone();
-    let hour = SignedDuration::from_hours(1);
-    let run = |digest: &str, finished: bool| {
-        let run = json!({ "digest": digest, "actions": [], "who": "ci@run", "tool_version": "0.1.0",
-            "started_at": NOW, "finished_at": finished.then_some(NOW + hour) });
-        serde_json::from_value::<Run>(run).expect("a run")
-    };
-    assert_eq!(one.used(&journal), None);
-    journal.run = Some(run(&digest, false));
-    assert_eq!(one.used(&journal), None, "it goes on");
-    journal.run = Some(run("another", true));
-    assert_eq!(one.used(&journal), None);
-    journal.run = Some(run(&digest, true));
-    assert_eq!(one.used(&journal), Some(("ci@run", NOW)));
-    one.last_run = Some(NOW);
-    assert_eq!(one.used(&journal), None, "that was an earlier plan of the same digest");
 }
 
 #[test]

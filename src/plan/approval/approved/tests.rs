@@ -62,3 +62,23 @@ fn saved_plan_cannot_be_reused_after_a_run_has_applied_it() {
     assert_eq!(made_after(Some(Timestamp::MIN)), used);
     assert_eq!(made_after(Some(Timestamp::UNIX_EPOCH)), Ok("bbbb".to_owned()));
 }
+
+#[test]
+fn saved_plan_counts_as_used_once_a_later_run_with_its_digest_finishes() {
+    let now = Timestamp::constant(1_800_000_000, 0);
+    let journal_with = |digest: &str, finished_at| {
+        let run = Run { digest: digest.into(), who: "ci@run".into(), finished_at, ..Run::started(now) };
+        Journal { run: Some(run), ..Journal::default() }
+    };
+    let finished_at = Some(now + jiff::SignedDuration::from_hours(1));
+    assert_eq!(find_completed_run("ours", None, &Journal::default()), None);
+    assert_eq!(find_completed_run("ours", None, &journal_with("ours", None)), None, "it goes on");
+    assert_eq!(find_completed_run("ours", None, &journal_with("another", finished_at)), None);
+    let journal = journal_with("ours", finished_at);
+    assert_eq!(find_completed_run("ours", None, &journal), Some(("ci@run", now)));
+    assert_eq!(
+        find_completed_run("ours", Some(now), &journal),
+        None,
+        "that was an earlier plan of the same digest"
+    );
+}
