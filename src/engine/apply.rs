@@ -17,7 +17,7 @@ use crate::{
     clients::kubernetes::{self, Cluster},
     desired::Desired,
     engine::{
-        execute::{LiveWorld, Options, Person, Stop, World as _, execute_with_step_offset, finished},
+        execute::{LiveWorld, Options, Person, Stop, World as _, execute, finished},
         observe::{Planned, observe_settled},
         rollback,
     },
@@ -116,7 +116,8 @@ where
         person: Option<Person>,
         waits_for: impl FnMut(&kubernetes::Error),
     ) -> Result<Locked<'a, P>, kubernetes::Error> {
-        self.options.steps_before = usize::from(self.create_namespace_if_planned(&approved.plan).await?);
+        self.options.made_namespace = self.create_namespace_if_planned(&approved.plan).await?;
+        self.options.steps_before = usize::from(self.options.made_namespace);
         let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
         let names = &approved.desired.names;
         let who = &self.options.who;
@@ -230,17 +231,8 @@ where
                 && users.complete
                 && only_sets_users(users)
             {
-                let options = Options { steps_before: 0, ..options.clone() };
-                report = Box::pin(execute_with_step_offset(
-                    done,
-                    users,
-                    names,
-                    &self.world,
-                    &options,
-                    stop,
-                    events,
-                ))
-                .await;
+                let options = Options { steps_before: done, made_namespace: false, ..options.clone() };
+                report = Box::pin(execute(users, names, &self.world, &options, stop, events)).await;
                 last_plan = users.clone();
                 continue;
             }

@@ -104,9 +104,11 @@ pub use world::World;
 pub struct Options {
     /// The digest of the plan that was approved.
     pub approved: String,
-    /// The number of steps of the approved plan that are already done. The lock lives in the stack's namespace, so a
-    /// new namespace is created first, and the rest is then planned again.
+    /// The number of steps that are already done, after which this plan's steps are numbered.
     pub steps_before: usize,
+    /// Whether the stack's namespace was created for this plan. The lock lives in that namespace, so a new namespace
+    /// is created first, and the rest is then planned again.
+    pub made_namespace: bool,
     /// The user, host and process that run the plan.
     pub who: String,
     /// The tool's version.
@@ -209,20 +211,7 @@ pub async fn execute<W: World>(
     stop: &Stop,
     events: &mut dyn FnMut(Event),
 ) -> Report {
-    execute_with_step_offset(options.steps_before, plan, names, world, options, stop, events).await
-}
-
-/// Like `execute`, but numbers the steps from `steps_before + 1`, for a plan that continues an earlier one.
-pub(crate) async fn execute_with_step_offset<W: World>(
-    steps_before: usize,
-    plan: &Plan,
-    names: &Names,
-    world: &W,
-    options: &Options,
-    stop: &Stop,
-    events: &mut dyn FnMut(Event),
-) -> Report {
-    Run::new(world, names, options, stop, events).execute_plan(steps_before, plan).await
+    Run::new(world, names, options, stop, events).execute_plan(plan).await
 }
 
 /// Performs a single action without preconditions, waits or events, and without recording a run. Returns true on
@@ -272,8 +261,9 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
-    /// Executes the plan, numbering its steps from `steps_before + 1`, and reports how far it got.
-    async fn execute_plan(&mut self, steps_before: usize, plan: &Plan) -> Report {
+    /// Executes the plan, and reports how far it got.
+    async fn execute_plan(&mut self, plan: &Plan) -> Report {
+        let steps_before = self.options.steps_before;
         self.number = steps_before;
         let began = self.world.now();
         let mut done = 0;

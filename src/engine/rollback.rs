@@ -147,6 +147,7 @@ impl Attempt<'_> {
         let options = Options {
             approved: failure.rollback.clone(),
             steps_before: 0,
+            made_namespace: false,
             stack: self.previous.text.clone(),
             ..options.clone()
         };

@@ -108,6 +108,7 @@ impl User {
         let options = Options {
             approved: planned.plan.digest.clone()?.0,
             steps_before: 0,
+            made_namespace: false,
             who: "test".into(),
             tool_version: "test".into(),
             stack: self.file.clone(),

@@ -345,6 +345,7 @@ impl Simulator {
         let options = Options {
             approved,
             steps_before: 0,
+            made_namespace: false,
             who: "test".into(),
             tool_version: "test".into(),
             stack: String::new(),

@@ -116,6 +116,7 @@ impl Fake {
         let options = Options {
             approved: "a".into(),
             steps_before: 0,
+            made_namespace: false,
             who: "you".into(),
             tool_version: "1".into(),
             stack: String::new(),

@@ -59,11 +59,11 @@ impl<W: World> Run<'_, W> {
             self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded);
         }
         self.record_live_cluster(plan).await?;
-        let Options { approved, steps_before, who, tool_version, stack, .. } = self.options;
+        let Options { approved, made_namespace, who, tool_version, stack, .. } = self.options;
         let summary = if self.template_change.rollback.is_some() {
             "rollback of the pod template, because a member could not start".to_owned()
         } else {
-            crate::report::run_summary(plan, *steps_before > 0, self.journal.version.as_deref())
+            crate::report::run_summary(plan, *made_namespace, self.journal.version.as_deref())
         };
         let run = journal::Run {
             digest: approved.clone(),

@@ -66,7 +66,7 @@ pub(crate) async fn execute_template_change<W: World>(
     events: &mut dyn FnMut(Event),
 ) -> (Report, Option<usize>) {
     let mut run = Run { template_change: change, ..Run::new(world, names, options, stop, events) };
-    let report = run.execute_plan(options.steps_before, plan).await;
+    let report = run.execute_plan(plan).await;
     (report, run.watched.given_up)
 }
 

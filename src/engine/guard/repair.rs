@@ -160,6 +160,7 @@ fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     Options {
         approved: digest.cloned().unwrap_or_default(),
         steps_before: 0,
+        made_namespace: false,
         who: who.to_owned(),
         tool_version: env!("CARGO_PKG_VERSION").to_owned(),
         stack: journal.run.as_ref().map(|run| run.stack.clone()).unwrap_or_default(),

@@ -81,6 +81,7 @@ impl Handle {
             options: Options {
                 approved: ready.digest.clone(),
                 steps_before: 0,
+                made_namespace: false,
                 who: self.who.clone(),
                 tool_version: env!("CARGO_PKG_VERSION").to_owned(),
                 stack: file.text.clone(),
