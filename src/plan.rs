@@ -119,6 +119,7 @@ pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::Rollback;
 pub use model::source::{FieldChange, Source};
+pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::questions;

@@ -85,7 +85,8 @@ impl Scene {
         let style = Style { color: false, width: 10_000 };
         let about =
             About { file: "a.toml", permissions: &Default::default(), unfinished: unfinished.as_ref() };
-        let view = View { about, detail: Detail::Whole, made_namespace: false, hint: None };
+        let view =
+            View { about, detail: Detail::Whole, made_namespace: false, hint: None, shared_warnings: &[] };
         let mut formats = vec![
             render::plan(&plan, view, style),
             format!("{:#}", render::json(&plan, about)),

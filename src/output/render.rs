@@ -3,6 +3,7 @@
 //! ```text
 //! plan      a plan for the terminal, built from diff, new_object, field and steps
 //! summary   several plans, one per line
+//! shared_warnings  the warnings that several plans have in common
 //! json      a plan as JSON
 //! access    changes to etcd users and roles
 //! foreign   fields set by other tools and users
@@ -49,6 +50,7 @@ mod plan;
 mod probe;
 mod prometheus;
 mod remedy;
+mod shared_warnings;
 mod status;
 mod steps;
 mod stream;
@@ -74,6 +76,7 @@ pub(crate) use probe::probe;
 pub use prometheus::prometheus;
 pub(crate) use remedy::advice;
 pub use remedy::remedy;
+pub use shared_warnings::{SharedWarnings, shared_warnings};
 pub use status::{Metrics, status, statuses};
 pub use stream::{
     Lock, event_json, events_schema, lock_json, planned_json, report_json, stopped_json, version_json,

@@ -437,3 +437,35 @@ fn status_includes_the_file_and_context_of_an_unreadable_stack() {
     let page = printed("status stacks -R --format html");
     assert!(page.contains(">Context</th>") && page.contains("<td>us</td>"), "{page}");
 }
+
+/// Writes a production stack, and a recording of a cluster that lacks the stack and the Prometheus operator.
+fn write_new_production_stack(fleet: &Fleet, name: &str, nodes: usize) {
+    fleet.write("new/.keep", "");
+    fleet.says(&format!("init --production new/{name}.toml"), 0, "Created");
+    let node = |number| json!({ "name": format!("node-{number}"), "ready": true, "schedulable": true });
+    let recording = json!({
+        "format_version": "1.9", "stack": name, "namespace": format!("etcd-{name}"),
+        "objects": {}, "secrets": {}, "pods": [], "claims": [],
+        "nodes": Vec::from_iter((0..nodes).map(node)),
+        "unknown_kinds": ["PodMonitor"],
+    });
+    fleet.write(&format!("state/{name}.json"), &recording.to_string());
+}
+
+#[test]
+fn shared_warning_is_shown_once_with_its_stacks_and_stays_in_the_json_of_each() {
+    const SHARED: &str = "Kubernetes does not know the kind PodMonitor";
+    let fleet = Fleet::new();
+    write_new_production_stack(&fleet, "billing", 1);
+    write_new_production_stack(&fleet, "orders", 3);
+    let text = fleet.says("plan new --against state", 0, "2 stacks: 2 to create");
+    assert_eq!(text.matches(SHARED).count(), 1, "{text}");
+    let shared = format!("Warnings for 2 stacks: new/billing.toml, new/orders.toml\n! {SHARED}");
+    let in_order = ["! 1 of 1 node accepts pods", "namespace etcd-orders", &shared, "Summary\n"];
+    let places = in_order.map(|part| text.find(part).unwrap_or_else(|| panic!("{part}\n{text}")));
+    assert!(places.is_sorted(), "{text}");
+    let json = fleet.says("plan new --against state --json", 0, SHARED);
+    assert_eq!(json.matches(SHARED).count(), 2, "{json}");
+    let alone = fleet.says("plan new/orders.toml --against state", 0, &format!("\n! {SHARED}"));
+    assert!(!alone.contains("Warnings for"), "{alone}");
+}

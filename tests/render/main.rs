@@ -24,6 +24,7 @@ mod reasons;
 mod remade;
 mod runs;
 mod schemas;
+mod shared_warnings;
 mod sources;
 mod statuses;
 mod summaries;

@@ -18,8 +18,13 @@ pub static NOTHING: Allowances = Allowances {
     rollback: false,
 };
 pub const ABOUT: About<'_> = About { file: "orders.toml", permissions: &NOTHING, unfinished: None };
-pub const VIEW: View<'_> =
-    View { about: ABOUT, detail: Detail::Counted, made_namespace: false, hint: Some(HINT) };
+pub const VIEW: View<'_> = View {
+    about: ABOUT,
+    detail: Detail::Counted,
+    made_namespace: false,
+    hint: Some(HINT),
+    shared_warnings: &[],
+};
 
 pub fn plan(plan: &Draft, style: Style) -> String {
     crate::json(plan, ABOUT);

@@ -295,5 +295,5 @@ fn report_not_ready(
 
 /// Returns a view that suggests no next command, because `apply` is already running.
 fn view_without_hints(about: About<'_>, verbose: u8) -> View<'_> {
-    View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None }
+    View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None, shared_warnings: &[] }
 }

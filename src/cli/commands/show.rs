@@ -48,7 +48,13 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");
             let about = About { file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
             let hint = (!crate::cli::is_automated()).then_some(Hint::Saved { target });
-            let view = View { about, detail: Detail::asked(verbose), made_namespace: false, hint };
+            let view = View {
+                about,
+                detail: Detail::asked(verbose),
+                made_namespace: false,
+                hint,
+                shared_warnings: &[],
+            };
             format!("{}\n\n{}", style.wrap("", 0, &line), render::plan(&made.plan, view, style))
         }
         Content::NoPlan(diagnostics) => {

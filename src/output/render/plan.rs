@@ -50,6 +50,8 @@ pub struct View<'a> {
     /// The apply command to suggest. `None` omits it, for example when `apply` is about to prompt, or in
     /// automation.
     pub hint: Option<Hint<'a>>,
+    /// The plan's warnings that other plans have too. They are left out, because they are shown after all plans.
+    pub shared_warnings: &'a [&'a Warning],
 }
 
 /// The arguments for the suggested command that applies a plan. Build each `target` with [`target`](super::target).
@@ -98,7 +100,7 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
             keys(plan, view.detail, style),
             render_empty_plan(plan, view, style),
             unmanaged.unwrap_or_default(),
-            warnings_section(plan, style),
+            warnings_section(plan, view.shared_warnings, style),
         ]
     } else {
         vec![
@@ -108,7 +110,7 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
             keys(plan, view.detail, style),
             render_steps(plan, style),
             checks_section(plan, style),
-            warnings_section(plan, style),
+            warnings_section(plan, view.shared_warnings, style),
             blocked_section(plan, style),
             footer(plan, view, style),
         ]
@@ -284,14 +286,23 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
     reasons
 }
 
-fn warnings_section(plan: &Plan, style: Style) -> String {
+fn warnings_section(plan: &Plan, shared: &[&Warning], style: Style) -> String {
+    let own = plan.warnings.iter().filter(|warning| !shared.contains(warning));
+    let mut text: String = own.map(|warning| warning_lines(&warning.message, style)).collect();
+    if !shared.is_empty() {
+        let pointer =
+            format!("{} shared with other stacks: see below the plans", count(shared.len(), "warning"));
+        text += &warning_lines(&pointer, style);
+    }
+    with_trailing_blank_line(text)
+}
+
+/// Renders a warning after a `!`. Any further lines of the message are indented.
+pub(super) fn warning_lines(message: &str, style: Style) -> String {
     let mark = format!("{} ", style.mind("!"));
-    let warning = |warning: &Warning| {
-        let mut lines = warning.message.lines();
-        let first = style.line(&mark, 2, lines.next().unwrap_or_default());
-        lines.fold(first, |text, line| text + &style.line("    ", 6, line))
-    };
-    with_trailing_blank_line(plan.warnings.iter().map(warning).collect())
+    let mut lines = message.lines();
+    let first = style.line(&mark, 2, lines.next().unwrap_or_default());
+    lines.fold(first, |text, line| text + &style.line("    ", 6, line))
 }
 
 fn blocked_section(plan: &Plan, style: Style) -> String {

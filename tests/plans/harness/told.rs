@@ -36,7 +36,7 @@ pub fn valid(plan: &Plan) {
 
 /// The plan as text, as wide as it likes.
 pub fn text(plan: &Plan, about: About<'_>, hint: Option<Hint<'_>>, width: usize) -> String {
-    let view = View { about, detail: Detail::Counted, made_namespace: false, hint };
+    let view = View { about, detail: Detail::Counted, made_namespace: false, hint, shared_warnings: &[] };
     render::plan(plan, view, Style { color: false, width })
 }
 

@@ -29,7 +29,7 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, helm},
+    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, Warning, helm},
     report::{Unfinished, unfinished},
     value::url::without_logins,
 };
@@ -245,8 +245,14 @@ impl<'a> PlanOptions<'a> {
         About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
     }
 
-    /// Renders a plan as text, followed by any advice.
-    pub fn render_text(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
+    /// Renders a plan as text, followed by any advice. Leaves out `shared_warnings`.
+    pub fn render_text(
+        &self,
+        file: &Found,
+        made: &PlanOfFile<'_>,
+        shared_warnings: &[&Warning],
+        style: Style,
+    ) -> String {
         let target = stacks::target_arguments(made.loaded, self.global);
         let saved = self.out.as_ref().map(|out| self.saved_plan_arguments(&out.path_for(file)));
         let whole_digest = !io::stdout().is_terminal();
@@ -260,7 +266,8 @@ impl<'a> PlanOptions<'a> {
         let detail = Detail::asked(self.global.verbose);
         let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
         let plan = made.plan.full();
-        let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
+        let mut text =
+            render::plan(&plan, View { about, detail, made_namespace: false, hint, shared_warnings }, style);
         if made.loaded.is_from_helm_template()
             && let Some(flag) = helm::helm_approval_flag(&made.loaded.text, &plan)
         {

@@ -16,7 +16,7 @@ use crate::{
     },
     output::{
         plan_file::Saved,
-        render::{self, Style},
+        render::{self, SharedWarnings, Style},
     },
     plan::Plan,
 };
@@ -164,15 +164,26 @@ fn print_json(planned: &Plans<'_>, options: &PlanOptions<'_>, output: &Output) -
     output.print_partial_result(if planned.is_empty() { "[]\n" } else { "\n]\n" })
 }
 
+/// Renders the plans, the warnings that they share, and the summary.
 fn format_plans(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {
-    let plans = planned.iter().filter_map(|(entry, planned)| Some((&entry.found, planned.as_ref().ok()?)));
-    let mut text: String =
-        plans.map(|(file, planned)| format!("{}\n", options.render_text(file, planned, style))).collect();
+    let plans: Vec<(&Found, &PlanOfFile<'_>)> =
+        planned.iter().filter_map(|(entry, planned)| Some((&entry.found, planned.as_ref().ok()?))).collect();
+    let shared = SharedWarnings::find(plans.iter().map(|(_, planned)| planned.outline().warnings.as_slice()));
+    let mut text = String::new();
+    for ((file, planned), left_out) in plans.iter().zip(SharedWarnings::by_plan(&shared, plans.len())) {
+        text += &options.render_text(file, planned, &left_out, style);
+        text.push('\n');
+    }
+    let files: Vec<String> = plans.iter().map(|(file, _)| file.name()).collect();
+    text += &render::shared_warnings(&shared, &Vec::from_iter(files.iter().map(String::as_str)), style);
+    text + &format_summary(planned, options, style)
+}
+
+fn format_summary(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {
     let files: Vec<String> = planned.iter().map(|(entry, _)| entry.found.name()).collect();
     let plans = planned
         .iter()
         .map(|(_, planned)| planned.as_ref().map(|planned| planned.outline()).map_err(PlanError::reason));
     let rows: Vec<(&str, Result<&Plan, String>)> = files.iter().map(String::as_str).zip(plans).collect();
-    text.push_str(&render::summary(&rows, &options.allowances, style));
-    text
+    render::summary(&rows, &options.allowances, style)
 }
