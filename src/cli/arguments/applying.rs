@@ -174,7 +174,7 @@ pub struct RunFlags {
     /// that cannot record the requirement fails.
     #[arg(long, hide = true)]
     pub require_expect: bool,
-    /// Skip the stack file's warnings, because the parent process has already printed them.
+    /// Skip the stack file's warnings and an unchanged plan, because the parent process has already printed them.
     #[arg(long, hide = true)]
     pub warned: bool,
     /// Run as a child of a multi-stack apply, which sends stop requests on standard input.

@@ -242,7 +242,8 @@ fn print_and_validate_plan(
         let advice = commands::for_stack(loaded, global).complete_advice_commands(advice, planned.found(now));
         text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
     }
-    if arguments.how.json || has_unseen_plan {
+    // With `--json`, the text goes to stderr, unless the parent process has printed it there already.
+    if has_unseen_plan || arguments.how.json && !arguments.how.warned {
         output.say(&text);
     }
     if arguments.how.json {
