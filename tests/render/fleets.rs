@@ -94,3 +94,42 @@ fn comment_says_how_many_plans_cannot_be_approved_when_their_digests_do_not_fit(
             && body.text.contains(&format!("{left} plans cannot be approved here"))
     );
 }
+
+fn warning_about(message: &str, plan: Draft) -> Draft {
+    Draft { warnings: vec![Warning::new(WarningCode::Saved, message)], ..plan }
+}
+
+#[test]
+fn comment_shows_a_warning_of_different_plans_once_with_their_stacks() {
+    let mut plans = vec![
+        of(0, &warning_about("take care", worlds::restart())),
+        of(1, &warning_about("take care", worlds::shrink())),
+    ];
+    let text = body(&plans, Limit::GITHUB).text;
+    assert_eq!(text.matches("take care").count(), 1, "{text}");
+    assert!(text.contains("> Warnings for all 2 stacks:\n>\n> - take care\n"), "{text}");
+    assert_eq!(text.matches("1 warning shared with other stacks").count(), 2, "{text}");
+    plans.push(of(2, &worlds::restart_alone()));
+    let text = body(&plans, Limit::GITHUB).text;
+    let stacks = "The 2 stacks with these warnings</summary>\n\n\
+                  - in `prod-eu`: `billing-000`\n- in `prod-us`: `search-001`\n\n";
+    assert!(text.matches("take care").count() == 1 && text.contains(stacks), "{text}");
+}
+
+#[test]
+fn comment_keeps_a_warning_in_a_section_where_it_stands_for_other_stacks() {
+    let restart = warning_about("look at orders", worlds::restart());
+    let plans =
+        [of(0, &restart), of(1, &restart), of(2, &warning_about("look at billing-000", worlds::shrink()))];
+    let text = body(&plans, Limit::GITHUB).text;
+    assert!(text.matches("look at ").count() == 2 && !text.contains("Warnings for"), "{text}");
+}
+
+#[test]
+fn comment_leaves_shared_warnings_in_the_sections_if_they_would_crowd_out_the_plans() {
+    let long = |number| Warning::new(WarningCode::Saved, format!("{number}: {}", "take care ".repeat(40)));
+    let with_warnings = |plan| Draft { warnings: (0..45).map(long).collect(), ..plan };
+    let plans = [of(0, &with_warnings(worlds::restart())), of(1, &with_warnings(worlds::shrink()))];
+    let text = body(&plans, Limit::GITHUB).text;
+    assert!(Limit::GITHUB.holds(&text) && !text.contains("shared with other stacks"), "{text}");
+}

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::escape::{code, fenced_block, truncate_chars, words};
 use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
-    plan::{Blocked, Fact, Plan, Step, Tally},
+    plan::{Blocked, Fact, Plan, Step, Tally, Warning},
     report::{needed, unread},
 };
 
@@ -170,15 +170,25 @@ fn bold(text: &str) -> String {
     if words.is_empty() { "(no reason)".to_owned() } else { format!("**{words}**") }
 }
 
-/// Renders the plan's warnings as a note.
-pub fn warnings_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
-    let items = plan
-        .warnings
-        .iter()
-        .map(|warning| words(&warning.message))
-        .chain(incomplete_plan_warning(plan))
-        .collect();
+/// Renders the plan's warnings as a note. The `shared` warnings are only counted.
+pub fn warnings_alert(plan: &Plan, shared: &[&Warning], style: AlertStyle, max_items: MaxItems) -> String {
+    let mut items = Vec::new();
+    if !shared.is_empty() {
+        items.push(format!(
+            "{} shared with other stacks: see above the plans",
+            count(shared.len(), "warning")
+        ));
+    }
+    let own = plan.warnings.iter().filter(|warning| !shared.contains(warning));
+    items.extend(own.map(|warning| words(&warning.message)));
+    items.extend(incomplete_plan_warning(plan));
     alert(style, Severity::Note, None, &truncate_list(items, max_items))
+}
+
+/// Renders warnings that several stacks share as a note.
+pub fn shared_warnings_alert(heading: String, warnings: &[Warning]) -> String {
+    let items: Vec<String> = warnings.iter().map(|warning| words(&warning.message)).collect();
+    alert(AlertStyle::Box, Severity::Note, Some(heading), &items)
 }
 
 /// Renders an alert that explains why planning failed, such as an invalid stack file or an unreachable cluster.

@@ -50,8 +50,10 @@ impl ComparablePlan {
         }
         let unmasked = saved.made().map(|made| unmasked_values(&made.plan)).unwrap_or_default();
         let normalized = Told { saved: &saved, news: told.news.clone() };
-        let page =
-            render_to_fit(&Page { told: &normalized, links: &Links::default(), headline: true }, Limit::NONE);
+        let page = render_to_fit(
+            &Page { told: &normalized, links: &Links::default(), headline: true, shared_warnings: &[] },
+            Limit::NONE,
+        );
         let text = format!(
             "{:?}{unmasked}{}",
             headline::danger(told),

@@ -1,12 +1,13 @@
 //! Renders several plans as an overview table, followed by a collapsible section for each plan.
 //!
 //! The most dangerous plans come first and get the most space. Equivalent plans share one row and one section.
+//! A warning that several sections would repeat is shown once, above the sections.
 
 use std::collections::BTreeMap;
 
 use super::{
     Links, Markdown, Told,
-    alerts::is_error,
+    alerts::{is_error, shared_warnings_alert},
     alike::{DIFFERENCES, group_equivalent},
     by_danger,
     escape::{code, html_code, truncate_chars, words},
@@ -22,9 +23,11 @@ use crate::{
         render::{
             cost::summarize_impact,
             danger::{Danger, count_by_level},
+            shared_warnings::SharedWarnings,
             style::count,
         },
     },
+    plan::Warning,
     report::reasons,
 };
 
@@ -36,6 +39,10 @@ const MIN_SECTION_LENGTH: usize = 200;
 
 /// The maximum number of stacks named in a group's table row.
 const MAX_NAMES_IN_ROW: usize = 3;
+
+/// Shared warnings may take up one part in this many of the space for the sections. If they need more, they stay in
+/// the sections, which can be shortened.
+const SHARED_WARNINGS_PARTS: usize = 4;
 
 /// A non-empty group of equivalent plans.
 type Group<'t, 'a> = Vec<&'t Told<'a>>;
@@ -56,11 +63,18 @@ pub fn render_multiple_plans(told: &[Told<'_>], links: &Links<'_>, limit: Limit)
         return Markdown { text, truncated: true };
     };
     let (before, after) = header_and_footer(rows, told.len());
+    let room = limit.after(&(before + &after));
+    let mut shared = find_shared_warnings(&groups);
+    let mut warnings: String = shared.iter().map(|shared| shared_warnings_section(shared, &groups)).collect();
+    if room.length(&warnings) > room.most / SHARED_WARNINGS_PARTS {
+        shared.clear();
+        warnings.clear();
+    }
     let GroupSections { text: details, left_out, is_truncated } =
-        group_sections(&groups, links, limit.after(&(before + &after)));
+        group_sections(&groups, &shared, links, room.after(&warnings));
     let (before, after) = header_and_footer(rows, left_out);
     let truncated = is_truncated || left_out > 0 || groups.len() > rows;
-    Markdown { text: format!("{before}{details}{after}"), truncated }
+    Markdown { text: format!("{before}{warnings}{details}{after}"), truncated }
 }
 
 /// Returns the text that surrounds the plan sections. The header has the headline and the table, and the footer
@@ -144,6 +158,40 @@ fn cost_cell(told: &Told<'_>) -> String {
     }
 }
 
+/// Finds the warnings that several sections would repeat. The indexes in the result refer to `groups`.
+fn find_shared_warnings(groups: &[Group<'_, '_>]) -> Vec<SharedWarnings> {
+    let common: Vec<Vec<Warning>> = groups.iter().map(|group| common_warnings(group)).collect();
+    let mut shared = SharedWarnings::find(common.iter().map(Vec::as_slice));
+    shared.retain(|shared| shared.plans.iter().filter(|index| has_section(&groups[**index])).count() > 1);
+    shared
+}
+
+/// Returns the warnings that every plan of a group has. A warning that names its stack is not among them, and must
+/// stay in the section, where it stands for the other stacks' warnings too.
+fn common_warnings(group: &[&Told<'_>]) -> Vec<Warning> {
+    let Some(first) = group[0].saved.made() else { return Vec::new() };
+    let is_common = |warning: &&Warning| {
+        group.iter().all(|told| told.saved.made().is_some_and(|made| made.plan.warnings.contains(warning)))
+    };
+    first.plan.warnings.iter().filter(is_common).cloned().collect()
+}
+
+/// Renders shared warnings, followed by their stacks unless they concern every stack.
+fn shared_warnings_section(shared: &SharedWarnings, groups: &[Group<'_, '_>]) -> String {
+    let concerned: Vec<&Told<'_>> = shared.plans.iter().flat_map(|index| &groups[*index]).copied().collect();
+    let stacks = count(concerned.len(), "stack");
+    if shared.plans.len() == groups.len() {
+        return shared_warnings_alert(format!("Warnings for all {stacks}:"), &shared.warnings);
+    }
+    shared_warnings_alert(format!("Warnings for {stacks}:"), &shared.warnings)
+        + &collapsible(&format!("The {stacks} with these warnings"), &list_stacks(&concerned))
+}
+
+/// Returns true if a group has changes, errors or a status update.
+fn has_section(group: &[&Told<'_>]) -> bool {
+    danger(group[0]) != Danger::None || has_status_update(group[0])
+}
+
 struct GroupSections {
     text: String,
     /// The number of plans whose section did not fit.
@@ -154,23 +202,29 @@ struct GroupSections {
 
 /// Renders a section for each group that has changes, errors or a status update. The available space is divided by
 /// weight, and unused space passes to the later sections.
-fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> GroupSections {
-    let shown: Vec<&Group<'_, '_>> = groups
+fn group_sections(
+    groups: &[Group<'_, '_>],
+    shared: &[SharedWarnings],
+    links: &Links<'_>,
+    limit: Limit,
+) -> GroupSections {
+    let shown: Vec<(&Group<'_, '_>, Vec<&Warning>)> = groups
         .iter()
-        .filter(|group| danger(group[0]) != Danger::None || has_status_update(group[0]))
+        .zip(SharedWarnings::by_plan(shared, groups.len()))
+        .filter(|(group, _)| has_section(group))
         .collect();
     let section_links = Links { head: None, base: None, run: None, plans: links.plans };
     // Larger groups get more space, because their section represents more stacks and must list every stack.
     let weights: Vec<usize> =
-        shown.iter().map(|group| space_weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
+        shown.iter().map(|(group, _)| space_weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
     let mut text = String::new();
     let mut left_out = 0;
     let mut is_truncated = false;
-    for (index, group) in shown.iter().enumerate() {
+    for (index, (group, shared_warnings)) in shown.iter().enumerate() {
         let room = limit.after(&text).most;
         let remaining_weight: usize = weights[index..].iter().sum();
         let share = if limit.most == usize::MAX { room } else { room / remaining_weight * weights[index] };
-        match group_section(group, &section_links, Limit { most: share, ..limit }) {
+        match group_section(group, shared_warnings, &section_links, Limit { most: share, ..limit }) {
             Some(section) => {
                 is_truncated |= section.truncated;
                 text.push_str(&section.text);
@@ -182,7 +236,12 @@ fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> 
 }
 
 /// Renders a group's first plan as a collapsible section. Returns `None` if it does not fit.
-fn group_section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markdown> {
+fn group_section(
+    group: &[&Told<'_>],
+    shared_warnings: &[&Warning],
+    links: &Links<'_>,
+    limit: Limit,
+) -> Option<Markdown> {
     let summary = section_title(group);
     let names = list_stacks(group);
     let has_room = Limit { most: limit.most / 2, ..limit }.holds(&names);
@@ -197,7 +256,8 @@ fn group_section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option
     if room.most < MIN_SECTION_LENGTH {
         return None;
     }
-    let Markdown { text, truncated } = render_to_fit(&Page { told: group[0], links, headline: false }, room)?;
+    let page = Page { told: group[0], links, headline: false, shared_warnings };
+    let Markdown { text, truncated } = render_to_fit(&page, room)?;
     Some(Markdown {
         text: collapsible(&summary, &(before + &text)),
         truncated: truncated || group.len() > 1 && !has_room,

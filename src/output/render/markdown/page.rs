@@ -22,7 +22,7 @@ use crate::{
             volatile::SEPARATOR,
         },
     },
-    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, gives_root},
+    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, Warning, gives_root},
 };
 
 /// The number of steps shown in a shortened plan.
@@ -38,11 +38,13 @@ pub struct Page<'a> {
     pub links: &'a Links<'a>,
     /// Whether to start with a headline. False when the plan is a section in a text about several plans.
     pub headline: bool,
+    /// The plan's warnings that are left out, because they are shown once for several plans.
+    pub shared_warnings: &'a [&'a Warning],
 }
 
 /// Renders a single plan with its headline, or a short notice if the plan cannot be made to fit.
 pub fn render_single_plan(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
-    let page = Page { told, links, headline: true };
+    let page = Page { told, links, headline: true, shared_warnings: &[] };
     render_to_fit(&page, limit).unwrap_or_else(|| {
         let text = "### ⛔ This plan is too long to show here\n".to_owned();
         Markdown { text, truncated: true }
@@ -110,7 +112,10 @@ impl Page<'_> {
         };
         match &self.told.saved.content {
             Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
-            Content::Plan(made) => has_long_list(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
+            Content::Plan(made) => {
+                let own_warnings = made.plan.warnings.len() - self.shared_warnings.len();
+                has_long_list(&made.plan) || own_warnings > MaxItems::ALL.0
+            }
         }
     }
 
@@ -163,8 +168,7 @@ impl Page<'_> {
         let subject = headline::subject(self.told.saved);
         let outcome = headline::status_and_counts(self.told);
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
-        let warnings = (levels.sections < Sections::Minimal)
-            .then(|| alerts::warnings_alert(plan, self.alert_style(), list_limit(levels)));
+        let warnings = (levels.sections < Sections::Minimal).then(|| self.warnings(plan, levels));
         // A Helm release may need a digest even if nothing changes.
         let instructions = footer::apply_instructions(&self.told.saved.file, made).unwrap_or_default();
         [line, warnings.unwrap_or_default(), instructions, self.truncation_note(levels)].concat()
@@ -194,8 +198,11 @@ impl Page<'_> {
             if self.told.news.is_none() { cost_section(plan, self.alert_style()) } else { String::new() };
         let blocked = alerts::blocked_alert(plan, self.alert_style(), list_limit(levels));
         let access = access_section(plan, rows);
-        [table, access, costs, blocked, alerts::warnings_alert(plan, self.alert_style(), list_limit(levels))]
-            .concat()
+        [table, access, costs, blocked, self.warnings(plan, levels)].concat()
+    }
+
+    fn warnings(&self, plan: &Plan, levels: &Levels) -> String {
+        alerts::warnings_alert(plan, self.shared_warnings, self.alert_style(), list_limit(levels))
     }
 
     /// Describes the current state of etcd, and any interrupted run that the plan resumes.
