@@ -121,11 +121,6 @@ impl Draft {
         self.steps.is_empty() && self.changes.is_empty() && self.blocked.is_empty()
     }
 
-    /// Whether there is nothing to do and nothing to report.
-    pub fn is_quiet(&self) -> bool {
-        self.is_empty() && self.warnings.is_empty() && self.unread.is_empty()
-    }
-
     /// Counts the changes with this verb.
     pub fn with(&self, verb: Verb) -> usize {
         self.changes.iter().filter(|change| change.verb == verb).count()

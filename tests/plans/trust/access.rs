@@ -101,6 +101,11 @@ fn shown(plan: &Plan) -> Vec<(String, Option<Verb>, String)> {
     plan.access.iter().map(line).collect()
 }
 
+/// Whether there is nothing to do and nothing to report.
+fn is_quiet(plan: &Plan) -> bool {
+    plan.is_empty() && plan.warnings.is_empty() && plan.unread.is_empty()
+}
+
 #[test]
 fn plan_grants_roles_then_enables_auth_then_restarts_all_members() {
     let plan = before(ORDERS).plan();
@@ -158,7 +163,7 @@ fn a_new_cluster_has_auth_before_clients_can_connect() {
 #[test]
 fn applied_users_and_roles_need_no_further_changes() {
     let plan = after(ORDERS).plan();
-    assert!(plan.is_quiet() && plan.access.is_empty(), "{:?}", plan.access);
+    assert!(is_quiet(&plan) && plan.access.is_empty(), "{:?}", plan.access);
 }
 
 #[test]
@@ -167,7 +172,7 @@ fn stack_without_auth_ignores_existing_etcd_users() {
     let strangers = [("somebody".to_owned(), User::default())];
     world.reading().auth = Lookup::Found(Auth { users: strangers.into(), ..Auth::default() });
     let plan = world.plan();
-    assert!(plan.is_quiet() && plan.access.is_empty());
+    assert!(is_quiet(&plan) && plan.access.is_empty());
 }
 
 #[test]
@@ -308,7 +313,7 @@ fn foreign_etcd_users_and_roles_are_kept_unless_explicitly_deleted() {
     auth.users.insert("audit".into(), User { roles: BTreeSet::from(["audits".into()]), ..User::default() });
     auth.roles.insert("audits".into(), BTreeMap::new());
     let plan = world.plan();
-    assert!(plan.is_quiet());
+    assert!(is_quiet(&plan));
     let kept = "not in the stack file, and created by others: it is kept".to_owned();
     let expected = ["role audits", "user audit"].map(|of| (of.to_owned(), None, kept.clone()));
     assert_eq!(shown(&plan), expected);
