@@ -23,7 +23,7 @@ use crate::{
     backup::snapshot,
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
     plan::move_in::{Stage, Unfinished},
-    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode},
+    plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode},
     stack::{Cloud, Stack},
     world::observed::Journal,
 };
@@ -175,7 +175,7 @@ impl Handle {
         let gathered =
             Box::pin(gather(folder, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
         let mut caller = caller.clone();
-        let skew = self.clock.is_wrong().map(|message| Warning::new(WarningCode::ClockSkew, message));
+        let skew = self.clock.is_wrong().map(|message| WarningCode::ClockSkew.warning(message));
         caller.warnings.extend(skew);
         Ok(gathered.plan(file, intent, caller, self.now(), None))
     }

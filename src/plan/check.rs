@@ -149,10 +149,7 @@ fn check_placement(
     if growing {
         let check = check_node_count(given);
         if check.outcome == Outcome::Fail {
-            warnings.push(Warning::new(
-                WarningCode::TooFewNodes,
-                format!("{}: {SHARE_NODES_HELP}", check.detail),
-            ));
+            warnings.push(WarningCode::TooFewNodes.warning(format!("{}: {SHARE_NODES_HELP}", check.detail)));
         }
         results.push((check, None));
     }
@@ -160,7 +157,7 @@ fn check_placement(
         && let Some(check) = check_volume_count(given)
     {
         if check.outcome == Outcome::Fail {
-            warnings.push(Warning::new(WarningCode::TooFewVolumes, check.detail.clone()));
+            warnings.push(WarningCode::TooFewVolumes.warning(check.detail.clone()));
         }
         results.push((check, None));
     }

@@ -372,10 +372,9 @@ impl Comparison {
         let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
         let left = certificates::days_left(facts, now);
         if facts.usage == Usage::Authority && left < i64::from(before) {
-            self.warnings.push(Warning::new(
-                WarningCode::CaExpiring,
-                format!("the CA in `{key}` {}", certificates::end(left)),
-            ));
+            self.warnings.push(
+                WarningCode::CaExpiring.warning(format!("the CA in `{key}` {}", certificates::end(left))),
+            );
         }
     }
 
@@ -387,13 +386,10 @@ impl Comparison {
                     self.pruned.push((object.key.clone(), uid));
                     self.changes.push(delete(object, "it is no longer in the stack file"));
                 }
-                Err(why) => self.warnings.push(Warning::new(
-                    WarningCode::ObjectLeftAlone,
-                    format!(
-                        "`{}` is no longer in the stack file, but is left alone because {why}",
-                        object.key
-                    ),
-                )),
+                Err(why) => self.warnings.push(WarningCode::ObjectLeftAlone.warning(format!(
+                    "`{}` is no longer in the stack file, but is left alone because {why}",
+                    object.key
+                ))),
             }
         }
     }
@@ -405,10 +401,10 @@ impl Comparison {
         let is_known = |entry: &&Owned| objects.iter().any(|object| entry.is_of(&object.key));
         for entry in ownership.take.iter().chain(&ownership.tolerate).filter(|entry| !is_known(entry)) {
             let Owned { kind, name, .. } = entry;
-            self.warnings.push(Warning::new(
-                WarningCode::UnknownOwnershipEntry,
-                format!("`[ownership]` names `{kind}/{name}`, which is not part of this stack"),
-            ));
+            self.warnings
+                .push(WarningCode::UnknownOwnershipEntry.warning(format!(
+                    "`[ownership]` names `{kind}/{name}`, which is not part of this stack"
+                )));
         }
     }
 
@@ -483,8 +479,7 @@ impl Comparison {
             && bootstrapped
             && wanted != live
         {
-            self.warnings.push(Warning::new(
-                WarningCode::ClusterTokenIgnored,
+            self.warnings.push(WarningCode::ClusterTokenIgnored.warning(
                 "`cluster.token` differs from the token that the cluster was bootstrapped with; changing it \
                  now has no effect",
             ));

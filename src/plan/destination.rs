@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use super::{Blocked, Code, Cost, Draft, Step, Warning, WarningCode};
+use super::{Blocked, Code, Cost, Draft, Step, WarningCode};
 use crate::{
     stack::{Cloud, Stack},
     value::{
@@ -99,7 +99,7 @@ impl Destination {
         }
         if let Some(place) = self.describe(route, stack) {
             let message = format!("the snapshot will be saved to {place}");
-            plan.warnings.push(Warning::new(WarningCode::SnapshotDestination, message));
+            plan.warnings.push(WarningCode::SnapshotDestination.warning(message));
         }
         if let Some(obstacles) = &self.obstacles {
             self.block_on_obstacles(plan, route, obstacles);
@@ -170,7 +170,7 @@ impl Destination {
             let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
         } else {
-            plan.warnings.push(Warning::new(WarningCode::SnapshotNotInBucket, what));
+            plan.warnings.push(WarningCode::SnapshotNotInBucket.warning(what));
         }
     }
 }

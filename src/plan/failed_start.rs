@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
-use super::{Code, Draft, Warning, WarningCode};
+use super::{Code, Draft, WarningCode};
 use crate::{
     desired::{Desired, TEMPLATE_RECORD},
     value::{
@@ -208,7 +208,7 @@ pub(super) fn add_advice(
     };
     if failed.is_some_and(|failed| failed.has_errors()) && plan.is_applicable() && plan.intended.end.is_none()
     {
-        plan.warnings.push(Warning::new(WarningCode::FailedStart, help.clone()));
+        plan.warnings.push(WarningCode::FailedStart.warning(help.clone()));
     }
     for blocked in &mut plan.blocked {
         if blocked.is(Code::Unhealthy) || blocked.is(Code::NoQuorum) {

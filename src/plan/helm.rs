@@ -136,7 +136,7 @@ pub(super) fn missing_allowance_warning(
 ) -> Option<Warning> {
     let allow = required_helm_allowances(stack, plan, live)?;
     let values = Release::of(text)?.settings?.values;
-    Some(Warning::new(WarningCode::HelmNeedsAllowance, how_to_allow(&allow, &values)))
+    Some(WarningCode::HelmNeedsAllowance.warning(how_to_allow(&allow, &values)))
 }
 
 /// The sentence that is printed before the flag from `helm_approval_flag`.
@@ -210,14 +210,11 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Warni
     }
     let changed = last_release(live).filter(|release| !matches_stack_file(stack, &release.text()));
     Vec::from_iter(changed.map(|release| {
-        Warning::new(
-            WarningCode::HelmWillUndoChanges,
-            format!(
-                "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
-                 file. To keep them, add them to the release's values",
-                sanitize_untrusted(&release.name)
-            ),
-        )
+        WarningCode::HelmWillUndoChanges.warning(format!(
+            "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
+             file. To keep them, add them to the release's values",
+            sanitize_untrusted(&release.name)
+        ))
     }))
 }
 
@@ -225,10 +222,10 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Warni
 pub(crate) fn release_warnings(release: &Release) -> Vec<Warning> {
     let mut warnings = Vec::new();
     for message in release.describe_lasting_allowances() {
-        warnings.push(Warning::new(WarningCode::HelmAllowanceStillSet, message));
+        warnings.push(WarningCode::HelmAllowanceStillSet.warning(message));
     }
     for message in release.describe_ignored_globals() {
-        warnings.push(Warning::new(WarningCode::HelmGlobalIgnored, message));
+        warnings.push(WarningCode::HelmGlobalIgnored.warning(message));
     }
     warnings
 }

@@ -18,7 +18,7 @@ use std::{borrow::Cow, collections::BTreeSet};
 use jiff::Timestamp;
 
 use super::{
-    Check, Draft, Intent, Warning, WarningCode, action_hashes,
+    Check, Draft, Intent, WarningCode, action_hashes,
     check::{applications, backup_volume},
     data::{
         data_place,
@@ -101,10 +101,10 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     }
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
-        plan.warnings.push(Warning::new(
-            WarningCode::SnapshotSkipped,
-            "data will be deleted without a snapshot, because of `--skip-snapshot`",
-        ));
+        plan.warnings.push(
+            WarningCode::SnapshotSkipped
+                .warning("data will be deleted without a snapshot, because of `--skip-snapshot`"),
+        );
     }
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(plan, desired, observed, &roster, now);

@@ -51,24 +51,21 @@ pub fn choose(kept: &Draft, renewed: &Draft) -> Choice {
         return if costs(renewed) <= costs(kept) { Choice::Renew } else { Choice::Keep(None) };
     };
     let help = reason.help.as_ref().map(|help| format!(". To get them, {help}")).unwrap_or_default();
-    Choice::Keep(Some(Warning::new(
-        WarningCode::NewDefaultsLeftOut,
-        format!("the new defaults would block this plan, so they are left out: {}{help}", reason.reason),
-    )))
+    Choice::Keep(Some(WarningCode::NewDefaultsLeftOut.warning(format!(
+        "the new defaults would block this plan, so they are left out: {}{help}",
+        reason.reason
+    ))))
 }
 
 /// Returns a one-line warning that lists the postponed defaults, if there are any.
 pub fn waiting(desired: &Desired) -> Option<Warning> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|new_default| new_default.subject()).collect();
     (!subjects.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::NewDefaultsPostponed,
-            format!(
-                "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
-                subjects.join(", "),
-                Command::restart()
-            ),
-        )
+        WarningCode::NewDefaultsPostponed.warning(format!(
+            "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
+            subjects.join(", "),
+            Command::restart()
+        ))
     })
 }
 
@@ -96,23 +93,17 @@ pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<Warning> {
     };
     let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
     let defaults_warning = (!causes.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::OldDefaultsRiskData,
-            format!(
-                "all data can be lost, because the members still use the defaults of an earlier release: {}. \
-                 Run {restart}",
-                causes.join(", and ")
-            ),
-        )
+        WarningCode::OldDefaultsRiskData.warning(format!(
+            "all data can be lost, because the members still use the defaults of an earlier release: {}. \
+             Run {restart}",
+            causes.join(", and ")
+        ))
     });
     let disk_limit_warning = stack.disk_limit_if_too_low().map(|limit| {
-        Warning::new(
-            WarningCode::DiskLimitTooLow,
-            format!(
-                "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: \
-                 remove `resources.limits.{DISK}`, and run {restart}"
-            ),
-        )
+        WarningCode::DiskLimitTooLow.warning(format!(
+            "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: \
+             remove `resources.limits.{DISK}`, and run {restart}"
+        ))
     });
     defaults_warning.into_iter().chain(disk_limit_warning).collect()
 }

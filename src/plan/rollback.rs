@@ -288,13 +288,10 @@ pub(crate) fn describe_failure(desired: &Desired, failure: &FailedTemplate) -> S
 pub(super) fn repeated_failure_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<Warning> {
     steps_of_rollout(plan, desired)?;
     let failure = repeated_failure(desired, live)?;
-    Some(Warning::new(
-        WarningCode::TemplateFailedBefore,
-        format!(
-            "{}. It will fail again unless you have fixed the cause",
-            describe_failure(desired, &failure)
-        ),
-    ))
+    Some(WarningCode::TemplateFailedBefore.warning(format!(
+        "{}. It will fail again unless you have fixed the cause",
+        describe_failure(desired, &failure)
+    )))
 }
 
 /// Says what to do with an edit that was rolled back.

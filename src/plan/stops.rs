@@ -435,17 +435,12 @@ fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blo
 
 fn warning_about(obstacle: &Obstacle, namespace: &str) -> Warning {
     match obstacle.command(namespace) {
-        Some(command) => Warning::new(
-            WarningCode::StopWaitsForFinalizer,
-            format!(
-                "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
-                 remove it, run `{command}`"
-            ),
-        ),
-        None => Warning::new(
-            WarningCode::StopMayFail,
-            format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
-        ),
+        Some(command) => WarningCode::StopWaitsForFinalizer.warning(format!(
+            "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
+             remove it, run `{command}`"
+        )),
+        None => WarningCode::StopMayFail
+            .warning(format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help())),
     }
 }
 

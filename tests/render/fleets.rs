@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render::Limit},
-    plan::{Draft, Warning, WarningCode},
+    plan::{Draft, WarningCode},
     review::comment::{Marker, State},
 };
 
@@ -59,7 +59,7 @@ fn comment_does_not_group_plans_with_reviewable_differences() {
     let edits: [fn(&mut Draft); 5] = [
         |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
         |plan| plan.changes[0].fields[0].before = Some("registry.k8s.io/etcd:v3.6.14".into()),
-        |plan| plan.warnings.push(Warning::new(WarningCode::Saved, "look")),
+        |plan| plan.warnings.push(WarningCode::Saved.warning("look")),
         |plan| drop(plan.steps.pop()),
         |plan| plan.complete = false,
     ];
@@ -96,7 +96,7 @@ fn comment_says_how_many_plans_cannot_be_approved_when_their_digests_do_not_fit(
 }
 
 fn warning_about(message: &str, plan: Draft) -> Draft {
-    Draft { warnings: vec![Warning::new(WarningCode::Saved, message)], ..plan }
+    Draft { warnings: vec![WarningCode::Saved.warning(message)], ..plan }
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn comment_keeps_a_warning_in_a_section_where_it_stands_for_other_stacks() {
 
 #[test]
 fn comment_leaves_shared_warnings_in_the_sections_if_they_would_crowd_out_the_plans() {
-    let long = |number| Warning::new(WarningCode::Saved, format!("{number}: {}", "take care ".repeat(40)));
+    let long = |number| WarningCode::Saved.warning(format!("{number}: {}", "take care ".repeat(40)));
     let with_warnings = |plan| Draft { warnings: (0..45).map(long).collect(), ..plan };
     let plans = [of(0, &with_warnings(worlds::restart())), of(1, &with_warnings(worlds::shrink()))];
     let text = body(&plans, Limit::GITHUB).text;

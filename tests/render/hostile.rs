@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     plan::{
         AccessChange, Blocked, Change, Check, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
-        Source, Step, Subject, Warning, WarningCode,
+        Source, Step, Subject, WarningCode,
     },
     report::Unfinished,
     review::comment::{self, Marker, Part, State},
@@ -205,7 +205,7 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     let stops = shape.stops.saturating_sub(2);
     plan.blocked.extend((0..stops).map(|_| texts.blocked()));
     plan.unread.extend((0..stops / 2).map(|_| Unread::read(texts.next(), &texts.next())));
-    plan.warnings.extend((0..shape.fields).map(|_| Warning::new(WarningCode::Saved, texts.next())));
+    plan.warnings.extend((0..shape.fields).map(|_| WarningCode::Saved.warning(texts.next())));
     plan.foreign.extend((0..shape.objects).map(|_| texts.foreign()));
     let user = || AccessChange { of: Subject::User(texts.next()), verb: None, detail: vec![texts.next()] };
     plan.access.extend((0..shape.objects).map(|_| user()));

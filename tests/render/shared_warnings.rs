@@ -8,7 +8,7 @@ use etcdctl_stack::{
 use crate::{WIDE, finished, fits, plans::VIEW, shows, worlds};
 
 fn risk(message: &str) -> Warning {
-    Warning::new(WarningCode::TooFewNodes, message)
+    WarningCode::TooFewNodes.warning(message)
 }
 
 /// Renders the shared warnings of the stacks `0.toml`, `1.toml` and so on.
@@ -26,7 +26,7 @@ fn large_fleet(is_concerned: impl Fn(usize) -> bool) -> String {
 
 #[test]
 fn warnings_of_the_same_stacks_share_a_heading_and_harm_comes_first() {
-    let harm = Warning::new(WarningCode::BackupsDeleted, "harm");
+    let harm = WarningCode::BackupsDeleted.warning("harm");
     let plans = [
         vec![risk("first"), risk("own"), risk("second")],
         vec![harm.clone(), risk("first"), risk("second")],
@@ -41,7 +41,7 @@ fn warnings_of_the_same_stacks_share_a_heading_and_harm_comes_first() {
 
 #[test]
 fn warning_is_not_shared_if_one_plan_repeats_it_or_if_the_codes_differ() {
-    let plans = [vec![risk("look"), risk("look")], vec![Warning::new(WarningCode::CaExpiring, "look")]];
+    let plans = [vec![risk("look"), risk("look")], vec![WarningCode::CaExpiring.warning("look")]];
     shows(&rendered(&plans), "");
 }
 

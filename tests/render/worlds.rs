@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{
         Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Draft, Etcd,
-        FieldChange, Outcome, Source, Step, Tally, Verb, Warning, WarningCode,
+        FieldChange, Outcome, Source, Step, Tally, Verb, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -146,7 +146,7 @@ pub fn grow() -> Draft {
             step("promote orders-3 once it is connected and has caught up", Some(4)),
             step("promote orders-4 once it is connected and has caught up", Some(5)),
         ],
-        warnings: vec![Warning::new(WarningCode::Saved, "4 members survive 1 failure, as 3 do")],
+        warnings: vec![WarningCode::Saved.warning("4 members survive 1 failure, as 3 do")],
         voters: BeforeAfter { before: 3, after: 5 },
         can_lose: 1,
         ..unchanged()

@@ -119,7 +119,7 @@ impl<'a> Finder<'a> {
         match &location {
             Location::Local(file) => {
                 if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(file) {
-                    self.notes.push(Warning::new(WarningCode::SnapshotHasMoveAlarm, FENCE_NOTE));
+                    self.notes.push(WarningCode::SnapshotHasMoveAlarm.warning(FENCE_NOTE));
                 }
                 verify_file(file)
             }
@@ -212,10 +212,10 @@ impl<'a> Finder<'a> {
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
             self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
-            self.notes.push(Warning::new(
-                WarningCode::SnapshotConverted,
-                format!("`{named}` was converted to the snapshot `{}`, which will be kept", plain.display()),
-            ));
+            self.notes.push(WarningCode::SnapshotConverted.warning(format!(
+                "`{named}` was converted to the snapshot `{}`, which will be kept",
+                plain.display()
+            )));
         }
         Ok(Location::Local(plain))
     }
@@ -231,10 +231,10 @@ impl<'a> Finder<'a> {
         };
         let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
         for skipped in catalog.describe_skipped_backups(Some(&latest)) {
-            self.notes.push(Warning::new(WarningCode::BackupSkipped, skipped));
+            self.notes.push(WarningCode::BackupSkipped.warning(skipped));
         }
         if let Some(other) = catalog.describe_other_install(&latest) {
-            self.notes.push(Warning::new(WarningCode::SnapshotsOfOtherInstall, other));
+            self.notes.push(WarningCode::SnapshotsOfOtherInstall.warning(other));
         }
         let judge = Judge::of(&catalog.known);
         let newer_logs = judge
@@ -242,13 +242,10 @@ impl<'a> Finder<'a> {
             .into_iter()
             .filter(|backup| point.is_none() && backup.is_change_log_end());
         for KnownSnapshot { revision, path, .. } in newer_logs {
-            self.notes.push(Warning::new(
-                WarningCode::ChangeLogHasNewerWrites,
-                format!(
-                    "the change log has newer writes, up to revision {revision}; use `--restore {path}` to \
-                     include them"
-                ),
-            ));
+            self.notes.push(WarningCode::ChangeLogHasNewerWrites.warning(format!(
+                "the change log has newer writes, up to revision {revision}; use `--restore {path}` to \
+                 include them"
+            )));
         }
         self.locate_listed(&latest.path)
     }
@@ -294,11 +291,9 @@ fn verify_file(file: &Path) -> Result<Restore, Error> {
 
 fn point_warning(note: PointNote) -> Warning {
     match note {
-        PointNote::Resolved(message) => Warning::new(WarningCode::RestorePoint, message),
-        PointNote::UnrestorableTimeline(message) => Warning::new(WarningCode::TimelineUnrestorable, message),
-        PointNote::FailedVerification(message) => {
-            Warning::new(WarningCode::ChangeLogFailedVerification, message)
-        }
-        PointNote::StreamerLagged(message) => Warning::new(WarningCode::StreamerLagged, message),
+        PointNote::Resolved(message) => WarningCode::RestorePoint.warning(message),
+        PointNote::UnrestorableTimeline(message) => WarningCode::TimelineUnrestorable.warning(message),
+        PointNote::FailedVerification(message) => WarningCode::ChangeLogFailedVerification.warning(message),
+        PointNote::StreamerLagged(message) => WarningCode::StreamerLagged.warning(message),
     }
 }

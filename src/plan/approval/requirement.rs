@@ -4,7 +4,7 @@
 //! Changing it is a step like any other, so the reviewer sees the change and the digest covers it.
 
 use crate::{
-    plan::{Action, Draft, Step, Warning, WarningCode},
+    plan::{Action, Draft, Step, WarningCode},
     world::observed::Live,
 };
 
@@ -28,8 +28,7 @@ impl Draft {
             (false, Some(since)) => {
                 let title = "stop requiring a reviewed plan for Helm upgrades and rollbacks";
                 self.steps.push(Step::new(title, vec![Action::StopRequiringExpect { since }]));
-                self.warnings.push(Warning::new(
-                    WarningCode::ReviewNoLongerRequired,
+                self.warnings.push(WarningCode::ReviewNoLongerRequired.warning(
                     "these values turn `tool.require_expect` off, so later Helm upgrades and rollbacks can \
                      change etcd without a review. To keep the requirement, set that value to true",
                 ));

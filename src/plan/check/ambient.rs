@@ -43,14 +43,11 @@ fn probe_warning(desired: &Desired, live: &Live) -> Option<Warning> {
         isolates(policy, "Ingress", labels) && admits_address_to_metrics(policy, port, PROBE_SOURCE)
     });
     (!is_open).then(|| {
-        Warning::new(
-            WarningCode::AmbientProbesBlocked,
-            format!(
-                "the members are in Istio's ambient mode, so the kubelet's probes come from {PROBE_SOURCE}, \
-                 but `network.allow_metrics` does not allow that address. Add `{{ ipBlock.cidr = \
-                 \"{PROBE_SOURCE}/32\" }}` to that list, or the members may never become Ready"
-            ),
-        )
+        WarningCode::AmbientProbesBlocked.warning(format!(
+            "the members are in Istio's ambient mode, so the kubelet's probes come from {PROBE_SOURCE}, \
+             but `network.allow_metrics` does not allow that address. Add `{{ ipBlock.cidr = \
+             \"{PROBE_SOURCE}/32\" }}` to that list, or the members may never become Ready"
+        ))
     })
 }
 
@@ -63,14 +60,11 @@ fn tunnel_warning(desired: &Desired, live: &Live) -> Option<Warning> {
         isolates(policy, "Ingress", labels) && !is_client_blocked(&[policy], TUNNEL_PORT, member)
     });
     (!is_open).then(|| {
-        Warning::new(
-            WarningCode::AmbientTunnelBlocked,
-            format!(
-                "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \
-                 port {TUNNEL_PORT}, but `network.policy` does not allow that port. Set `\"{MODE}\" = \
-                 \"none\"` under `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}. That \
-                 port is a tunnel, so allowing it exposes all of the members' ports"
-            ),
-        )
+        WarningCode::AmbientTunnelBlocked.warning(format!(
+            "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \
+             port {TUNNEL_PORT}, but `network.policy` does not allow that port. Set `\"{MODE}\" = \
+             \"none\"` under `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}. That \
+             port is a tunnel, so allowing it exposes all of the members' ports"
+        ))
     })
 }

@@ -45,10 +45,10 @@ pub fn suggested_probe_command(plan: &Draft, desired: &Desired) -> Option<String
 
 /// Runs the checks, and returns a note for each problem.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<Warning> {
-    let blocked_namespaces = blocked_namespaces_note(desired, live)
-        .map(|note| Warning::new(WarningCode::ClientNamespacesBlocked, note));
+    let blocked_namespaces =
+        blocked_namespaces_note(desired, live).map(|note| WarningCode::ClientNamespacesBlocked.warning(note));
     let missing_usage = missing_client_auth_note(desired, live)
-        .map(|note| Warning::new(WarningCode::CertificateLacksClientAuth, note));
+        .map(|note| WarningCode::CertificateLacksClientAuth.warning(note));
     blocked_namespaces.into_iter().chain(missing_usage).collect()
 }
 
@@ -68,10 +68,9 @@ pub(crate) fn disabled_gateway_note(desired: &Desired, live: &Live) -> Option<St
 pub(crate) fn disabling_gateway_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let is_off = live.object(&desired.names.stateful_set()).is_some_and(disables_gateway);
     (disables_gateway(&desired.stateful_set) && !is_off).then(|| {
-        Warning::new(
-            WarningCode::HttpApiDisabled,
-            format!("setting `{GATEWAY_OPTION}` to false turns etcd's HTTP API off. {GATEWAY_ADVICE}"),
-        )
+        WarningCode::HttpApiDisabled.warning(format!(
+            "setting `{GATEWAY_OPTION}` to false turns etcd's HTTP API off. {GATEWAY_ADVICE}"
+        ))
     })
 }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::placement::rejection_reason;
 use crate::{
     desired::Desired,
-    plan::{Check, Draft, Intent, Outcome, Step, Warning, WarningCode, model::blocked::NOBODY_ASKED},
+    plan::{Check, Draft, Intent, Outcome, Step, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
         observed::{Live, Lookup, Node, Volume},
         rules::placement::selects_node,
@@ -46,14 +46,11 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
                 Outcome::Fail,
                 format!("no node can mount PVC {pvc}"),
             ));
-            plan.warnings.push(Warning::new(
-                WarningCode::BackupPvcUnmountable,
-                format!(
-                    "no backup can be saved to PVC `{pvc}` or restored from it, because {why}. Let \
-                     `[placement]` allow a node that can mount the PVC, or set `backup.claim` to a PVC that \
-                     the stack's nodes can mount"
-                ),
-            ));
+            plan.warnings.push(WarningCode::BackupPvcUnmountable.warning(format!(
+                "no backup can be saved to PVC `{pvc}` or restored from it, because {why}. Let \
+                 `[placement]` allow a node that can mount the PVC, or set `backup.claim` to a PVC that \
+                 the stack's nodes can mount"
+            )));
         }
     }
 }

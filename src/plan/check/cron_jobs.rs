@@ -38,18 +38,15 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Warn
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
             && limit_range::is_fixable_rejection(message)
         {
-            warnings.push(Warning::new(
-                WarningCode::CronJobLimitRangesUnread,
-                format!(
-                    "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \
-                     could not be read: {why}"
-                ),
-            ));
+            warnings.push(WarningCode::CronJobLimitRangesUnread.warning(format!(
+                "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \
+                 could not be read: {why}"
+            )));
         } else {
-            warnings.push(Warning::new(
-                WarningCode::CronJobPodsRejected,
-                format!("{reason}. The CronJob will not run until its pods pass admission"),
-            ));
+            warnings.push(
+                WarningCode::CronJobPodsRejected
+                    .warning(format!("{reason}. The CronJob will not run until its pods pass admission")),
+            );
         }
     }
     blocked

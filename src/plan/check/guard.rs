@@ -31,26 +31,20 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<Warning> {
     let time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M UTC").to_string();
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
-        Warning::new(
-            WarningCode::GuardPaused,
-            format!(
-                "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
-                time(pause.until),
-                sanitize_untrusted(&pause.by)
-            ),
-        )
+        WarningCode::GuardPaused.warning(format!(
+            "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
+            time(pause.until),
+            sanitize_untrusted(&pause.by)
+        ))
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
         let at = time(breaker.at);
         let reason = sanitize_untrusted(&breaker.reason);
-        Warning::new(
-            WarningCode::GuardRepairsSuspended,
-            format!(
-                "the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run \
-                 {resume}"
-            ),
-        )
+        WarningCode::GuardRepairsSuspended.warning(format!(
+            "the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run \
+             {resume}"
+        ))
     });
     pause
         .into_iter()
@@ -81,13 +75,10 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     } else {
         "The guard reports other empty volumes but does not repair them"
     };
-    Some(Warning::new(
-        WarningCode::GuardEmptyVolumeLimit,
-        format!(
-            "{EMPTY_VOLUME_RULE}. {consequence}. If a volume is not repaired, run `status` to see how to \
-             replace the member"
-        ),
-    ))
+    Some(WarningCode::GuardEmptyVolumeLimit.warning(format!(
+        "{EMPTY_VOLUME_RULE}. {consequence}. If a volume is not repaired, run `status` to see how to \
+         replace the member"
+    )))
 }
 
 /// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
@@ -97,22 +88,18 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<Warning
     let repairs = repairs.join(" or ");
     let grant = describe_grant_commands(&desired.names);
     match &live.guard_view {
-        ClusterView::Lacks(lacks) => Some(Warning::new(
-            WarningCode::GuardPermissionsMissing,
-            format!(
-                "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
-                lacks.join(", ")
-            ),
-        )),
+        ClusterView::Lacks(lacks) => Some(WarningCode::GuardPermissionsMissing.warning(format!(
+            "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
+            lacks.join(", ")
+        ))),
         // Only warn when the repair is first enabled. Otherwise, a user who is not allowed to check the guard's
         // permissions would see the warning in every plan.
-        ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => Some(Warning::new(
-            WarningCode::GuardPermissionsUnchecked,
-            format!(
+        ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => {
+            Some(WarningCode::GuardPermissionsUnchecked.warning(format!(
                 "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
                  could not be checked ({why}). {grant}"
-            ),
-        )),
+            )))
+        }
         _ => None,
     }
 }
@@ -141,13 +128,10 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<W
     (now.duration_since(since) > STARTS_WITHIN).then(|| {
         let namespace = &desired.names.namespace;
         let name = &key.name;
-        Warning::new(
-            WarningCode::GuardNotReady,
-            format!(
-                "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
-                 {namespace} logs deployment/{name}` to see why. If the guard is from another build of this \
-                 tool, push this build's image with a new tag, set `guard.image` to it, and apply"
-            ),
-        )
+        WarningCode::GuardNotReady.warning(format!(
+            "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
+             {namespace} logs deployment/{name}` to see why. If the guard is from another build of this \
+             tool, push this build's image with a new tag, set `guard.image` to it, and apply"
+        ))
     })
 }

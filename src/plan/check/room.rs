@@ -174,13 +174,10 @@ fn block_or_warn_unschedulable(
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let why = why.join("; ");
     if new_node == NewNode::Helps && given.desired.stack.placement.autoscaler {
-        warnings.push(Warning::new(
-            WarningCode::WaitsForAutoscaler,
-            format!(
-                "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
-                 autoscaler to add a node"
-            ),
-        ));
+        warnings.push(WarningCode::WaitsForAutoscaler.warning(format!(
+            "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
+             autoscaler to add a node"
+        )));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }
     failed_node_check(subject, format!("no node could run {subject} again: {why}"), help, new_node)

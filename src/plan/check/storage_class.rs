@@ -46,15 +46,12 @@ fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning
     given.roster.members().find_map(|known| {
         let claim = known.claim.filter(|claim| claim.class.as_ref() == Some(&class.name))?;
         let cause = known.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
-        Some(Warning::new(
-            WarningCode::PvcPending,
-            format!(
-                "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
-                claim.name,
-                class.name,
-                cause.suggest_fix(&known.name)
-            ),
-        ))
+        Some(WarningCode::PvcPending.warning(format!(
+            "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
+            claim.name,
+            class.name,
+            cause.suggest_fix(&known.name)
+        )))
     })
 }
 
@@ -68,23 +65,21 @@ fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning
         claims.any(|claim| claim.class.as_ref() == Some(name) && claim.phase == "Bound");
     match class.provisioner.as_deref()? {
         // https://github.com/kubernetes/minikube/issues/12360
-        "k8s.io/minikube-hostpath" if has_several_nodes => Some(Warning::new(
-            WarningCode::MinikubeProvisioner,
-            format!(
+        "k8s.io/minikube-hostpath" if has_several_nodes => {
+            Some(WarningCode::MinikubeProvisioner.warning(format!(
                 "StorageClass `{name}` uses minikube's default provisioner, which only prepares volumes on \
                  the first node, so members on other nodes cannot write their data. Run `minikube addons \
                  enable storage-provisioner-rancher`, and set `storage.class` to \"local-path\""
-            ),
-        )),
+            )))
+        }
         // Kubernetes passes the PVCs of this built-in provisioner on to the CSI driver.
-        "kubernetes.io/aws-ebs" if !has_provided_volume => Some(Warning::new(
-            WarningCode::EbsDriverNeeded,
-            format!(
+        "kubernetes.io/aws-ebs" if !has_provided_volume => {
+            Some(WarningCode::EbsDriverNeeded.warning(format!(
                 "StorageClass `{name}` uses `kubernetes.io/aws-ebs`, which creates no volumes unless the EBS \
                  CSI driver is installed. A new EKS cluster lacks that add-on: check with `kubectl get \
                  csidriver ebs.csi.aws.com`"
-            ),
-        )),
+            )))
+        }
         _ => None,
     }
 }

@@ -6,7 +6,7 @@ use super::Comparison;
 use crate::{
     desired::keys,
     plan::{
-        Blocked, Code, Confidence, Warning, WarningCode,
+        Blocked, Code, Confidence, WarningCode,
         model::{admission_help, given::Given},
         ownership::field_owner,
     },
@@ -33,9 +33,11 @@ impl Comparison {
         }
         match response {
             Some(Proposal::Accepted { object, warnings }) => {
-                self.warnings.extend(warnings.iter().map(|warning| {
-                    Warning::new(WarningCode::ApiServerWarning, format!("`{key}`: {warning}"))
-                }));
+                self.warnings.extend(
+                    warnings
+                        .iter()
+                        .map(|warning| WarningCode::ApiServerWarning.warning(format!("`{key}`: {warning}"))),
+                );
                 return Some((Confidence::Verified, object.body.clone()));
             }
             None | Some(Proposal::NamespaceMissing) => {

@@ -14,7 +14,7 @@ use super::Comparison;
 use crate::{
     desired::{Shows, accepted_clients},
     plan::{
-        Blocked, Code, Warning, WarningCode,
+        Blocked, Code, WarningCode,
         model::{
             facts::{can_log_in, live_port},
             given::Given,
@@ -42,8 +42,7 @@ impl Comparison {
         }
         self.blocked.extend(tool_lockout_reason(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
-            self.warnings.push(Warning::new(
-                WarningCode::ClientCertificatesOptional,
+            self.warnings.push(WarningCode::ClientCertificatesOptional.warning(
                 "client certificates will no longer be required: anyone who can reach the members can \
                  connect",
             ));
@@ -51,10 +50,10 @@ impl Comparison {
         if let Some(port) = live_port(given.desired, &given.observed.live, "client")
             .filter(|port| *port != u64::from(given.desired.stack.ports.client))
         {
-            self.warnings.push(Warning::new(
-                WarningCode::ClientPortChanged,
-                format!("clients that still use port {port} will be cut off"),
-            ));
+            self.warnings.push(
+                WarningCode::ClientPortChanged
+                    .warning(format!("clients that still use port {port} will be cut off")),
+            );
         }
         let refused: BTreeSet<&Shows> = before.difference(&after).collect();
         if refused.is_empty() {
@@ -79,13 +78,10 @@ impl Comparison {
             );
         }
         let how: Vec<String> = refused.into_iter().map(ToString::to_string).collect();
-        self.warnings.push(Warning::new(
-            WarningCode::ClientTlsModeRefused,
-            format!(
-                "members will refuse clients that connect {}: check that no client still connects that way",
-                how.join(" or ")
-            ),
-        ));
+        self.warnings.push(WarningCode::ClientTlsModeRefused.warning(format!(
+            "members will refuse clients that connect {}: check that no client still connects that way",
+            how.join(" or ")
+        )));
     }
 
     /// Warns that a new or changed NetworkPolicy blocks clients that are missing from `network.allow_clients`.
@@ -96,8 +92,7 @@ impl Comparison {
         let serves = live.object(&desired.names.client_service()).is_some();
         let is_same = |found: &Object| found.body["spec"]["ingress"] == policy.body["spec"]["ingress"];
         if serves && !live.object(&policy.key).is_some_and(is_same) {
-            self.warnings.push(Warning::new(
-                WarningCode::UnlistedClientsBlocked,
+            self.warnings.push(WarningCode::UnlistedClientsBlocked.warning(
                 "only clients in `network.allow_clients` will be able to connect: check that all of your \
                  clients are listed",
             ));

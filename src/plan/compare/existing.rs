@@ -95,27 +95,24 @@ fn require_usable_secret(
     if sides.contains(&Side::Client)
         && let Some(host) = uncovered_advertised_host(given, facts)
     {
-        warnings.push(Warning::new(
-            WarningCode::AdvertisedHostNotInCertificate,
-            format!(
-                "the certificate in `{key}` is not valid for {host}, so clients that use \
-                 `service.advertised_address` will reject it: add that host to the certificate's SANs"
-            ),
-        ));
+        warnings.push(WarningCode::AdvertisedHostNotInCertificate.warning(format!(
+            "the certificate in `{key}` is not valid for {host}, so clients that use \
+             `service.advertised_address` will reject it: add that host to the certificate's SANs"
+        )));
     }
     if signer_left < left.min(RENEWAL_OVERDUE_DAYS) {
-        warnings.push(Warning::new(
-            WarningCode::CaExpiresBeforeCertificate,
-            format!("the CA of `{key}` {}, before the certificate does", end(signer_left)),
-        ));
+        warnings.push(
+            WarningCode::CaExpiresBeforeCertificate
+                .warning(format!("the CA of `{key}` {}, before the certificate does", end(signer_left))),
+        );
     }
     if left < RENEWAL_OVERDUE_DAYS
         && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
     {
-        warnings.push(Warning::new(
-            WarningCode::CertificateNotRenewed,
-            format!("the certificate in `{key}` {}, and has not been renewed", end(left)),
-        ));
+        warnings.push(
+            WarningCode::CertificateNotRenewed
+                .warning(format!("the certificate in `{key}` {}, and has not been renewed", end(left))),
+        );
     }
     Ok(warnings)
 }
@@ -188,15 +185,11 @@ fn open_peer_port_warning(desired: &Desired) -> Option<Warning> {
         ),
     };
     (desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none()).then(|| {
-        Warning::new(
-            WarningCode::OpenPeerPort,
-            format!(
-                "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
-                 certificates to other workloads, those workloads can pose as members. To prevent that, \
-                 {advice}",
-                provided.secret
-            ),
-        )
+        WarningCode::OpenPeerPort.warning(format!(
+            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
+             certificates to other workloads, those workloads can pose as members. To prevent that, {advice}",
+            provided.secret
+        ))
     })
 }
 
@@ -209,10 +202,8 @@ fn shared_ca_warning(given: Given<'_>) -> Option<Warning> {
     let is_shared = client.iter().any(|ca| peer.iter().any(|other| other.key_sha256 == ca.key_sha256));
     let is_open = desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none();
     (is_shared && is_open && uses_auth(given)).then(|| {
-        Warning::new(
-            WarningCode::SharedCa,
-            "clients and members share a CA, so a client can pose as a member and bypass auth",
-        )
+        WarningCode::SharedCa
+            .warning("clients and members share a CA, so a client can pose as a member and bypass auth")
     })
 }
 

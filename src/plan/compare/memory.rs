@@ -5,10 +5,7 @@
 
 use super::Comparison;
 use crate::{
-    desired::Desired,
-    plan::model::given::Given,
-    plan::{Warning, WarningCode},
-    value::object::Kind,
+    desired::Desired, plan::WarningCode, plan::model::given::Given, value::object::Kind,
     world::observed::Proposal,
 };
 
@@ -21,7 +18,7 @@ impl Comparison {
         };
         if observed.proposals.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
             let advice = memory_limit_advice(desired);
-            self.warnings.extend(advice.map(|advice| Warning::new(WarningCode::MemoryLimitAdvice, advice)));
+            self.warnings.extend(advice.map(|advice| WarningCode::MemoryLimitAdvice.warning(advice)));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::Comparison;
 use crate::{
     desired::mesh::{Mesh, SIDECAR_ADDRESSES},
     plan::{
-        Blocked, Change, Code, Warning, WarningCode,
+        Blocked, Change, Code, WarningCode,
         model::{facts::certificate_in, given::Given},
         objects::dry_runs::admitted_pod,
     },
@@ -38,29 +38,23 @@ impl Comparison {
             Some(_) => self.blocked.push(
                 Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).with_stack_key("tls.peer"),
             ),
-            None => self.warnings.push(Warning::new(
-                WarningCode::SidecarInjection,
-                format!(
-                    "namespace or pod labels enable sidecar injection. If a sidecar is injected, {reason}. \
-                     To prevent that, {}",
-                    sidecar_help(given, mesh)
-                ),
-            )),
+            None => self.warnings.push(WarningCode::SidecarInjection.warning(format!(
+                "namespace or pod labels enable sidecar injection. If a sidecar is injected, {reason}. \
+                 To prevent that, {}",
+                sidecar_help(given, mesh)
+            ))),
         }
     }
 
     fn warn_of_jobs_outside_mesh(&mut self, Given { desired, .. }: Given<'_>, mesh: &Mesh) {
         let is_job = |change: &Change| change.key.kind == Kind::CronJob && desired.has(&change.key);
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
-            self.warnings.push(Warning::new(
-                WarningCode::JobsOutsideMesh,
-                format!(
-                    "CronJob pods run outside the mesh, so they cannot reach etcd if {} enforces mutual TLS. \
-                     In that case, exempt port {} of the members from the mesh's mutual TLS. If the mesh \
-                     uses native sidecars, you can set `pod.sidecars_in_jobs = true` instead",
-                    mesh.name, desired.stack.ports.client
-                ),
-            ));
+            self.warnings.push(WarningCode::JobsOutsideMesh.warning(format!(
+                "CronJob pods run outside the mesh, so they cannot reach etcd if {} enforces mutual TLS. \
+                 In that case, exempt port {} of the members from the mesh's mutual TLS. If the mesh \
+                 uses native sidecars, you can set `pod.sidecars_in_jobs = true` instead",
+                mesh.name, desired.stack.ports.client
+            )));
         }
     }
 }

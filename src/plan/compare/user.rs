@@ -2,7 +2,7 @@
 
 use super::Comparison;
 use crate::{
-    plan::{Blocked, Code, Warning, WarningCode, model::given::Given, objects::dry_runs::admitted_pod},
+    plan::{Blocked, Code, WarningCode, model::given::Given, objects::dry_runs::admitted_pod},
     value::object::{Object, STACK_LABEL, etcd_container},
 };
 
@@ -21,8 +21,7 @@ impl Comparison {
         // An adoption has its own warning.
         let is_ours = running.is_some_and(|set| set.label(STACK_LABEL).is_some());
         if is_ours && before == Some(0) && wanted.run_as_user != 0 && desired.claim.is_some() {
-            self.warnings.push(Warning::new(
-                WarningCode::NoLongerRoot,
+            self.warnings.push(WarningCode::NoLongerRoot.warning(
                 "members will no longer run as root. They will be unable to read their data on volumes that \
                  ignore `fsGroup`, such as `hostPath` and most NFS volumes. If you use such volumes, keep \
                  `pod.run_as_user = 0`",
@@ -37,15 +36,11 @@ impl Comparison {
         } else if is_openshift && wanted.run_as_user < OPENSHIFT_MIN_UID && before != Some(wanted.run_as_user)
         {
             // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.
-            self.warnings.push(Warning::new(
-                WarningCode::OpenShiftRejectsUser,
-                format!(
-                    "OpenShift rejects pods that run as user {}, unless their service account is allowed to \
-                     use that UID: set `platform_ids = true` under `[pod]`, and remove `run_as_user` and \
-                     `fs_group`",
-                    wanted.run_as_user
-                ),
-            ));
+            self.warnings.push(WarningCode::OpenShiftRejectsUser.warning(format!(
+                "OpenShift rejects pods that run as user {}, unless their service account is allowed to use \
+                 that UID: set `platform_ids = true` under `[pod]`, and remove `run_as_user` and `fs_group`",
+                wanted.run_as_user
+            )));
         }
     }
 }

@@ -49,7 +49,7 @@ impl Comparison {
             Some(_) => {}
             None if changes_version(given) => {
                 let message = format!("the restored cluster will run etcd {wanted}, not {runs}");
-                self.warnings.push(Warning::new(WarningCode::RestoreChangesVersion, message));
+                self.warnings.push(WarningCode::RestoreChangesVersion.warning(message));
             }
             None if let Some((when, help)) = minor_change_obstacle(given, runs) => {
                 self.block(Code::Upgrade, format!("etcd cannot change from {runs} to {wanted} {when}"), &help);
@@ -78,21 +78,17 @@ impl Comparison {
                 }),
             );
         } else if runs.minor < wanted.minor {
-            self.warnings.push(Warning::new(
-                WarningCode::MinorUpgrade,
-                format!(
-                    "etcd will be upgraded from {runs} to {wanted}. Once every member runs 3.{}, the data \
-                     can no longer be used with 3.{}{}",
-                    wanted.minor,
-                    runs.minor,
-                    if runs.supported() { " without a downgrade" } else { "" }
-                ),
-            ));
+            self.warnings.push(WarningCode::MinorUpgrade.warning(format!(
+                "etcd will be upgraded from {runs} to {wanted}. Once every member runs 3.{}, the data \
+                 can no longer be used with 3.{}{}",
+                wanted.minor,
+                runs.minor,
+                if runs.supported() { " without a downgrade" } else { "" }
+            )));
         } else if wanted < runs {
-            self.warnings.push(Warning::new(
-                WarningCode::Downgrade,
-                format!("etcd will be downgraded from {runs} to {wanted}"),
-            ));
+            self.warnings.push(
+                WarningCode::Downgrade.warning(format!("etcd will be downgraded from {runs} to {wanted}")),
+            );
         }
     }
 }
@@ -140,14 +136,10 @@ fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_
     };
     let can_go_back = before != kept && !before.lacks_probes();
     (can_go_back && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
-        Warning::new(
-            WarningCode::UnfinishedUpgrade,
-            format!(
-                "`cluster.version` is not set, so members start with etcd {kept}, the version in their \
-                 current pod template. To go back to the previous version, set `cluster.version` to \
-                 \"{before}\""
-            ),
-        )
+        WarningCode::UnfinishedUpgrade.warning(format!(
+            "`cluster.version` is not set, so members start with etcd {kept}, the version in their current \
+             pod template. To go back to the previous version, set `cluster.version` to \"{before}\""
+        ))
     })
 }
 

@@ -4,7 +4,7 @@
 use super::backup_test::is_due;
 use crate::{
     desired::{Desired, ORDINALS},
-    plan::{Blocked, Code, Draft, Warning, WarningCode},
+    plan::{Blocked, Code, Draft, WarningCode},
     world::observed::Live,
 };
 
@@ -31,14 +31,11 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         .flat_map(|backup| &backup.schedule)
         .any(|schedule| schedule.keep.is_some());
     if prunes && plan.intended.restore.is_some() && !is_resumed {
-        plan.warnings.push(Warning::new(
-            WarningCode::OldSnapshotsNeverPruned,
-            format!(
-                "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC \
-                 `{name}` forever. If the PVC has no room for them, delete them with `etcdctl-stack backups \
-                 FILE --delete NAME`"
-            ),
-        ));
+        plan.warnings.push(WarningCode::OldSnapshotsNeverPruned.warning(format!(
+            "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC \
+             `{name}` forever. If the PVC has no room for them, delete them with `etcdctl-stack backups \
+             FILE --delete NAME`"
+        )));
     }
     if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
         plan.blocked.push(refuse(
@@ -61,12 +58,9 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         } else {
             ""
         };
-        plan.warnings.push(Warning::new(
-            WarningCode::BackupsInNamespace,
-            format!(
-                "the backups on PVC `{name}` will be lost if namespace {namespace} is deleted, unless the \
-                 volume has the reclaim policy Retain{guard}"
-            ),
-        ));
+        plan.warnings.push(WarningCode::BackupsInNamespace.warning(format!(
+            "the backups on PVC `{name}` will be lost if namespace {namespace} is deleted, unless the \
+             volume has the reclaim policy Retain{guard}"
+        )));
     }
 }

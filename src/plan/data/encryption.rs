@@ -20,23 +20,15 @@ pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<Warning> {
     };
     let older = "Older backups are not changed, so keep the private keys that decrypt them";
     (before != *wanted).then(|| match (before.is_empty(), wanted.is_empty()) {
-        (true, _) => Warning::new(
-            WarningCode::BackupEncryptionEnabled,
-            format!(
-                "backups will be encrypted, and cannot be restored without the private key in {VARIABLE}. \
-                 Keep a copy of that key outside this Kubernetes cluster"
-            ),
-        ),
-        (_, true) => Warning::new(
-            WarningCode::BackupEncryptionDisabled,
-            format!("new backups will NOT be encrypted. {older}"),
-        ),
-        _ => Warning::new(
-            WarningCode::BackupKeysChanged,
-            format!(
-                "the encryption keys for backups will change. Before you apply, add the new private key to \
-                 {VARIABLE}, and keep a copy of it outside this Kubernetes cluster. {older}"
-            ),
-        ),
+        (true, _) => WarningCode::BackupEncryptionEnabled.warning(format!(
+            "backups will be encrypted, and cannot be restored without the private key in {VARIABLE}. \
+             Keep a copy of that key outside this Kubernetes cluster"
+        )),
+        (_, true) => WarningCode::BackupEncryptionDisabled
+            .warning(format!("new backups will NOT be encrypted. {older}")),
+        _ => WarningCode::BackupKeysChanged.warning(format!(
+            "the encryption keys for backups will change. Before you apply, add the new private key to \
+             {VARIABLE}, and keep a copy of it outside this Kubernetes cluster. {older}"
+        )),
     })
 }

@@ -179,13 +179,11 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
-        Some(_) => Warning::new(
-            WarningCode::KeyRestoreNotAtomic,
+        Some(_) => WarningCode::KeyRestoreNotAtomic.warning(
             "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \
              revisions",
         ),
-        None => Warning::new(
-            WarningCode::RevisionsStartOver,
+        None => WarningCode::RevisionsStartOver.warning(
             "revision numbers start over in the new cluster, so restart every client that watched keys in \
              the old cluster",
         ),
@@ -216,21 +214,14 @@ fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
 
 /// Warns about keys that the plan skips, and warns if there are no keys to write.
 fn skipped_key_warnings(changes: &KeyChanges) -> Vec<Warning> {
-    let stay = Warning::new(
-        WarningCode::NewerKeysSkipped,
-        format!(
-            "skipping {} written after the restore point. `--overwrite` resets or deletes such keys",
-            count(changes.stay, "key")
-        ),
-    );
-    let leased = Warning::new(
-        WarningCode::LeasedKeysSkipped,
-        format!("skipping {} with a current or former lease", count(changes.leased, "key")),
-    );
-    let nothing = Warning::new(
-        WarningCode::NoKeysToRestore,
-        format!("no key{} has to be put back", changes.prefix.under_prefix_phrase()),
-    );
+    let stay = WarningCode::NewerKeysSkipped.warning(format!(
+        "skipping {} written after the restore point. `--overwrite` resets or deletes such keys",
+        count(changes.stay, "key")
+    ));
+    let leased = WarningCode::LeasedKeysSkipped
+        .warning(format!("skipping {} with a current or former lease", count(changes.leased, "key")));
+    let nothing = WarningCode::NoKeysToRestore
+        .warning(format!("no key{} has to be put back", changes.prefix.under_prefix_phrase()));
     let warnings = [(changes.writes() == 0, nothing), (changes.stay > 0, stay), (changes.leased > 0, leased)];
     warnings.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
 }
@@ -243,19 +234,16 @@ pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: 
     }
     let why = match observed.live.keys.as_ref() {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
-            return Some(Warning::new(
-                WarningCode::KeyComparison,
-                format!(
-                    "compared with revision {compared_with}, this restore recreates {}, reverts {reset}, and \
-                     deletes {delete}",
-                    count(*create, "key")
-                ),
-            ));
+            return Some(WarningCode::KeyComparison.warning(format!(
+                "compared with revision {compared_with}, this restore recreates {}, reverts {reset}, and \
+                 deletes {delete}",
+                count(*create, "key")
+            )));
         }
         Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
         _ => "a comparison needs a snapshot and a cluster with a quorum",
     };
-    Some(Warning::new(WarningCode::KeysNotCompared, format!("the keys were not compared: {why}")))
+    Some(WarningCode::KeysNotCompared.warning(format!("the keys were not compared: {why}")))
 }
 
 fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {

@@ -50,14 +50,11 @@ pub fn warning(given: Given<'_>) -> Option<Warning> {
     let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
     let when = if is_guarded { "when the guard repairs it" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
-        Warning::new(
-            WarningCode::DataInPods,
-            format!(
-                "members keep their data in their pods. Deleting a pod deletes that member's data. The \
-                 member resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before \
-                 any of them has resynced, all data is lost"
-            ),
-        )
+        WarningCode::DataInPods.warning(format!(
+            "members keep their data in their pods. Deleting a pod deletes that member's data. The \
+             member resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before \
+             any of them has resynced, all data is lost"
+        ))
     })
 }
 

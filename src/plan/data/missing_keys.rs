@@ -51,13 +51,10 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
 
 /// Warns if a plan lets clients connect without first restoring the missing keys.
 pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
-    Some(Warning::new(
-        WarningCode::KeyRestoreUnfinished,
-        format!(
-            "this plan lets clients into a new cluster that may be missing keys from {}, because the restore \
-             was interrupted. To restore those keys first, run {}",
-            sanitize_untrusted(&snapshot_argument(desired, live)?),
-            command(desired, live, intended)?
-        ),
-    ))
+    Some(WarningCode::KeyRestoreUnfinished.warning(format!(
+        "this plan lets clients into a new cluster that may be missing keys from {}, because the restore \
+         was interrupted. To restore those keys first, run {}",
+        sanitize_untrusted(&snapshot_argument(desired, live)?),
+        command(desired, live, intended)?
+    )))
 }

@@ -242,14 +242,11 @@ pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Int
     let id = intended.move_source_id()?;
     let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
-        Warning::new(
-            WarningCode::StaleMoveCopy,
-            format!(
-                "this plan starts the members with data that an earlier move copied from cluster {id} at \
-                 revision {revision}. Any later writes to that cluster will be missing. To check for such \
-                 writes, start the source cluster and plan again"
-            ),
-        )
+        WarningCode::StaleMoveCopy.warning(format!(
+            "this plan starts the members with data that an earlier move copied from cluster {id} at \
+             revision {revision}. Any later writes to that cluster will be missing. To check for such \
+             writes, start the source cluster and plan again"
+        ))
     })
 }
 
@@ -302,14 +299,11 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
         (recorded_phase(&observed.live), &observed.live.source)
     {
-        return vec![Warning::new(
-            WarningCode::SourceChangesUnchecked,
-            format!(
-                "cannot check whether the source has changed since its data was copied: {why}. If anyone has \
-                 disarmed the source cluster's CORRUPT alarm, start the source before you continue. \
-                 Otherwise, any writes made after the alarm was disarmed will be lost"
-            ),
-        )];
+        return vec![WarningCode::SourceChangesUnchecked.warning(format!(
+            "cannot check whether the source has changed since its data was copied: {why}. If anyone has \
+             disarmed the source cluster's CORRUPT alarm, start the source before you continue. \
+             Otherwise, any writes made after the alarm was disarmed will be lost"
+        ))];
     }
     let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
         return Vec::new();
@@ -320,32 +314,24 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
     let name =
         if desired.uses_tls() { ", and its host name must be in `tls.server.extra_dns_names`" } else { "" };
     let general = [
-        Warning::new(
-            WarningCode::SourceSummary,
-            format!(
-                "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates \
-                 how long writes will pause"
-            ),
-        ),
-        Warning::new(
-            WarningCode::MoveNeedsRouting,
-            format!(
-                "the etcd address that your clients use now must route to {}{name}. The move blocks writes \
-                 to the source with an alarm, so suspend any job that disarms the source's alarms",
-                desired.client_service_url()
-            ),
-        ),
-        Warning::new(
-            WarningCode::MoveStopsSource,
-            "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`",
-        ),
+        WarningCode::SourceSummary.warning(format!(
+            "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates \
+             how long writes will pause"
+        )),
+        WarningCode::MoveNeedsRouting.warning(format!(
+            "the etcd address that your clients use now must route to {}{name}. The move blocks writes \
+             to the source with an alarm, so suspend any job that disarms the source's alarms",
+            desired.client_service_url()
+        )),
+        WarningCode::MoveStopsSource
+            .warning("`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`"),
     ];
     let tokens = "afterwards, restart every client that logs in with a password, or the client will hang because its auth \
      token is no longer valid";
     let differences = differences::warnings(desired, &observed.live, source);
     general
         .into_iter()
-        .chain(source.has_auth.then(|| Warning::new(WarningCode::AuthTokensInvalid, tokens)))
+        .chain(source.has_auth.then(|| WarningCode::AuthTokensInvalid.warning(tokens)))
         .chain(differences)
         .collect()
 }

@@ -240,14 +240,11 @@ pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &In
         Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
-    Some(Warning::new(
-        WarningCode::RestoredDatabaseFull,
-        format!(
-            "{reason}. No member can join while the database is full, so `apply` may stop after starting the \
-             first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
-            Command::maintain()
-        ),
-    ))
+    Some(WarningCode::RestoredDatabaseFull.warning(format!(
+        "{reason}. No member can join while the database is full, so `apply` may stop after starting the \
+         first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
+        Command::maintain()
+    )))
 }
 
 /// Returns the intended restore, unless the members have already been switched to the restored data directory.
@@ -296,14 +293,11 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                 blocked::member_snapshot_command(name)
             )
         };
-        return Some(Warning::new(
-            WarningCode::RestoreWithTerminatingPvc,
-            format!(
-                "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
-                 delete pod {name} (this deletes its data) and apply again. Writes that are not in the \
-                 restored snapshot are lost"
-            ),
-        ));
+        return Some(WarningCode::RestoreWithTerminatingPvc.warning(format!(
+            "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
+             delete pod {name} (this deletes its data) and apply again. Writes that are not in the \
+             restored snapshot are lost"
+        )));
     }
     Some(match &restored.source {
         // The members never had volumes, so there is no old data to warn about.
@@ -327,56 +321,44 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                     backquoted(folder)
                 ),
             };
-            Warning::new(
-                WarningCode::RecoveryLosesWrites,
-                format!(
-                    "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a \
-                     billion. {old}",
-                    describe_recoverable_data(given)
-                ),
-            )
+            WarningCode::RecoveryLosesWrites.warning(format!(
+                "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a \
+                 billion. {old}",
+                describe_recoverable_data(given)
+            ))
         }
-        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => Warning::new(
-            WarningCode::RestoreDiscardsNewerData,
-            format!(
+        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => {
+            WarningCode::RestoreDiscardsNewerData.warning(format!(
                 "members or their volumes may still have newer data{}. To keep that data instead of \
                  restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
                 describe_recoverable_data(given),
                 Command::recover()
-            ),
-        ),
+            ))
+        }
         Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Snapshot { .. }
             if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
-            Warning::new(
-                WarningCode::RestoreUndoUncertain,
-                format!(
-                    "you may not be able to undo this restore, because not every member still has its data. \
-                     The remaining data stays on the volumes, in the directory {}",
-                    backquoted(folder)
-                ),
-            )
+            WarningCode::RestoreUndoUncertain.warning(format!(
+                "you may not be able to undo this restore, because not every member still has its data. \
+                 The remaining data stays on the volumes, in the directory {}",
+                backquoted(folder)
+            ))
         }
-        Source::Snapshot { .. } if changes_version(given) => Warning::new(
-            WarningCode::RestoreUndoImpossible,
-            format!(
+        Source::Snapshot { .. } if changes_version(given) => {
+            WarningCode::RestoreUndoImpossible.warning(format!(
                 "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
                  The current data stays on the members' volumes, in the directory {}",
                 backquoted(folder)
-            ),
-        ),
-        Source::Snapshot { .. } => Warning::new(
-            WarningCode::RestoreKeepsOldData,
-            format!(
-                "the members' current data stays on their volumes, in the directory {}, so you can undo this \
-                 restore with `--restore previous`. Each volume holds both the old and the restored database \
-                 until its member is replaced",
-                backquoted(folder)
-            ),
-        ),
-        Source::Folder(_) => Warning::new(
-            WarningCode::RevisionMayDecrease,
+            ))
+        }
+        Source::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
+            "the members' current data stays on their volumes, in the directory {}, so you can undo this \
+             restore with `--restore previous`. Each volume holds both the old and the restored database \
+             until its member is replaced",
+            backquoted(folder)
+        )),
+        Source::Folder(_) => WarningCode::RevisionMayDecrease.warning(
             "the cluster's revision may decrease: restart every client that watches keys, or it will \
              silently miss changes",
         ),

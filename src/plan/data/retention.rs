@@ -101,15 +101,12 @@ impl Draft {
             }
             _ => describe_deleted(&after, &reductions),
         };
-        let warning = Warning::new(
-            WarningCode::BackupsDeleted,
-            format!(
-                "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
-                 deletes {deleted}",
-                if is_certain { "will" } else { "may" },
-                backquoted(after.schedule),
-            ),
-        );
+        let warning = WarningCode::BackupsDeleted.warning(format!(
+            "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
+             deletes {deleted}",
+            if is_certain { "will" } else { "may" },
+            backquoted(after.schedule),
+        ));
         Some(BackupDeletion { warning, is_certain })
     }
 }

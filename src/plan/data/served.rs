@@ -221,7 +221,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &
     let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
     let missing_writes = if is_restoring || resumes { None } else { find_missing_writes(desired, observed) };
     let warning = missing_writes
-        .map(|gap| Warning::new(WarningCode::StartsOlderData, gap.of("this plan starts")))
+        .map(|gap| WarningCode::StartsOlderData.warning(gap.of("this plan starts")))
         .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.intended))
         .or_else(|| missing_keys::warning(desired, live, &plan.intended));
     if let Some(warning) = warning
@@ -235,8 +235,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &
         && let Some(step) = plan.steps.first_mut()
     {
         step.costs.push(Cost::Rollback);
-        plan.warnings
-            .push(Warning::new(WarningCode::ContinuesWithOlderData, gap.of("this plan continues with")));
+        plan.warnings.push(WarningCode::ContinuesWithOlderData.warning(gap.of("this plan continues with")));
     }
     if is_restoring && find_missing_writes(desired, observed).is_some() {
         plan.warnings.extend(omitted_data_warning(plan, desired, live));
@@ -315,11 +314,8 @@ fn omitted_data_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<
         Source::Folder(folder) => folder.as_str(),
         _ => "",
     };
-    Some(Warning::new(
-        WarningCode::RestoreOmitsData,
-        format!(
-            "after this plan, the members will not use {}",
-            describe_omitted_data(journal, &record, started)?
-        ),
-    ))
+    Some(WarningCode::RestoreOmitsData.warning(format!(
+        "after this plan, the members will not use {}",
+        describe_omitted_data(journal, &record, started)?
+    )))
 }

@@ -43,20 +43,14 @@ pub fn existing_backups_warning(given: Given<'_>) -> Option<Warning> {
         return None;
     }
     Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {
-        Some(help) => Warning::new(
-            WarningCode::EmptyClusterDespiteBackups,
-            format!(
-                "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
-                 that data back, {help}"
-            ),
-        ),
-        None => Warning::new(
-            WarningCode::EmptyClusterBackupsUnchecked,
-            format!(
-                "this plan creates an empty cluster. If this stack existed before, it may have snapshots, \
-                 but this tool could not check for them: {}",
-                live.snapshots.unread.as_ref()?
-            ),
-        ),
+        Some(help) => WarningCode::EmptyClusterDespiteBackups.warning(format!(
+            "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
+             that data back, {help}"
+        )),
+        None => WarningCode::EmptyClusterBackupsUnchecked.warning(format!(
+            "this plan creates an empty cluster. If this stack existed before, it may have snapshots, \
+             but this tool could not check for them: {}",
+            live.snapshots.unread.as_ref()?
+        )),
     })
 }

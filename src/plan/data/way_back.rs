@@ -111,13 +111,10 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         _ => beyond.iter().collect(),
     };
     let left_out = describe_writes_in(&left_out).map(|writes| {
-        Warning::new(
-            WarningCode::NewerBackupLeftOut,
-            format!(
-                "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
-                 longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
-            ),
-        )
+        WarningCode::NewerBackupLeftOut.warning(format!(
+            "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
+             longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
+        ))
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
         ". `--allow-rollback` accepts that risk"
@@ -125,10 +122,8 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         ""
     };
     let unread = observed.live.snapshots.unread.as_ref().map(|why| {
-        Warning::new(
-            WarningCode::NewerBackupsUnchecked,
-            format!("a newer backup may exist, because {why}{accepts}"),
-        )
+        WarningCode::NewerBackupsUnchecked
+            .warning(format!("a newer backup may exist, because {why}{accepts}"))
     });
     left_out.into_iter().chain(unread).collect()
 }

@@ -43,21 +43,18 @@ pub fn steps(names: &Names, live: &Live) -> Vec<String> {
 /// Warns against the revisions that the adoption has removed etcd from. Returns `None` if there are none.
 pub fn rollback_warning(names: &Names, live: &Live) -> Option<Warning> {
     let release = release(live).filter(|release| is_taken_out(release))?;
-    Some(Warning::new(
-        WarningCode::HelmRollbackDeletesEtcd,
-        format!(
-            "after going back, never roll Helm release {} back to a revision that exists now (see `helm \
-             --namespace {} history {}`). The adoption has removed etcd from all of them, so Helm would \
-             delete `{}` and every member's pod, unless you have run the `annotate` commands above. A plain \
-             `helm rollback` after the upgrade selects such a revision. If it happens, the PVCs remain, and \
-             this command brings etcd back into the release: `{} --no-hooks`",
-            backquoted(&release.name),
-            quoted(&release.namespace),
-            quoted(&release.name),
-            names.stateful_set(),
-            upgrade_command(release, live)
-        ),
-    ))
+    Some(WarningCode::HelmRollbackDeletesEtcd.warning(format!(
+        "after going back, never roll Helm release {} back to a revision that exists now (see `helm \
+         --namespace {} history {}`). The adoption has removed etcd from all of them, so Helm would \
+         delete `{}` and every member's pod, unless you have run the `annotate` commands above. A plain \
+         `helm rollback` after the upgrade selects such a revision. If it happens, the PVCs remain, and \
+         this command brings etcd back into the release: `{} --no-hooks`",
+        backquoted(&release.name),
+        quoted(&release.namespace),
+        quoted(&release.name),
+        names.stateful_set(),
+        upgrade_command(release, live)
+    )))
 }
 
 fn release(live: &Live) -> Option<&HelmRelease> {

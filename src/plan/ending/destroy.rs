@@ -8,7 +8,7 @@
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Code, Draft, Intent, Warning, WarningCode,
+        Blocked, Code, Draft, Intent, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             served,
@@ -56,10 +56,10 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
     let roster = &Roster::of(&desired.names, observed);
     plan.intended = resolve_delete_requests(plan, desired, live, intent);
     if facts::is_namespace_terminating(desired, live) {
-        plan.warnings.push(Warning::new(
-            WarningCode::NamespaceTerminating,
-            format!("`{}` is being deleted, with everything in it", desired.namespace.key),
-        ));
+        plan.warnings.push(
+            WarningCode::NamespaceTerminating
+                .warning(format!("`{}` is being deleted, with everything in it", desired.namespace.key)),
+        );
         return;
     }
     if plan.recorded.is_some()
@@ -84,10 +84,11 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
     block_cascading_deletes(plan, live);
     // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.
     if deletions.snapshot && deletions.data_in_pods {
-        plan.warnings.push(Warning::new(
-            WarningCode::WritesAfterSnapshotLost,
-            "clients can write until the members stop: what they write after the snapshot is lost",
-        ));
+        plan.warnings.push(
+            WarningCode::WritesAfterSnapshotLost.warning(
+                "clients can write until the members stop: what they write after the snapshot is lost",
+            ),
+        );
     } else if deletions.snapshot {
         deletions.disconnect = clients::plan_disconnect(desired, observed, &deletions);
     }
@@ -227,10 +228,9 @@ fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deleti
                 "destroying the rest of the stack would break the StatefulSet's pods. Run `apply` to see \
                  how to adopt the StatefulSet",
             )),
-            Some(why) => plan.warnings.push(Warning::new(
-                WarningCode::ObjectLeftAlone,
-                format!("`{key}` is left alone, because {why}"),
-            )),
+            Some(why) => plan
+                .warnings
+                .push(WarningCode::ObjectLeftAlone.warning(format!("`{key}` is left alone, because {why}"))),
         }
     }
     deletions
@@ -303,25 +303,22 @@ fn warn_about_kept_objects(
         } else {
             "Without the deleted PVCs, `apply` cannot bring the cluster back"
         };
-        plan.warnings.push(Warning::new(
-            WarningCode::ObjectsKept,
-            format!("kept: {}. {apply}; to delete them as well, name them with `--delete`", kept.join(", ")),
-        ));
+        plan.warnings.push(WarningCode::ObjectsKept.warning(format!(
+            "kept: {}. {apply}; to delete them as well, name them with `--delete`",
+            kept.join(", ")
+        )));
     }
     if let Some(others) = live.neighbours.describe() {
-        plan.warnings.push(Warning::new(
-            WarningCode::OtherObjectsInNamespace,
-            format!(
-                "left alone in `{}`, because they do not belong to this stack: {others}",
-                desired.namespace.key
-            ),
-        ));
+        plan.warnings.push(WarningCode::OtherObjectsInNamespace.warning(format!(
+            "left alone in `{}`, because they do not belong to this stack: {others}",
+            desired.namespace.key
+        )));
     }
     if let Some(unread) = live.neighbours.describe_unread() {
-        plan.warnings.push(Warning::new(
-            WarningCode::NamespaceNotListed,
-            format!("there may be other objects in `{}`: {unread} cannot be listed", desired.namespace.key),
-        ));
+        plan.warnings.push(WarningCode::NamespaceNotListed.warning(format!(
+            "there may be other objects in `{}`: {unread} cannot be listed",
+            desired.namespace.key
+        )));
     }
     let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
     let unrecorded: Vec<&str> = unrecorded.map(|known| known.name.as_str()).collect();
@@ -332,13 +329,10 @@ fn warn_about_kept_objects(
             .is_some_and(|etcd| etcd.has_quorum && etcd.healthy.iter().any(|member| member == name))
     };
     if !unrecorded.iter().all(is_healthy) && !kept.is_empty() && !is_moving_in {
-        plan.warnings.push(Warning::new(
-            WarningCode::UnrecordedMembers,
-            format!(
-                "the journal has no record of {}: run `apply` first to record all members. The PVC of an \
-                 unrecorded member cannot be reused after the stack is destroyed",
-                unrecorded.join(", ")
-            ),
-        ));
+        plan.warnings.push(WarningCode::UnrecordedMembers.warning(format!(
+            "the journal has no record of {}: run `apply` first to record all members. The PVC of an \
+             unrecorded member cannot be reused after the stack is destroyed",
+            unrecorded.join(", ")
+        )));
     }
 }

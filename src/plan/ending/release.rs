@@ -34,10 +34,10 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
             None => targets.push(Target::of(object)),
             // The object was already released, or no run ever created it.
             Some(_) if !recorded_inventory(desired, live).has(&object.key) => {}
-            Some(why) => plan.warnings.push(Warning::new(
-                WarningCode::ObjectLeftAlone,
-                format!("`{}` is left alone, because {why}", object.key),
-            )),
+            Some(why) => plan.warnings.push(
+                WarningCode::ObjectLeftAlone
+                    .warning(format!("`{}` is left alone, because {why}", object.key)),
+            ),
         }
     }
     let has_records = live.has_journal_or_lock();
@@ -49,7 +49,7 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
         let warning = "the journal will be deleted, so `--restore previous` will no longer be able to return to the data from \
          before the last restore";
-        plan.warnings.push(Warning::new(WarningCode::ReleaseForgetsPreviousData, warning));
+        plan.warnings.push(WarningCode::ReleaseForgetsPreviousData.warning(warning));
     }
     if unfinished_adoption::has_foreign_pods(live) {
         unfinished_adoption::undo_adoption(plan, desired, observed);
@@ -81,14 +81,11 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let should_be_annotated =
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
     (is_open || should_be_annotated && !is_annotated).then(|| {
-        Warning::new(
-            WarningCode::ReleaseDuringJoin,
-            format!(
-                "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after \
-                 the release. To avoid that, first finish the run with {}",
-                Command::apply(Intent::default())
-            ),
-        )
+        WarningCode::ReleaseDuringJoin.warning(format!(
+            "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after \
+             the release. To avoid that, first finish the run with {}",
+            Command::apply(Intent::default())
+        ))
     })
 }
 
@@ -96,12 +93,9 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
 fn downgrade_warning(observed: &Observed) -> Option<Warning> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
-    Some(Warning::new(
-        WarningCode::ReleaseDuringDowngrade,
-        format!(
-            "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
-             with `apply`, or run `etcdctl downgrade cancel`",
-            minor_of(to)
-        ),
-    ))
+    Some(WarningCode::ReleaseDuringDowngrade.warning(format!(
+        "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
+         with `apply`, or run `etcdctl downgrade cancel`",
+        minor_of(to)
+    )))
 }

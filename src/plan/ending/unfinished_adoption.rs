@@ -35,14 +35,11 @@ pub fn undo_adoption(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     let roster = Roster::of(names, observed);
     // Old and new pods need both peer URLs to reach each other.
     if let Some(pod) = roster.members().filter_map(|member| member.pod).find(|pod| pod.foreign.is_none()) {
-        plan.warnings.push(Warning::new(
-            WarningCode::AdoptionIrreversible,
-            format!(
-                "the adoption has already restarted {}, so the previous chart cannot manage this cluster \
-                 again, and the peer URLs stay as they are",
-                pod.name
-            ),
-        ));
+        plan.warnings.push(WarningCode::AdoptionIrreversible.warning(format!(
+            "the adoption has already restarted {}, so the previous chart cannot manage this cluster \
+             again, and the peer URLs stay as they are",
+            pod.name
+        )));
         return;
     }
     let is_pod_missing = roster.members().any(|member| member.listed.is_some() && member.pod.is_none());
@@ -65,8 +62,7 @@ pub fn undo_adoption(plan: &mut Draft, desired: &Desired, observed: &Observed) {
             plan.steps.push(Step::new("restore the peer URLs that the adoption changed", actions));
         }
     } else {
-        plan.warnings.push(Warning::new(
-            WarningCode::PeerUrlsNotRestored,
+        plan.warnings.push(WarningCode::PeerUrlsNotRestored.warning(
             "the adoption may have changed the peer URLs, and this plan cannot restore them without a quorum \
              and a pod for every member. If you want the previous chart to manage the cluster again, do not \
              approve this plan: wait until all members are running, then run `release`. If you release the \
@@ -74,25 +70,23 @@ pub fn undo_adoption(plan: &mut Draft, desired: &Desired, observed: &Observed) {
         ));
     }
     plan.warnings.extend(restart_warning(names, &roster, set));
-    plan.warnings.push(Warning::new(
-        WarningCode::StepsToPreviousTool,
-        describe_going_back(names, &observed.live, &postponed),
-    ));
+    plan.warnings.push(WarningCode::StepsToPreviousTool.warning(describe_going_back(
+        names,
+        &observed.live,
+        &postponed,
+    )));
     plan.warnings.extend(back_to_helm::rollback_warning(names, &observed.live));
     let replicas = roster.members().filter(|member| member.listed.is_some()).count();
     let commands = Vec::from_iter(
         roster.members().filter_map(|member| reenable_prestop_hook_command(names, member, replicas)),
     );
     if !commands.is_empty() {
-        plan.warnings.push(Warning::new(
-            WarningCode::PreStopHooksDisabled,
-            format!(
-                "the `preStop` hooks stay disabled. An enabled hook removes the member from etcd when the \
-                 pod stops, so first upgrade the chart and wait until it has finished restarting the \
-                 members. Only then, enable the hooks:\n{}",
-                commands.join("\n")
-            ),
-        ));
+        plan.warnings.push(WarningCode::PreStopHooksDisabled.warning(format!(
+            "the `preStop` hooks stay disabled. An enabled hook removes the member from etcd when the \
+             pod stops, so first upgrade the chart and wait until it has finished restarting the \
+             members. Only then, enable the hooks:\n{}",
+            commands.join("\n")
+        )));
     }
 }
 
@@ -115,10 +109,10 @@ fn restart_warning(names: &Names, roster: &Roster<'_>, set: Option<&Object>) -> 
         ),
         Some(_) => return None,
     };
-    Some(Warning::new(
-        WarningCode::PodsCannotReturn,
-        format!("{problem}. Return the cluster to its previous tool before any pod is deleted"),
-    ))
+    Some(
+        WarningCode::PodsCannotReturn
+            .warning(format!("{problem}. Return the cluster to its previous tool before any pod is deleted")),
+    )
 }
 
 /// Lists the steps that return the released cluster to its previous tool. `postponed` has the original peer URLs of

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Cost, Draft, Intent, Outcome, Step, Wait, Warning, WarningCode},
+    plan::{Action, Check, Cost, Draft, Intent, Outcome, Step, Wait, WarningCode},
     value::quantity::count,
     world::{
         observed::{Live, Lookup},
@@ -57,18 +57,18 @@ pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, int
         plan.checks.push(volume_check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
-        plan.warnings.push(Warning::new(
-            WarningCode::AutoscalerMayDeleteVolumes,
-            format!("if the members' volumes are on node-local disks, {}", describe_risk(&unknown)),
-        ));
+        plan.warnings.push(WarningCode::AutoscalerMayDeleteVolumes.warning(format!(
+            "if the members' volumes are on node-local disks, {}",
+            describe_risk(&unknown)
+        )));
     }
     if !local.is_empty() {
         let snapshot = "To be able to recover from that loss, store a snapshot in a bucket or in a persistent \
              directory";
-        plan.warnings.push(Warning::new(
-            WarningCode::AutoscalerDeletesVolumes,
-            format!("the members' volumes are tied to their nodes, so {}. {snapshot}", describe_risk(&local)),
-        ));
+        plan.warnings.push(WarningCode::AutoscalerDeletesVolumes.warning(format!(
+            "the members' volumes are tied to their nodes, so {}. {snapshot}",
+            describe_risk(&local)
+        )));
     }
     if local.is_empty() && unknown.is_empty() {
         return;
@@ -112,13 +112,10 @@ fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &I
     if let Some(pvc) = store.pvc_name() {
         let volume = live.backup_volume.as_ref().and_then(Lookup::found);
         if Locality::of(pvc, volume, live) != Locality::Portable {
-            plan.warnings.push(Warning::new(
-                WarningCode::AutoscalerMayDeleteBackups,
-                format!(
-                    "the snapshots on PVC `{pvc}` may be lost too, because its volume is not known to \
-                     outlive its node"
-                ),
-            ));
+            plan.warnings.push(WarningCode::AutoscalerMayDeleteBackups.warning(format!(
+                "the snapshots on PVC `{pvc}` may be lost too, because its volume is not known to \
+                 outlive its node"
+            )));
             return false;
         }
     }

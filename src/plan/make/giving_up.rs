@@ -96,7 +96,7 @@ pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, in
     match (intent.end, run) {
         _ if !plan.blocked.is_empty() => {}
         (None, None) if intent.abandon && moving.is_none() => {
-            plan.warnings.push(Warning::new(WarningCode::NothingToAbandon, NOTHING_TO_ABANDON))
+            plan.warnings.push(WarningCode::NothingToAbandon.warning(NOTHING_TO_ABANDON))
         }
         (None, Some(run)) if intent.abandon && moving.is_none() => {
             plan.warnings.push(abandoned_run_warning(run))
@@ -108,24 +108,23 @@ pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, in
                 run.filter(|run| run.intended.end.is_none() && !describe_operations(run).is_empty());
             plan.warnings.extend(
                 moving
-                    .map(|moving| Warning::new(WarningCode::MoveUnfinished, moving.after(ending)))
+                    .map(|moving| WarningCode::MoveUnfinished.warning(moving.after(ending)))
                     .or_else(|| requested_run.map(abandoned_run_warning)),
             );
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
             if is_down {
-                plan.warnings.push(Warning::new(
-                    WarningCode::ReleaseLeavesStopped,
-                    "no member runs, and `release` will leave the cluster stopped",
-                ));
+                plan.warnings.push(
+                    WarningCode::ReleaseLeavesStopped
+                        .warning("no member runs, and `release` will leave the cluster stopped"),
+                );
             }
             let keeps_data = plan.needs().data_loss.is_empty();
             if let Some(gap) = served::find_missing_writes(desired, observed)
                 && keeps_data
             {
-                plan.warnings.push(Warning::new(
-                    WarningCode::NextStartServesOlderData,
-                    gap.of("the next start would serve"),
-                ));
+                plan.warnings.push(
+                    WarningCode::NextStartServesOlderData.warning(gap.of("the next start would serve")),
+                );
             }
         }
     }
@@ -144,19 +143,13 @@ fn abandoned_run_warning(run: &Run) -> Warning {
     let done = run.steps.done;
     let total = run.steps.all;
     match describe_operations(run).join("; ") {
-        requests if requests.is_empty() => Warning::new(
-            WarningCode::RunAbandoned,
-            format!(
-                "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them. \
-                 This plan goes from the current state to what the stack file describes"
-            ),
-        ),
-        requests => Warning::new(
-            WarningCode::RunAbandoned,
-            format!(
-                "this plan abandons the unfinished run after {done} of its {total} steps. That run was asked \
-                 to {requests}"
-            ),
-        ),
+        requests if requests.is_empty() => WarningCode::RunAbandoned.warning(format!(
+            "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them. \
+             This plan goes from the current state to what the stack file describes"
+        )),
+        requests => WarningCode::RunAbandoned.warning(format!(
+            "this plan abandons the unfinished run after {done} of its {total} steps. That run was asked \
+             to {requests}"
+        )),
     }
 }

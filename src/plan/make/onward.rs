@@ -5,7 +5,7 @@
 
 use crate::{
     plan::{
-        Action, Blocked, Code, Draft, Precondition, RestartReason, Step, Warning, WarningCode,
+        Action, Blocked, Code, Draft, Precondition, RestartReason, Step, WarningCode,
         actions::{Inputs, apply, with_live_membership_fields},
         compare::Comparison,
         data::snapshot::Snapshot,
@@ -83,11 +83,8 @@ pub fn add_later_versions(plan: &mut Draft, given: Given<'_>, state: Option<Stat
     let image = |version: &Version| format!("{}:v{version}", desired.stack.image.repository);
     let images =
         Vec::from_iter([&desired.stack.version].into_iter().chain(&desired.onward).map(image)).join(", ");
-    plan.warnings.push(Warning::new(
-        WarningCode::UpgradeInStages,
-        format!(
-            "etcd is upgraded to {last} one release at a time, and every member restarts for each of these \
-             images: {images}. The changes above only show the first image"
-        ),
-    ));
+    plan.warnings.push(WarningCode::UpgradeInStages.warning(format!(
+        "etcd is upgraded to {last} one release at a time, and every member restarts for each of these \
+         images: {images}. The changes above only show the first image"
+    )));
 }

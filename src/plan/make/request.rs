@@ -118,10 +118,7 @@ impl<'a> Request<'a> {
         comparison.warnings.extend(inventory::ignored_entries_warning(desired, live));
         let help = "install the Prometheus operator, then apply again to create the object";
         let unknown = |kind| {
-            Warning::new(
-                WarningCode::UnknownKind,
-                format!("Kubernetes does not know the kind {kind}: {help}"),
-            )
+            WarningCode::UnknownKind.warning(format!("Kubernetes does not know the kind {kind}: {help}"))
         };
         comparison.warnings.extend(live.unknown_kinds.iter().map(unknown));
         comparison.blocked.extend(foreign::dangerous_field_blockers(&foreign));

@@ -19,8 +19,7 @@ use super::{changing, request::Request};
 use crate::{
     desired::{Desired, with_replicas},
     plan::{
-        Action, Blocked, Code, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait, Warning,
-        WarningCode,
+        Action, Blocked, Code, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait, WarningCode,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
         model::{blocked::member_snapshot_command, facts::recorded_cluster, given::Given},
@@ -115,7 +114,7 @@ pub fn plan(
     plan.warnings.extend(way_back::newer_backup_warnings(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, teardown);
-    plan.warnings.push(Warning::new(WarningCode::OnlyKeysRecovered, KEYS_ONLY_WARNING));
+    plan.warnings.push(WarningCode::OnlyKeysRecovered.warning(KEYS_ONLY_WARNING));
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();

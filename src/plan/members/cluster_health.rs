@@ -359,21 +359,22 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     };
     let full = (state.space == Space::Full).then(|| {
         let (reason, help) = describe_full_database(desired, reading);
-        Warning::new(WarningCode::DatabaseFull, format!("{reason}; {help}"))
+        WarningCode::DatabaseFull.warning(format!("{reason}; {help}"))
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
     let unhealthy =
-        sick.filter_map(describe_member).map(|message| Warning::new(WarningCode::MemberUnhealthy, message));
+        sick.filter_map(describe_member).map(|message| WarningCode::MemberUnhealthy.warning(message));
     full.into_iter().chain(unhealthy).collect()
 }
 
 /// During bootstrap, explains why the first member is not running, if the cause is known.
 pub fn first_member_down_warning(given: Given<'_>) -> Option<Warning> {
     let founder = given.roster.at(0)?;
-    (!given.bootstrapped).then_some(Warning::new(
-        WarningCode::FirstMemberDown,
-        format!("{} is not running: {}", founder.name, founder.trouble()?.describe()),
-    ))
+    (!given.bootstrapped).then_some(WarningCode::FirstMemberDown.warning(format!(
+        "{} is not running: {}",
+        founder.name,
+        founder.trouble()?.describe()
+    )))
 }
 
 fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {

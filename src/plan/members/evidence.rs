@@ -28,10 +28,11 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<Warning> {
         let cause = known.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
         let lines: Vec<String> =
             cause.into_iter().chain(Clue::format_new_clues(&clues, &mut shown)).collect();
-        Some(Warning::new(
-            WarningCode::MemberDiagnostics,
-            format!("diagnostics for {}:\n{}", known.name, lines.join("\n")),
-        ))
+        Some(WarningCode::MemberDiagnostics.warning(format!(
+            "diagnostics for {}:\n{}",
+            known.name,
+            lines.join("\n")
+        )))
     };
     roster.members().filter_map(warning).collect()
 }

@@ -348,14 +348,11 @@ pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
     let is_deleted = founding.is_none_or(|founding| founding.claim_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
-        Warning::new(
-            WarningCode::MembersInferredFromPvcs,
-            format!(
-                "the journal, which records the members, was deleted. The members whose PVCs are annotated \
-                 with this cluster's ID will be started ({})",
-                names.join(", ")
-            ),
-        )
+        WarningCode::MembersInferredFromPvcs.warning(format!(
+            "the journal, which records the members, was deleted. The members whose PVCs are annotated \
+             with this cluster's ID will be started ({})",
+            names.join(", ")
+        ))
     })
 }
 

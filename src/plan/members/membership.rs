@@ -170,7 +170,7 @@ impl<'a> DraftMoves<'a> {
             _ => self
                 .found
                 .cut_off
-                .then(|| Warning::new(WarningCode::CertificatesNeeded, CERTIFICATES_NEEDED_WARNING)),
+                .then(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING)),
         });
         warnings.extend(adopt_cluster::former_owners::warnings(given));
         warnings.extend(
@@ -192,8 +192,7 @@ impl<'a> DraftMoves<'a> {
             Some(last) => (&last.after, Vec::from_iter(volumes::kept_pvcs_warning(desired, &self.moves))),
         };
         warnings.extend(
-            last.has_postponed_joins()
-                .then(|| Warning::new(WarningCode::JoinsPostponed, JOINS_POSTPONED_WARNING)),
+            last.has_postponed_joins().then(|| WarningCode::JoinsPostponed.warning(JOINS_POSTPONED_WARNING)),
         );
         if last.rollout.rotations.contains_key(&Side::Client) {
             warnings.extend(rotation::describe_clients_to_restart(desired, &observed.live));
@@ -234,10 +233,9 @@ const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or
 fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<Warning> {
     let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };
     (after < before && (1..3).contains(&after)).then(|| {
-        Warning::new(
-            WarningCode::NoFaultTolerance,
-            format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"),
-        )
+        WarningCode::NoFaultTolerance.warning(format!(
+            "afterwards the cluster tolerates no failures: every restart means downtime{copy}"
+        ))
     })
 }
 

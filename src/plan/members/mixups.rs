@@ -1,7 +1,7 @@
 //! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
 
 use crate::{
-    plan::{Blocked, Code, Draft, Warning, WarningCode},
+    plan::{Blocked, Code, Draft, WarningCode},
     world::{
         observed::{Mixup, journal::Restored},
         roster::Roster,
@@ -32,20 +32,16 @@ pub fn check(plan: &mut Draft, roster: &Roster<'_>) {
                 "`etcdctl-stack status FILE` says what to do",
             ));
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
-            plan.warnings.push(Warning::new(
-                WarningCode::MismatchedPvcDeleted,
-                format!("{what}. This plan deletes that PVC without saving a snapshot of its data"),
-            ));
+            plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
+                "{what}. This plan deletes that PVC without saving a snapshot of its data"
+            )));
         } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
             && known.mixup() == Some(&Mixup::Unseen)
         {
-            plan.warnings.push(Warning::new(
-                WarningCode::MismatchedVolumeIgnored,
-                format!(
-                    "{what}. The recovery ignores a volume that holds another member's data, even if that \
-                     volume has the most recent writes"
-                ),
-            ));
+            plan.warnings.push(WarningCode::MismatchedVolumeIgnored.warning(format!(
+                "{what}. The recovery ignores a volume that holds another member's data, even if that \
+                 volume has the most recent writes"
+            )));
         }
     }
     // Drop the plan's other blocking reasons, which would wrongly describe these members as dead.

@@ -30,17 +30,14 @@ pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<Warning> {
     let is_exposed =
         set.label(STACK_LABEL).is_some() && !missing_protection(&set.body["spec"]["template"]).is_empty();
     is_exposed.then(|| {
-        Warning::new(
-            WarningCode::ArgoMayPrunePods,
-            format!(
-                "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
-                 recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
-                 If that application exists, run {} before you make this change, so that the pods are \
-                 recreated with prune protection",
-                names.stack,
-                Command::restart()
-            ),
-        )
+        WarningCode::ArgoMayPrunePods.warning(format!(
+            "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
+             recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
+             If that application exists, run {} before you make this change, so that the pods are \
+             recreated with prune protection",
+            names.stack,
+            Command::restart()
+        ))
     })
 }
 

@@ -42,13 +42,10 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
 /// `restarted`, which the plan restarts anyway.
 pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<Warning> {
     let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
-    Some(Warning::new(
-        WarningCode::UnresponsiveSinceRestart,
-        format!(
-            "{name} has not answered since its pod changed. If a change to the stack file caused that, \
-             revert the change and apply"
-        ),
-    ))
+    Some(WarningCode::UnresponsiveSinceRestart.warning(format!(
+        "{name} has not answered since its pod changed. If a change to the stack file caused that, \
+         revert the change and apply"
+    )))
 }
 
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
@@ -65,12 +62,9 @@ pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<W
             && state.rollout.outdated.contains(&known.ordinal)
     };
     let name = &given.roster.members().find(is_stuck_learner)?.name;
-    Some(Warning::new(
-        WarningCode::LearnerUnresponsive,
-        format!(
-            "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
-             template. If that is the cause, run {} to replace the member using the current template",
-            Command::replace(name)
-        ),
-    ))
+    Some(WarningCode::LearnerUnresponsive.warning(format!(
+        "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
+         template. If that is the cause, run {} to replace the member using the current template",
+        Command::replace(name)
+    )))
 }

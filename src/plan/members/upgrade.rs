@@ -104,7 +104,7 @@ pub fn plan_version_change(
     if !running.oldest.supported() {
         // Versions before 3.5 migrate their data format automatically, and cannot be downgraded.
         if begins_change && wanted.minor == 5 {
-            comparison.warnings.push(Warning::new(WarningCode::UpgradeNeedsWrite, WRITE_A_KEY_WARNING));
+            comparison.warnings.push(WarningCode::UpgradeNeedsWrite.warning(WRITE_A_KEY_WARNING));
         }
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
@@ -328,17 +328,14 @@ fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warn
             Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
         }
     };
-    Warning::new(
-        WarningCode::UpgradeNeedsV2Check,
-        format!(
-            "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
-             `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
-             \"Before etcd 3.6\" in docs/migrating.md",
-            desired.names.namespace,
-            desired.names.member(0),
-            quoted(path.as_deref().unwrap_or("DATA_DIR"))
-        ),
-    )
+    WarningCode::UpgradeNeedsV2Check.warning(format!(
+        "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
+         \"Before etcd 3.6\" in docs/migrating.md",
+        desired.names.namespace,
+        desired.names.member(0),
+        quoted(path.as_deref().unwrap_or("DATA_DIR"))
+    ))
 }
 
 /// Blocks a change to a third minor version while the members run mixed versions, and a downgrade to an unsupported
@@ -360,14 +357,11 @@ fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> 
 /// Warns that a rollback may fail. We cannot know in advance, because members before 3.6 do not report their data
 /// format.
 fn rollback_warning(runs: Version, wanted: Version) -> Warning {
-    Warning::new(
-        WarningCode::VersionRollbackMayFail,
-        format!(
-            "rolling back to {wanted} will fail if every member has already run {}. In that case, `apply` \
-             stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
-            major_minor(runs)
-        ),
-    )
+    WarningCode::VersionRollbackMayFail.warning(format!(
+        "rolling back to {wanted} will fail if every member has already run {}. In that case, `apply` \
+         stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
+        major_minor(runs)
+    ))
 }
 
 fn blocked_version_change(reason: String, help: impl Into<String>) -> Blocked {

@@ -155,19 +155,15 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
         )
     };
     let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state));
-    let mut all =
-        Vec::from_iter(old_class.map(|message| Warning::new(WarningCode::OldStorageClass, message)));
+    let mut all = Vec::from_iter(old_class.map(|message| WarningCode::OldStorageClass.warning(message)));
     for (ordinal, claim) in retained_pvcs(given, state) {
         if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
-            all.push(Warning::new(
-                WarningCode::PvcCannotGrow,
-                format!(
-                    "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
-                    claim.name,
-                    claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
-                    replace(ordinal)
-                ),
-            ));
+            all.push(WarningCode::PvcCannotGrow.warning(format!(
+                "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
+                claim.name,
+                claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
+                replace(ordinal)
+            )));
         }
     }
     all
@@ -209,14 +205,11 @@ pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<Warning> 
     });
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::RemovedMemberPvcsKept,
-            format!(
-                "the volumes of removed members are kept ({}) but never reused. If you add members later, \
-                 these volumes and their data are deleted first. To delete them now, set \
-                 `storage.on_scale_down = \"delete\"`",
-                kept.join(", ")
-            ),
-        )
+        WarningCode::RemovedMemberPvcsKept.warning(format!(
+            "the volumes of removed members are kept ({}) but never reused. If you add members later, \
+             these volumes and their data are deleted first. To delete them now, set \
+             `storage.on_scale_down = \"delete\"`",
+            kept.join(", ")
+        ))
     })
 }

@@ -118,7 +118,7 @@ impl Blocked {
 
     /// Joins the reason and its help into one line, for use as a warning.
     pub(crate) fn into_warning(self, code: WarningCode) -> Warning {
-        Warning::new(code, format!("{}; {}", self.reason, self.help.unwrap_or_default()))
+        code.warning(format!("{}; {}", self.reason, self.help.unwrap_or_default()))
     }
 
     pub(crate) fn is(&self, code: Code) -> bool {

@@ -15,10 +15,10 @@ pub struct Warning {
     pub message: String,
 }
 
-impl Warning {
-    /// Creates a warning.
-    pub fn new(code: WarningCode, message: impl Into<String>) -> Self {
-        Warning { code, message: message.into() }
+impl WarningCode {
+    /// Creates a warning with this code.
+    pub fn warning(self, message: impl Into<String>) -> Warning {
+        Warning { code: self, message: message.into() }
     }
 }
 
@@ -36,7 +36,7 @@ impl Serialize for Warning {
 
 impl<'de> Deserialize<'de> for Warning {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer).map(|message| Warning::new(WarningCode::Saved, message))
+        String::deserialize(deserializer).map(|message| WarningCode::Saved.warning(message))
     }
 }
 
@@ -396,12 +396,12 @@ mod tests {
     #[test]
     fn harm_comes_first_and_equal_ranks_keep_their_order() {
         let mut warnings = [
-            Warning::new(WarningCode::ObjectsKept, "info"),
-            Warning::new(WarningCode::TooFewNodes, "first risk"),
-            Warning::new(WarningCode::ClientPortChanged, "access"),
-            Warning::new(WarningCode::CaExpiring, "second risk"),
-            Warning::new(WarningCode::RunAbandoned, "run"),
-            Warning::new(WarningCode::SnapshotSkipped, "data"),
+            WarningCode::ObjectsKept.warning("info"),
+            WarningCode::TooFewNodes.warning("first risk"),
+            WarningCode::ClientPortChanged.warning("access"),
+            WarningCode::CaExpiring.warning("second risk"),
+            WarningCode::RunAbandoned.warning("run"),
+            WarningCode::SnapshotSkipped.warning("data"),
         ];
         sort(&mut warnings);
         assert_eq!(
@@ -412,14 +412,12 @@ mod tests {
 
     #[test]
     fn warnings_are_stored_as_messages_and_keep_their_stored_order() {
-        let warnings = [
-            Warning::new(WarningCode::ObjectsKept, "info"),
-            Warning::new(WarningCode::SnapshotSkipped, "data"),
-        ];
+        let warnings =
+            [WarningCode::ObjectsKept.warning("info"), WarningCode::SnapshotSkipped.warning("data")];
         let stored = json!(warnings);
         assert_eq!(stored, json!(["info", "data"]));
         let mut read: Vec<Warning> = serde_json::from_value(stored).unwrap();
         sort(&mut read);
-        assert_eq!(read, ["info", "data"].map(|message| Warning::new(WarningCode::Saved, message)));
+        assert_eq!(read, ["info", "data"].map(|message| WarningCode::Saved.warning(message)));
     }
 }

@@ -215,10 +215,8 @@ pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
     let containers = other_containers(old).map(|name| format!("container {}", backquoted(name)));
     let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!losses.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::AdoptionDropsPodSettings,
-            format!("once they restart, the pods will no longer have {}", losses.join(", ")),
-        )
+        WarningCode::AdoptionDropsPodSettings
+            .warning(format!("once they restart, the pods will no longer have {}", losses.join(", ")))
     })
 }
 
@@ -229,10 +227,11 @@ pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_
     let ports =
         service_ports::describe_extra_ports(&service.body, Some(desired.names.ports.client)).join(", ");
     (!ports.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::AdoptionDropsPorts,
-            format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT),
-        )
+        WarningCode::AdoptionDropsPorts.warning(format!(
+            "`{}` loses {ports}: {}",
+            service.key,
+            service_ports::WITHOUT_A_PORT
+        ))
     })
 }
 
@@ -241,15 +240,12 @@ pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
     let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
-        Warning::new(
-            WarningCode::DataDirectoryUnchecked,
-            format!(
-                "the members' data directory cannot be determined from the StatefulSet. Check now that the \
-                 directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
-                 cannot be corrected after the adoption",
-                given.desired.names.data_folder()
-            ),
-        )
+        WarningCode::DataDirectoryUnchecked.warning(format!(
+            "the members' data directory cannot be determined from the StatefulSet. Check now that the \
+             directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
+             cannot be corrected after the adoption",
+            given.desired.names.data_folder()
+        ))
     })
 }
 

@@ -94,15 +94,12 @@ pub fn ignored_entries_warning(desired: &Desired, live: &Live) -> Option<Warning
     let keys: Vec<String> =
         invalid_entries(desired, live).filter(is_local).map(|key| format!("`{key}`")).collect();
     (!keys.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::JournalEntriesIgnored,
-            format!(
-                "`{}` lists objects that `apply` cannot have created for this stack. These entries are \
-                 ignored: {}",
-                names.journal(),
-                keys.join(", ")
-            ),
-        )
+        WarningCode::JournalEntriesIgnored.warning(format!(
+            "`{}` lists objects that `apply` cannot have created for this stack. These entries are \
+             ignored: {}",
+            names.journal(),
+            keys.join(", ")
+        ))
     })
 }
 

@@ -22,17 +22,14 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     let others: Vec<String> =
         others.map(|(stack, claims)| describe_stack_with_pvc_count(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::EmptyClusterBesideOtherData,
-            format!(
-                "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
-                 matches that data. This plan creates a second, empty cluster and does not move any data. If \
-                 you renamed the stack, restore its old name",
-                names.stack,
-                names.namespace,
-                others.join(" and of ")
-            ),
-        )
+        WarningCode::EmptyClusterBesideOtherData.warning(format!(
+            "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
+             matches that data. This plan creates a second, empty cluster and does not move any data. If \
+             you renamed the stack, restore its old name",
+            names.stack,
+            names.namespace,
+            others.join(" and of ")
+        ))
     })
 }
 
@@ -52,16 +49,13 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
 pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::EmptyClusterBesideAdopted,
-            format!(
-                "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the \
-                 adopted stack {} in the same namespace. To manage the adopted cluster instead, use its \
-                 stack file, including `stack.name` and `[inherited]`",
-                desired.names.stack,
-                adopted.join(" or ")
-            ),
-        )
+        WarningCode::EmptyClusterBesideAdopted.warning(format!(
+            "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the \
+             adopted stack {} in the same namespace. To manage the adopted cluster instead, use its \
+             stack file, including `stack.name` and `[inherited]`",
+            desired.names.stack,
+            adopted.join(" or ")
+        ))
     })
 }
 

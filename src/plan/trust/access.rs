@@ -146,13 +146,10 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
             let revokes = edits.iter().any(|(_, edits)| edits.revokes_access());
             if revokes && current.enabled && (enables || !made.enabled) {
-                changes.warnings.push(Warning::new(
-                    WarningCode::OpenWatchesKeepAccess,
-                    format!(
-                        "watches that are already open keep their access: to close them, run {} afterwards",
-                        Command::restart()
-                    ),
-                ));
+                changes.warnings.push(WarningCode::OpenWatchesKeepAccess.warning(format!(
+                    "watches that are already open keep their access: to close them, run {} afterwards",
+                    Command::restart()
+                )));
             }
             if enable.is_some() && is_serving {
                 changes.warnings.extend(tampering_warning(&wanted, &current, &made));
@@ -213,14 +210,11 @@ fn http_warning(desired: &Desired) -> Option<Warning> {
     let named = named
         .reduce(|list, name| format!("{list}, {name}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
-    Some(Warning::new(
-        WarningCode::HttpClientsLockedOut,
-        format!(
-            "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
-             uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
-             password, and set `login = \"password\"` so that its certificate has no common name"
-        ),
-    ))
+    Some(WarningCode::HttpClientsLockedOut.warning(format!(
+        "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
+         uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
+         password, and set `login = \"password\"` so that its certificate has no common name"
+    )))
 }
 
 /// Returns true if the stack file has an `[auth]` section, or the journal records auth changes by earlier runs.
@@ -242,15 +236,12 @@ fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<Warni
         .filter(|name| current.users.contains_key(*name) && made.users.contains_key(*name));
     let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
     (!names.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::PasswordsMayBeTampered,
-            format!(
-                "while auth is disabled, any client can set a password for {}, and that password stays valid \
-                 after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
-                 each of these users",
-                names.join(", ")
-            ),
-        )
+        WarningCode::PasswordsMayBeTampered.warning(format!(
+            "while auth is disabled, any client can set a password for {}, and that password stays valid \
+             after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
+             each of these users",
+            names.join(", ")
+        ))
     })
 }
 
@@ -363,16 +354,13 @@ impl AuthComparison<'_> {
             let is_theirs = existing.is_some() && !made.users.contains_key(name);
             if is_theirs && wanted.enabled && !current.enabled && user.password_secret.is_none() {
                 let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
-                changes.warnings.push(Warning::new(
-                    WarningCode::UserCreatedByOthers,
-                    format!(
-                        "someone else created the user {}, and may know a password that will work once auth \
-                         is enabled. If you did not expect this user, run `etcdctl user delete \
-                         {end_of_flags}{}` first",
-                        backquoted(name),
-                        quoted(name)
-                    ),
-                ));
+                changes.warnings.push(WarningCode::UserCreatedByOthers.warning(format!(
+                    "someone else created the user {}, and may know a password that will work once auth \
+                     is enabled. If you did not expect this user, run `etcdctl user delete \
+                     {end_of_flags}{}` first",
+                    backquoted(name),
+                    quoted(name)
+                )));
             }
             let edits = self::compare_user(name, user, existing, made.users.get(name), passwords, changes);
             add(Subject::User(name.clone()), verb(existing.is_some()), edits, changes);
@@ -549,10 +537,10 @@ impl Changes {
             Lookup::Absent => "does not exist",
         };
         if exists {
-            self.warnings.push(Warning::new(
-                WarningCode::OldPasswordKept,
-                format!("`Secret/{name}` {lacks}, so the user {} keeps its old password", backquoted(user)),
-            ));
+            self.warnings.push(WarningCode::OldPasswordKept.warning(format!(
+                "`Secret/{name}` {lacks}, so the user {} keeps its old password",
+                backquoted(user)
+            )));
             return None;
         }
         self.blocked.push(
@@ -601,7 +589,7 @@ impl Changes {
     fn warn_that_auth_was_disabled(&mut self) {
         let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
                        certificate can read and write everything";
-        self.warnings.push(Warning::new(WarningCode::AuthFoundDisabled, warning));
+        self.warnings.push(WarningCode::AuthFoundDisabled.warning(warning));
     }
 
     fn plan_enabling_auth(&mut self, is_serving: bool) -> Step {
@@ -619,7 +607,7 @@ impl Changes {
     fn plan_disabling_auth(&mut self) {
         let warning = "the stack file no longer enables auth: every client with a certificate will be able to read \
                        and write everything";
-        self.warnings.push(Warning::new(WarningCode::AuthDisabled, warning));
+        self.warnings.push(WarningCode::AuthDisabled.warning(warning));
         self.show_auth_change(Some(Verb::Update), "on -> off");
         let title = "disable auth: every client with a certificate can do everything from now on";
         self.gives.push(Step::new(title, vec![auth_action(Change::Disable)]));

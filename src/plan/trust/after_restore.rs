@@ -33,14 +33,11 @@ pub fn client_restart_warning(
     let source = intended.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);
-    Some(Warning::new(
-        WarningCode::AuthTokensInvalid,
-        format!(
-            "after this restore, restart every client that logs in with a password as {}. Otherwise their \
-             requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",
-            names.or(is_unmanaged.then(|| "any user".to_owned()))?
-        ),
-    ))
+    Some(WarningCode::AuthTokensInvalid.warning(format!(
+        "after this restore, restart every client that logs in with a password as {}. Otherwise their \
+         requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",
+        names.or(is_unmanaged.then(|| "any user".to_owned()))?
+    )))
 }
 
 /// Returns true if the only remaining work of a restore is to make users and roles match the stack file.

@@ -30,28 +30,21 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Bl
             warnings.extend(access::blockers_after_restore(desired, live, incoming).into_iter().map(
                 |blocker| {
                     let help = blocker.help.unwrap_or_default();
-                    Warning::new(
-                        WarningCode::UserSetupWillFail,
-                        format!(
-                            "the run will stop before it configures the etcd users, because {}: {help}",
-                            blocker.reason
-                        ),
-                    )
+                    WarningCode::UserSetupWillFail.warning(format!(
+                        "the run will stop before it configures the etcd users, because {}: {help}",
+                        blocker.reason
+                    ))
                 },
             ));
         }
         (Some(Source::Snapshot { contents, .. }), _, None) if contents.has_auth => {
             let without_users = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &without_users).map(|name| {
-                Warning::new(
-                    WarningCode::SnapshotUsersUnchecked,
-                    format!(
-                        "the snapshot has auth enabled, but this tool has not read its list of users. If the \
-                         user {} is missing from that list, etcd will refuse that user's certificate: \
-                         {LIST_IT}",
-                        backquoted(name)
-                    ),
-                )
+                WarningCode::SnapshotUsersUnchecked.warning(format!(
+                    "the snapshot has auth enabled, but this tool has not read its list of users. If the \
+                     user {} is missing from that list, etcd will refuse that user's certificate: {LIST_IT}",
+                    backquoted(name)
+                ))
             }));
         }
         _ => {}
@@ -75,14 +68,11 @@ pub fn unknown<'a>(desired: &'a Desired, incoming: &'a Auth) -> impl Iterator<It
 fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec<Warning> {
     let mut all: Vec<Warning> = unknown(desired, incoming)
         .map(|name| {
-            Warning::new(
-                WarningCode::CertificateUserMissing,
-                format!(
-                    "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
-                     certificate: {LIST_IT}",
-                    backquoted(name)
-                ),
-            )
+            WarningCode::CertificateUserMissing.warning(format!(
+                "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
+                 certificate: {LIST_IT}",
+                backquoted(name)
+            ))
         })
         .collect();
     let Some(wanted) = &desired.stack.auth else { return all };
@@ -92,14 +82,11 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
             continue;
         }
         all.extend(existing.roles.difference(&user.roles).map(|role| {
-            Warning::new(
-                WarningCode::UserLosesRole,
-                format!(
-                    "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
-                    backquoted(name),
-                    backquoted(role)
-                ),
-            )
+            WarningCode::UserLosesRole.warning(format!(
+                "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
+                backquoted(name),
+                backquoted(role)
+            ))
         }));
     }
     for (name, permissions) in &wanted.roles {
@@ -107,15 +94,12 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         let lost = had
             .filter(|(keys, access)| permissions.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
-            Warning::new(
-                WarningCode::RoleLosesPermission,
-                format!(
-                    "the role {} loses its permission `{access} {}`: to keep the permission, add it to the \
-                     role in `auth.roles`",
-                    backquoted(name),
-                    sanitize_untrusted(&keys.to_string())
-                ),
-            )
+            WarningCode::RoleLosesPermission.warning(format!(
+                "the role {} loses its permission `{access} {}`: to keep the permission, add it to the \
+                 role in `auth.roles`",
+                backquoted(name),
+                sanitize_untrusted(&keys.to_string())
+            ))
         }));
     }
     all
@@ -127,11 +111,8 @@ fn replaced_password_warnings<'a>(desired: &'a Desired, incoming: &'a Auth) -> i
     let wanted = desired.stack.auth.iter().flat_map(|auth| &auth.users);
     wanted.filter(|(name, _)| incoming.users.contains_key(*name)).filter_map(|(name, user)| {
         let secret = user.password_secret.as_ref()?;
-        Some(Warning::new(
-            WarningCode::PasswordReplaced,
-            format!(
-                "the user `{name}` gets the password in `Secret/{secret}` instead of its current password"
-            ),
-        ))
+        Some(WarningCode::PasswordReplaced.warning(format!(
+            "the user `{name}` gets the password in `Secret/{secret}` instead of its current password"
+        )))
     })
 }

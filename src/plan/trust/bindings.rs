@@ -125,10 +125,10 @@ pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
         let bound = match found {
             Ok(bound) => bound,
             Err(why) if was_written(&binding, live) || is_urgent => {
-                plan.warnings.push(Warning::new(
-                    WarningCode::BindingNotUpdated,
-                    format!("{why}. It stays as it is: {}", unwritable_secret_help(desired, live, &binding)),
-                ));
+                plan.warnings.push(WarningCode::BindingNotUpdated.warning(format!(
+                    "{why}. It stays as it is: {}",
+                    unwritable_secret_help(desired, live, &binding)
+                )));
                 continue;
             }
             Err(why) => {
@@ -212,13 +212,10 @@ pub fn add_to_destroy(plan: &mut Draft, desired: &Desired, live: &Live) {
     for name in desired.stack.tls.users.iter().filter_map(|user| user.generated.as_ref()) {
         if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
             let namespace = &desired.names.namespace;
-            plan.warnings.push(Warning::new(
-                WarningCode::GeneratedPasswordKept,
-                format!(
-                    "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
-                     delete secret {name}`"
-                ),
-            ));
+            plan.warnings.push(WarningCode::GeneratedPasswordKept.warning(format!(
+                "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
+                 delete secret {name}`"
+            )));
         }
     }
 }
@@ -245,10 +242,10 @@ fn steps_to_empty_secret_copies(
                         .costing([cost]),
                 );
             }
-            Err(why) => plan.warnings.push(Warning::new(
-                WarningCode::BindingNotEmptied,
-                format!("{why}. This stack no longer manages it, and leaves it unchanged"),
-            )),
+            Err(why) => plan.warnings.push(
+                WarningCode::BindingNotEmptied
+                    .warning(format!("{why}. This stack no longer manages it, and leaves it unchanged")),
+            ),
         }
     }
     steps
@@ -383,14 +380,11 @@ fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.targets_secret_copy() && is_new).then(|| {
-        Warning::new(
-            WarningCode::GuardNeedsBindingPermission,
-            format!(
-                "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
-                binding.object.key,
-                rbac_commands(desired, binding, "")
-            ),
-        )
+        WarningCode::GuardNeedsBindingPermission.warning(format!(
+            "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
+            binding.object.key,
+            rbac_commands(desired, binding, "")
+        ))
     })
 }
 

@@ -83,13 +83,10 @@ pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, Issue
 
 /// Returns the warning that existing clients need new certificates because the client CA is new.
 pub fn new_client_ca_warning(desired: &Desired) -> Warning {
-    Warning::new(
-        WarningCode::NewClientCa,
-        format!(
-            "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new `ca.crt` \
-             and certificate to {}. Clients cannot connect until you restart them with the new files",
-            desired.names.client_authority(),
-            rotation::describe_clients(desired)
-        ),
-    )
+    WarningCode::NewClientCa.warning(format!(
+        "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new `ca.crt` \
+         and certificate to {}. Clients cannot connect until you restart them with the new files",
+        desired.names.client_authority(),
+        rotation::describe_clients(desired)
+    ))
 }

@@ -174,14 +174,11 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
     let next = incoming_ca(live, &desired.names.client_authority())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
-        Warning::new(
-            WarningCode::CaRotationInProgress,
-            format!(
-                "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
-                 too, finish with `--retire-ca client`, then rotate again",
-                next.name
-            ),
-        )
+        WarningCode::CaRotationInProgress.warning(format!(
+            "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
+             too, finish with `--retire-ca client`, then rotate again",
+            next.name
+        ))
     })
 }
 
@@ -189,15 +186,12 @@ pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &I
 pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
-    Some(Warning::new(
-        WarningCode::OldCaStillTrusted,
-        format!(
-            "clients may still need the CA {}: restart {}, and then run {}",
-            backquoted(&old.subject),
-            describe_clients(desired),
-            Command::apply(Intent { retire: true, ..Intent::default() })
-        ),
-    ))
+    Some(WarningCode::OldCaStillTrusted.warning(format!(
+        "clients may still need the CA {}: restart {}, and then run {}",
+        backquoted(&old.subject),
+        describe_clients(desired),
+        Command::apply(Intent { retire: true, ..Intent::default() })
+    )))
 }
 
 /// Returns the phrase "every client" for a message, with the stack's client Secrets as examples.

@@ -11,7 +11,7 @@ use std::{
 
 use etcdctl_stack::{
     output::plan_file::{Content, Saved},
-    plan::{Draft, Warning, WarningCode},
+    plan::{Draft, WarningCode},
     world::observed::Lookup,
 };
 use serde_json::{Value, json};
@@ -98,7 +98,7 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     edited(&plan, |saved, plan| {
         saved.tool_version = "0.0.1".into();
         plan.target.context = "as-they-call-it".into();
-        plan.warnings.push(Warning::new(WarningCode::Saved, "worded otherwise"));
+        plan.warnings.push(WarningCode::Saved.warning("worded otherwise"));
     });
     place.carries_out(&plan).expect(0);
     assert_eq!(place.team(), "b");

@@ -19,7 +19,7 @@ use crate::{
 /// Returns a warning for each difference from the source. Also warns if the source's certificate was not verified.
 pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<Warning> {
     let mut warnings = Vec::from_iter(
-        source.is_unverified.then(|| Warning::new(WarningCode::SourceTlsUnverified, UNVERIFIED_TLS_WARNING)),
+        source.is_unverified.then(|| WarningCode::SourceTlsUnverified.warning(UNVERIFIED_TLS_WARNING)),
     );
     if let Some(habits) = &source.habits {
         warnings.extend(rejected_clients_warning(desired, habits.shows, source.has_auth));
@@ -38,18 +38,18 @@ const UNVERIFIED_TLS_WARNING: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, s
 /// that the source accepted from this tool. `has_auth` is true if the source has auth enabled.
 fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> Option<Warning> {
     let accepted = accepted_clients(&desired.stateful_set)?;
-    let mode = match shows {
-        _ if accepted.contains(&shows) => return None,
-        Shows::Plain => "off",
-        _ if !desired.uses_tls() => {
-            return Some(Warning::new(
-                WarningCode::SourceClientsRefused,
-                "the source's clients use TLS, but this stack does not: remove `tls.client.mode`",
-            ));
-        }
-        Shows::Tls => "server",
-        Shows::Certificate => return None,
-    };
+    let mode =
+        match shows {
+            _ if accepted.contains(&shows) => return None,
+            Shows::Plain => "off",
+            _ if !desired.uses_tls() => {
+                return Some(WarningCode::SourceClientsRefused.warning(
+                    "the source's clients use TLS, but this stack does not: remove `tls.client.mode`",
+                ));
+            }
+            Shows::Tls => "server",
+            Shows::Certificate => return None,
+        };
     let needs =
         if desired.checks_certificates() { "a certificate, which `[[tls.users]]` can issue" } else { "TLS" };
     // With auth enabled, this tool logs in with a certificate, so we cannot suggest a weaker TLS mode.
@@ -58,13 +58,9 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
     } else {
         format!(". To keep accepting these clients, set `tls.client.mode = \"{mode}\"`")
     };
-    Some(Warning::new(
-        WarningCode::SourceClientsRefused,
-        format!(
-            "the source accepts clients {shows}, but this stack will refuse them: each needs \
-             {needs}{otherwise}"
-        ),
-    ))
+    Some(WarningCode::SourceClientsRefused.warning(format!(
+        "the source accepts clients {shows}, but this stack will refuse them: each needs {needs}{otherwise}"
+    )))
 }
 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
@@ -84,8 +80,7 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
         Some(warning)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
-            Warning::new(
-                WarningCode::SourceClientsMayDistrustCa,
+            WarningCode::SourceClientsMayDistrustCa.warning(
                 "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
                  stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \
                  ETCDCTL_CACERT signed the stack's CA",
@@ -99,8 +94,7 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
 fn internal_addresses_warning(desired: &Desired) -> Option<Warning> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
-        Warning::new(
-            WarningCode::InternalMemberAddresses,
+        WarningCode::InternalMemberAddresses.warning(
             "the member list will contain host names that resolve only inside Kubernetes. If external \
              clients take their endpoints from that list, as Patroni does, set `service.advertised_address`",
         )
@@ -111,13 +105,11 @@ fn internal_addresses_warning(desired: &Desired) -> Option<Warning> {
 fn v2_keys_warning(habits: &Habits) -> Option<Warning> {
     match habits.has_v2_keys {
         Some(false) => None,
-        Some(true) => Some(Warning::new(
-            WarningCode::V2KeysNotMoved,
+        Some(true) => Some(WarningCode::V2KeysNotMoved.warning(
             "the source has keys in the v2 API. They will not be moved, because this stack does not serve \
              that API. Switch the clients that use them to the v3 API before the move",
         )),
-        None => Some(Warning::new(
-            WarningCode::V2KeysUnchecked,
+        None => Some(WarningCode::V2KeysUnchecked.warning(
             "could not determine whether the source has keys in the v2 API. Any v2 keys will not be moved",
         )),
     }
@@ -146,25 +138,18 @@ fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<Warning> {
     ];
     let warnings = compared.into_iter().filter_map(|(allows, what, key)| match allows {
         Some(false) => None,
-        Some(true) => Some(Warning::new(
-            WarningCode::SourceLimitHigher,
-            format!("the source allows {what}, but this stack will not: raise `{key}`"),
-        )),
-        None => Some(Warning::new(
-            WarningCode::SourceLimitUnchecked,
-            format!(
-                "could not determine whether the source allows {what}. If your clients need that, raise \
-                 `{key}`"
-            ),
-        )),
+        Some(true) => Some(
+            WarningCode::SourceLimitHigher
+                .warning(format!("the source allows {what}, but this stack will not: raise `{key}`")),
+        ),
+        None => Some(WarningCode::SourceLimitUnchecked.warning(format!(
+            "could not determine whether the source allows {what}. If your clients need that, raise `{key}`"
+        ))),
     });
     let history = etcd.auto_compaction.describe();
-    let other_options = Warning::new(
-        WarningCode::SourceSettingsNotCopied,
-        format!(
-            "the source's etcd settings are not copied, and most of them cannot be read for comparison. This \
-             stack {history}. If the source uses different compaction settings, set `etcd.auto_compaction`"
-        ),
-    );
+    let other_options = WarningCode::SourceSettingsNotCopied.warning(format!(
+        "the source's etcd settings are not copied, and most of them cannot be read for comparison. This \
+         stack {history}. If the source uses different compaction settings, set `etcd.auto_compaction`"
+    ));
     warnings.chain([other_options]).collect()
 }

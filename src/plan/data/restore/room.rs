@@ -100,10 +100,10 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
         }
         (None, None) => "The kubelets report enough free space".to_owned(),
     };
-    Some(Warning::new(
-        WarningCode::RestoreSpace,
-        format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)),
-    ))
+    Some(WarningCode::RestoreSpace.warning(format!(
+        "on each member's volume, the restore needs {}. {verdict}",
+        describe_required_space(intent)
+    )))
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.

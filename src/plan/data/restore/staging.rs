@@ -76,14 +76,11 @@ impl Delivery {
     pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<Warning> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
-            Warning::new(
-                WarningCode::SnapshotVerifiedLate,
-                format!(
-                    "the snapshot will not be downloaded and verified until the members have stopped. To \
-                     verify it before any downtime, run `etcdctl-stack drill FILE {}`",
-                    quoted(path)
-                ),
-            )
+            WarningCode::SnapshotVerifiedLate.warning(format!(
+                "the snapshot will not be downloaded and verified until the members have stopped. To \
+                 verify it before any downtime, run `etcdctl-stack drill FILE {}`",
+                quoted(path)
+            ))
         })
     }
 

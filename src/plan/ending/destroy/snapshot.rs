@@ -126,13 +126,10 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
     roster.members().find_map(|known| {
         let pod = &known.name;
         let node = known.silent_node()?;
-        Some(Warning::new(
-            WarningCode::PodOnUnresponsiveNode,
-            format!(
-                "{pod} cannot be stopped while {node} does not answer, so the run will stall before the \
-                 snapshot: first bring {node} back, or delete the node if it is gone for good"
-            ),
-        ))
+        Some(WarningCode::PodOnUnresponsiveNode.warning(format!(
+            "{pod} cannot be stopped while {node} does not answer, so the run will stall before the \
+             snapshot: first bring {node} back, or delete the node if it is gone for good"
+        )))
     })
 }
 
@@ -152,22 +149,16 @@ fn block_or_warn_without_snapshot(
                 && is_in_store(&path) =>
         {
             plan.checks.push(Check::unconfirmed_snapshot(&path, why));
-            plan.warnings.push(Warning::new(
-                WarningCode::FinalSnapshotUnconfirmed,
-                format!(
-                    "the final snapshot {} is not known to exist. `destroy` looks for it first, and is \
-                     blocked if it cannot find it",
-                    backquoted(&path)
-                ),
-            ));
-        }
-        (Ok(path), true) => plan.warnings.push(Warning::new(
-            WarningCode::FinalSnapshotSaved,
-            format!(
-                "the data to be deleted was saved to {} after all clients were disconnected",
+            plan.warnings.push(WarningCode::FinalSnapshotUnconfirmed.warning(format!(
+                "the final snapshot {} is not known to exist. `destroy` looks for it first, and is \
+                 blocked if it cannot find it",
                 backquoted(&path)
-            ),
-        )),
+            )));
+        }
+        (Ok(path), true) => plan.warnings.push(WarningCode::FinalSnapshotSaved.warning(format!(
+            "the data to be deleted was saved to {} after all clients were disconnected",
+            backquoted(&path)
+        ))),
         (Err(default_help), true) => plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
             format!("no snapshot can be saved before the data is deleted: {reason}"),
@@ -176,10 +167,11 @@ fn block_or_warn_without_snapshot(
             }),
         )),
         (Ok(_), false) => {}
-        (Err(_), false) => plan.warnings.push(Warning::new(
-            WarningCode::NoFinalSnapshot,
-            format!("no snapshot will be saved, because {reason}; the volumes keep their data"),
-        )),
+        (Err(_), false) => plan
+            .warnings
+            .push(WarningCode::NoFinalSnapshot.warning(format!(
+                "no snapshot will be saved, because {reason}; the volumes keep their data"
+            ))),
     }
 }
 

@@ -172,14 +172,11 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
 pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
-        Warning::new(
-            WarningCode::MemberDataLost,
-            format!(
-                "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
-                 from their data",
-                Command::replace(&member)
-            ),
-        )
+        WarningCode::MemberDataLost.warning(format!(
+            "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
+             from their data",
+            Command::replace(&member)
+        ))
     };
     state.lost.iter().map(warning).collect()
 }

@@ -59,15 +59,11 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
     let is_release_missing = former_helm_release(live).is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
-        Warning::new(
-            WarningCode::HelmReleaseNotFound,
-            format!(
-                "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to \
-                 list. If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the \
-                 cluster",
-                backquoted(name)
-            ),
-        )
+        WarningCode::HelmReleaseNotFound.warning(format!(
+            "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to list. \
+             If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
+            backquoted(name)
+        ))
     });
     let from_git = Mark::of(set).map(|mark| {
         let takeover_note = match mark.applier {
@@ -77,13 +73,10 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
             }
             Applier::Application | Applier::Kustomization => "",
         };
-        Warning::new(
-            WarningCode::GitRollbackReappliesEtcd,
-            format!(
-                "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because \
-                 the old manifests would be applied again{takeover_note}"
-            ),
-        )
+        WarningCode::GitRollbackReappliesEtcd.warning(format!(
+            "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because \
+             the old manifests would be applied again{takeover_note}"
+        ))
     });
     missing_release
         .into_iter()
@@ -106,46 +99,39 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     let HelmRelease { name, part: Some(part), .. } = release else { return Vec::new() };
     let upgrade = part.is_current.then(|| {
         if is_standalone_etcd_chart(release) {
-            Warning::new(
-                WarningCode::HelmUpgradeRefused,
-                format!(
-                    "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
-                    backquoted(name)
-                ),
-            )
+            WarningCode::HelmUpgradeRefused.warning(format!(
+                "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
+                backquoted(name)
+            ))
         } else {
-            Warning::new(
-                WarningCode::ParentChartNeedsValues,
-                parent_charts::describe_helm_upgrade(desired, observed, release, part.switch.as_deref()),
-            )
+            WarningCode::ParentChartNeedsValues.warning(parent_charts::describe_helm_upgrade(
+                desired,
+                observed,
+                release,
+                part.switch.as_deref(),
+            ))
         }
     });
     let shared = (!part.shared.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::ObjectsStayInHelmRelease,
-            format!(
-                "the members need objects that stay in Helm release {} after the adoption. `helm uninstall` \
-                 would delete those objects. To stop upgrades and rollbacks from deleting them, run `kubectl \
-                 --namespace {} annotate {} {}={}`",
-                backquoted(name),
-                desired.names.namespace,
-                Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
-                KEPT_FROM_HELM.0,
-                KEPT_FROM_HELM.1
-            ),
-        )
+        WarningCode::ObjectsStayInHelmRelease.warning(format!(
+            "the members need objects that stay in Helm release {} after the adoption. `helm uninstall` \
+             would delete those objects. To stop upgrades and rollbacks from deleting them, run `kubectl \
+             --namespace {} annotate {} {}={}`",
+            backquoted(name),
+            desired.names.namespace,
+            Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
+            KEPT_FROM_HELM.0,
+            KEPT_FROM_HELM.1
+        ))
     });
     let hooks = (!part.other_hooks.is_empty()).then(|| {
-        Warning::new(
-            WarningCode::HelmHooksRemain,
-            format!(
-                "Helm release {} still has hooks that run on `helm uninstall` or `helm rollback`: {}. If one \
-                 of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
-                 `--no-hooks` to those commands",
-                backquoted(name),
-                join_names(&part.other_hooks)
-            ),
-        )
+        WarningCode::HelmHooksRemain.warning(format!(
+            "Helm release {} still has hooks that run on `helm uninstall` or `helm rollback`: {}. If one \
+             of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
+             `--no-hooks` to those commands",
+            backquoted(name),
+            join_names(&part.other_hooks)
+        ))
     });
     upgrade.into_iter().chain(shared).chain(hooks).collect()
 }

@@ -47,16 +47,13 @@ pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<W
     let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {
-        return Some(Warning::new(WarningCode::AdoptionChangesUser, change));
+        return Some(WarningCode::AdoptionChangesUser.warning(change));
     }
-    Some(Warning::new(
-        WarningCode::NewUserMayNotReadData,
-        format!(
-            "{change}. If the volumes ignore `fsGroup`, as hostPath and NFS volumes do, a new user cannot \
-             read the data. To keep the user, {}",
-            how_to_keep_user(live, set)
-        ),
-    ))
+    Some(WarningCode::NewUserMayNotReadData.warning(format!(
+        "{change}. If the volumes ignore `fsGroup`, as hostPath and NFS volumes do, a new user cannot \
+         read the data. To keep the user, {}",
+        how_to_keep_user(live, set)
+    )))
 }
 
 /// Refuses to change the user on a volume that is known to ignore `fsGroup`, unless the stack file chooses the user.
