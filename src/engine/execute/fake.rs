@@ -248,7 +248,44 @@ fn unsupported<T>() -> Result<T, Failure> {
     Err(Failure::Refused("no test needs this".into()))
 }
 
+/// Implements each listed method of [`World`] as a refusal.
+macro_rules! unsupported_methods {
+    ($(fn $name:ident($($type:ty),*) -> $answer:ty;)*) => {$(
+        async fn $name(&self, $(_: $type),*) -> Result<$answer, Failure> {
+            unsupported()
+        }
+    )*};
+}
+
 impl World for Fake {
+    unsupported_methods! {
+        fn create(&Object) -> ();
+        fn apply(&Object, Option<&str>, Option<&str>, &[Conflict]) -> ();
+        fn adopt(&Object, &str, Option<&str>) -> ();
+        fn remove_at(&ObjectKey, &str, &str, &str) -> ();
+        fn take_out(&str, &str, &BTreeSet<String>) -> ();
+        fn delete_as_read(&Object) -> ();
+        fn release(&Object) -> ();
+        fn annotate(&ObjectKey, &str, &BTreeMap<String, String>) -> ();
+        fn patch_metadata(&ObjectKey, &str, &Value) -> ();
+        fn bind(&Binding, Binds) -> ();
+        fn issue(&Object, &Request, Option<&ObjectKey>, Option<&str>, Writes, &[Conflict]) -> ();
+        fn free_bytes(usize) -> u64;
+        fn keys_to_write(usize, &PutBack) -> Vec<KeyWrite>;
+        fn changed_keys(usize, &PutBack) -> BTreeSet<Key>;
+        fn write_keys(usize, &[KeyWrite]) -> Vec<bool>;
+        fn read_volume(&Object, Id, i64) -> OnVolume;
+        fn send_snapshot(&ObjectKey, &SnapshotFile) -> ();
+        fn mark_stopped(&ObjectKey) -> ();
+        fn read_source() -> SourceReading;
+        fn source_position(Id) -> Position;
+        fn source_running() -> Vec<String>;
+        fn try_source(Id, &Object) -> Object;
+        fn save_source(Id) -> (SnapshotFile, DataHash);
+        fn fence_source(Fence, bool) -> ();
+        fn ask_person(Question, Fence) -> Vec<Position>;
+    }
+
     fn now(&self) -> Timestamp {
         self.state().now
     }
@@ -303,28 +340,6 @@ impl World for Fake {
         Proposal::Failed("dry runs are not supported".to_owned())
     }
 
-    async fn create(&self, _object: &Object) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn apply(
-        &self,
-        _object: &Object,
-        _uid: Option<&str>,
-        _version: Option<&str>,
-        _take: &[Conflict],
-    ) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn adopt(&self, _: &Object, _: &str, _: Option<&str>) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn remove_at(&self, _: &ObjectKey, _: &str, _: &str, _: &str) -> Result<(), Failure> {
-        unsupported()
-    }
-
     async fn delete(&self, key: &ObjectKey, _uid: &str) -> Result<(), Failure> {
         let mut state = self.state();
         state.log.push(format!("delete {}", key.name));
@@ -344,26 +359,9 @@ impl World for Fake {
         Ok(())
     }
 
-    async fn take_out(
-        &self,
-        _namespace: &str,
-        _release: &str,
-        _objects: &BTreeSet<String>,
-    ) -> Result<(), Failure> {
-        unsupported()
-    }
-
     async fn run_in(&self, ordinal: usize, _container: &str, _script: &str) -> Result<(), Failure> {
         self.state().log.push(format!("run a script in orders-{ordinal}"));
         Ok(())
-    }
-
-    async fn delete_as_read(&self, _object: &Object) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn release(&self, _object: &Object) -> Result<(), Failure> {
-        unsupported()
     }
 
     async fn neighbours(&self) -> Lookup<Neighbours> {
@@ -380,40 +378,6 @@ impl World for Fake {
         Ok(())
     }
 
-    async fn annotate(
-        &self,
-        _key: &ObjectKey,
-        _uid: &str,
-        _annotations: &BTreeMap<String, String>,
-    ) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn patch_metadata(
-        &self,
-        _key: &ObjectKey,
-        _uid: &str,
-        _patch: &serde_json::Value,
-    ) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn bind(&self, _binding: &Binding, _binds: Binds) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn issue(
-        &self,
-        _object: &Object,
-        _request: &Request,
-        _authority: Option<&ObjectKey>,
-        _uid: Option<&str>,
-        _writes: Writes,
-        _take: &[Conflict],
-    ) -> Result<(), Failure> {
-        unsupported()
-    }
-
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
         self.state().handshakes.get(&(ordinal, side)).cloned()
     }
@@ -424,10 +388,6 @@ impl World for Fake {
         }
         let status = self.state().statuses.get(&ordinal).cloned();
         status.ok_or_else(|| Failure::NotNow("connection refused".into()))
-    }
-
-    async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
-        unsupported()
     }
 
     async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
@@ -504,26 +464,10 @@ impl World for Fake {
         Ok(())
     }
 
-    async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
-        unsupported()
-    }
-
-    async fn changed_keys(&self, _via: usize, _keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
-        unsupported()
-    }
-
-    async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
-        unsupported()
-    }
-
     async fn snapshot(&self, via: usize, _: Confirmed) -> Result<Snapshot, Failure> {
         let mut state = self.state();
         state.log.push(format!("snapshot of {}", self.names.member(via)));
         Ok(Snapshot { path: format!("{via}.db"), revision: 7, sha256: "5a".into(), saved_at: state.now })
-    }
-
-    async fn read_volume(&self, _pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
-        unsupported()
     }
 
     async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
@@ -539,48 +483,12 @@ impl World for Fake {
         Ok(marks.into_iter().filter(|id| among.contains(id)).collect())
     }
 
-    async fn send_snapshot(&self, _pod: &ObjectKey, _file: &SnapshotFile) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn mark_stopped(&self, _pod: &ObjectKey) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn read_source(&self) -> Result<SourceReading, Failure> {
-        unsupported()
-    }
-
-    async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
-        unsupported()
-    }
-
-    async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        unsupported()
-    }
-
-    async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
-        unsupported()
-    }
-
-    async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        unsupported()
-    }
-
     async fn save_and_send_source(
         &self,
         cluster_id: Id,
         _pod: &ObjectKey,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         Ok((self.save_source(cluster_id).await?, false))
-    }
-
-    async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
-        unsupported()
-    }
-
-    async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
-        unsupported()
     }
 
     async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
