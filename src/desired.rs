@@ -38,7 +38,6 @@ mod streamer;
 #[cfg(test)]
 mod tests;
 
-pub use crate::value::certificate::Shows;
 pub(crate) use bootstrap::{LOG_FOLDER, set_data_dir, wal_path_for, wal_path_in_config_map};
 pub use bootstrap::{Window, data_folder, token, window};
 pub use disruption::must_stay_up;
@@ -69,7 +68,6 @@ pub use keys::keys;
 pub(crate) use monitoring::expiry;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
-pub use stateful_set::EDITION_ANNOTATION;
 pub(crate) use stateful_set::data_volume_size_limit;
 pub(crate) use stateful_set::pod as pod_from;
 pub use stateful_set::{accepted_clients, is_without_clients, with_replicas, without_clients};

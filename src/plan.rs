@@ -86,14 +86,13 @@ pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
 pub(crate) use approval::same_action::destroys_different_data;
-pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
+pub use approval::same_action::{action_hashes, is_left_of, not_ours, removed, resumes};
 pub(crate) use check::applications;
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
 pub use data::folders::in_its_folder;
 pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
-pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_objects_to_dry_run};
 pub(crate) use data::{
     backup_test, folders, missing_keys, move_in, reconcile, served,

@@ -25,7 +25,6 @@ mod unfinished;
 mod unread;
 pub mod waves;
 
-pub use crate::plan::{Consent, needed};
 pub use action::describe;
 pub(crate) use history::describe_recent_repairs;
 pub use history::{Ended, Entry, History, history};

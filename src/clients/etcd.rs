@@ -33,7 +33,6 @@ use std::{io, sync::Arc};
 use futures::future::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-pub use crate::value::certificate::Credentials;
 pub(crate) use answer::decode_stored_alarm;
 pub(crate) use auth::{decode_stored_role, decode_stored_user};
 pub use change::Change;

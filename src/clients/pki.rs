@@ -20,9 +20,8 @@ use sha2::{Digest, Sha256};
 use thiserror::Error;
 use time::OffsetDateTime;
 
-use crate::value::certificate::{BACKDATED, Credentials, Facts, Request, Usage};
+use crate::value::certificate::{BACKDATED, Credentials, Facts, Pair, Request, Usage};
 
-pub use crate::value::certificate::Pair;
 pub(crate) use facts::parse_ca as read_authority;
 pub use facts::{authorities, facts, handshake};
 pub(crate) use identity::load_client_identity;

@@ -60,7 +60,6 @@ mod text;
 mod transfer;
 pub(crate) mod volatile;
 
-pub use crate::report::reasons;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
 pub use event::{cluster_down, event, report};

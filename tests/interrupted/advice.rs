@@ -26,7 +26,7 @@ use etcdctl_stack::{
     output::render::{self, Style},
     plan::{Intent, LastResort, Remedy, Restore, needed},
     report::{
-        Outcome, Report,
+        Outcome, Report, reasons,
         status::{self, State},
     },
 };
@@ -105,7 +105,7 @@ impl OnCall {
             // Without an object or a snapshot, the tool takes it for a new stack.
             _ if status.state == State::Absent => "No copy: nothing tells that it ever existed".to_owned(),
             _ if !plan.is_applicable() => {
-                return Err(format!("no way out of {:?}", render::reasons(&plan)));
+                return Err(format!("no way out of {:?}", reasons(&plan)));
             }
             _ if plan.is_empty() && status.state == State::Healthy => return Ok(None),
             _ if plan.is_empty() => return Err(format!("no advice for\n{text}")),
@@ -338,7 +338,7 @@ impl OnCall {
         let plan = self.world.plan_with(&intent(flags)?);
         let lacks = |flag: &&String| !flags.join(" ").contains(flag.as_str());
         if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| lacks(&flag)) {
-            return Err(format!("it does not work when typed: {:?}", render::reasons(&plan)));
+            return Err(format!("it does not work when typed: {:?}", reasons(&plan)));
         }
         {
             let mut state = self.world.state.borrow_mut();

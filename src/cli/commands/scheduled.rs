@@ -32,8 +32,8 @@ use crate::{
     output::render,
     value::{
         backup_trouble::BackupTrouble, certificate::Credentials, retention::Policy, snapshot_name::Encoding,
+        transfer::DAMAGED,
     },
-    world::rules::restorer::DAMAGED,
 };
 
 /// Parses the container's arguments and runs the command.

@@ -7,8 +7,8 @@ use crate::{
     cli::exit::Exit,
     clients::input,
     desired::{Names, ORDINALS},
-    plan::{Allowances, Consent, Needs, Plan, Which},
-    report::{Unfinished, needed},
+    plan::{Allowances, Consent, Needs, Plan, Which, needed},
+    report::Unfinished,
     value::{limit, object::Named},
     world::observed::journal::Ending,
 };

@@ -1,8 +1,7 @@
 //! Describes the restarts, downtime and data loss that a plan causes.
 
 use crate::{
-    plan::{Action, Change, Cost, Ending, Plan, Step, Verb},
-    report::needed,
+    plan::{Action, Change, Cost, Ending, Plan, Step, Verb, needed},
     value::{
         object::{Kind, ObjectKey},
         quantity::count,

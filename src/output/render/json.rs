@@ -32,10 +32,7 @@ use super::{
     About,
     cost::{Deleted, deleted_data},
 };
-use crate::{
-    plan::{Blocked, Confidence, Contested, Counts, Outcome, Plan, Tally, Verb},
-    report::Consent,
-};
+use crate::plan::{Blocked, Confidence, Consent, Contested, Counts, Outcome, Plan, Tally, Verb};
 
 /// The format version of JSON plans and drift reports.
 pub(super) const FORMAT_VERSION: &str = "1.0";

@@ -14,8 +14,8 @@ use super::{
     volatile::{DATABASE, LEADER},
 };
 use crate::{
-    plan::{self, Against, Allowances, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning},
-    report::{self, Unfinished, in_numbers, needed, short_name, unread},
+    plan::{self, Against, Allowances, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning, needed},
+    report::{self, Unfinished, in_numbers, short_name, unread},
     value::{
         member::{Member, Role, quorum},
         object::Kind,

@@ -106,7 +106,7 @@ pub fn not_ours(plan: &Draft) -> BTreeMap<String, String> {
 }
 
 /// Returns true if `run` was approved with a snapshot that it has not saved yet.
-pub fn owes_snapshot(run: &Run) -> bool {
+fn owes_snapshot(run: &Run) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     run.snapshot.is_none()
         && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE_PREFIX))

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use super::Comparison;
 use crate::{
-    desired::{Shows, accepted_clients},
+    desired::accepted_clients,
     plan::{
         Blocked, Code, WarningCode,
         model::{
@@ -21,7 +21,11 @@ use crate::{
         },
         ownership::adopt_cluster,
     },
-    value::{certificate::Side, object::Object, shell::backquoted},
+    value::{
+        certificate::{Shows, Side},
+        object::Object,
+        shell::backquoted,
+    },
     world::observed::Observed,
 };
 

@@ -65,7 +65,7 @@ use room::check_volume_capacity;
 pub use room::{check_free_space, required_space_warning};
 pub use saving::{data_to_rescue, has_read_write_once_pod_pvc, needs_new_snapshot, reusable_snapshot};
 use staging::largest_database_bytes;
-pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_objects_to_dry_run};
+pub use staging::{Delivery, recovering_pod, snapshot_objects_to_dry_run};
 pub use version::{changes_version, old_version};
 use version::{check_restore_version, version_for_data};
 

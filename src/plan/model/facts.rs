@@ -3,10 +3,10 @@
 use serde_json::json;
 
 use crate::{
-    desired::{self, CLUSTER_ID, Desired, Shows},
+    desired::{self, CLUSTER_ID, Desired},
     plan::{Blocked, Code},
     value::{
-        certificate::Facts,
+        certificate::{Facts, Shows},
         field::{self, Owned, Owner, Path},
         member::{Id, Status},
         object::{Object, ObjectKey},

@@ -21,15 +21,13 @@ use serde_json::Value;
 use crate::value::{
     crash_log,
     object::{Object, items},
-    transfer::{ERROR_PREFIX, Transfer},
+    transfer::{DAMAGED, ERROR_PREFIX, Transfer},
 };
 
 mod full_volume;
 mod next;
 
 pub(crate) use next::{Next, Task, ToSend};
-
-pub use crate::value::transfer::DAMAGED;
 
 /// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
 /// This text is stored with a failed backup test and matched later, so it must not be reworded.

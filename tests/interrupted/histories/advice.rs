@@ -4,7 +4,10 @@
 use etcdctl_stack::{
     output::render::{self, Style},
     plan::{Blocked, Intent, Plan, Remedy, Restore, needed},
-    report::status::{self, ClusterStatus, State},
+    report::{
+        reasons,
+        status::{self, ClusterStatus, State},
+    },
     world::observed::journal::Ending,
 };
 
@@ -213,7 +216,7 @@ impl Person {
         let intent = self.parse(&format!("apply FILE {typed}")).ok_or("that cannot be typed")?;
         let plan = self.world.plan_with(&intent);
         if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| !typed.contains(flag)) {
-            return Err(format!("`{typed}` does not work when typed: {:?}", render::reasons(&plan)));
+            return Err(format!("`{typed}` does not work when typed: {:?}", reasons(&plan)));
         }
         Ok(intent)
     }

@@ -4,11 +4,11 @@
 //! report problems before that happens.
 
 use etcdctl_stack::{
-    desired::Shows,
     plan::{Action, Plan, Restore},
     value::{
         access::{Access, Auth, Keys, User},
         binding::Bound,
+        certificate::Shows,
         member::{Contents, Id},
         object::{Kind, ObjectKey},
         source::{Habits, SourceReading},

@@ -1,8 +1,11 @@
 //! How the progress of a pod that restores or reads a snapshot is derived from the pod's status.
 
 use etcdctl_stack::{
-    value::object::{Kind, Object, ObjectKey},
-    world::rules::restorer::{DAMAGED, Progress, progress},
+    value::{
+        object::{Kind, Object, ObjectKey},
+        transfer::DAMAGED,
+    },
+    world::rules::restorer::{Progress, progress},
 };
 use serde_json::{Value, json};
 

@@ -17,8 +17,8 @@ use crate::{
             style::count,
         },
     },
-    plan::{Blocked, Change, Plan, Verb},
-    report::{in_numbers, needed, unread},
+    plan::{Blocked, Change, Plan, Verb, needed},
+    report::{in_numbers, unread},
 };
 
 /// Renders the plans as one HTML page.

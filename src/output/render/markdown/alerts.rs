@@ -6,8 +6,8 @@ use serde_json::Value;
 use super::escape::{code, fenced_block, truncate_chars, words};
 use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
-    plan::{Blocked, Fact, Plan, Step, Tally, Warning},
-    report::{needed, unread},
+    plan::{Blocked, Fact, Plan, Step, Tally, Warning, needed},
+    report::unread,
 };
 
 /// The maximum number of list items to show.

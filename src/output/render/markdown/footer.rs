@@ -15,8 +15,7 @@ use crate::{
             volatile::{ON_BASE, SEPARATOR},
         },
     },
-    plan::{Against, Confidence, Plan, helm},
-    report::needed,
+    plan::{Against, Confidence, Plan, helm, needed},
 };
 
 /// The length of an abbreviated commit ID.

@@ -7,9 +7,10 @@
 //! allows a larger database, and says to raise `etcd.quota`.
 
 use crate::{
-    desired::{Desired, Shows, accepted_clients},
+    desired::{Desired, accepted_clients},
     plan::{Warning, WarningCode, model::facts::certificate_in, trust::lost_authority},
     value::{
+        certificate::Shows,
         quantity::Quantity,
         source::{Habits, SourceReading},
     },

@@ -160,7 +160,7 @@ pub fn snapshot_objects_to_dry_run(desired: &Desired, live: &Live, intent: &Inte
 
 /// The pod that a requested restore needs once all members have stopped. `None` if the request needs no such pod,
 /// or if the namespace does not exist yet.
-pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
+fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
     live.object(&desired.namespace.key)?;
     let needs_pod =
         matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
