@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Change, Confidence, Draft, Fact, Verb},
+    plan::{Blocked, Change, Code, Confidence, Draft, Fact, Verb},
     value::{field::takeover::Predecessor, object::Kind},
 };
 use serde_json::json;
@@ -86,7 +86,7 @@ fn foreign_object_error_matches_the_example_in_the_docs() {
     let reason = "`Service/etcd-orders/orders` exists and does not belong to this stack: it is managed by \
                   `Helm`";
     let help = "adopt it, or choose another stack name or namespace";
-    let blocked = Blocked { facts, ..Blocked::new("plan::foreign_object", reason.into(), help) };
+    let blocked = Blocked { facts, ..Blocked::because(Code::ForeignObject, reason, help) };
     let text = render::plan(&finished(&Draft { blocked: vec![blocked], ..worlds::unchanged() }), VIEW, WIDE);
     let (from, to) = (text.find('✗').expect("a reason"), text.find("  plan::foreign").expect("its code"));
     assert!(include_str!("../../docs/other-tools.md").contains(&text[from..to]), "not in the docs:\n{text}");

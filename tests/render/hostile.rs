@@ -9,7 +9,7 @@ use etcdctl_stack::{
         render::{self, About, Detail, Limit, Links, Told, Unit, View},
     },
     plan::{
-        AccessChange, Blocked, Change, Check, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
+        AccessChange, Blocked, Change, Check, Code, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
         Source, Step, Subject, WarningCode,
     },
     report::Unfinished,
@@ -158,7 +158,7 @@ impl Texts {
 
     fn blocked(&self) -> Blocked {
         let facts = (0..3).map(|_| Fact { label: self.next(), text: self.next() }).collect();
-        Blocked { facts, ..Blocked::new(&self.next(), self.next(), self.next()) }
+        Blocked { facts, code: self.next(), ..Blocked::because(Code::Conflict, self.next(), self.next()) }
     }
 
     fn foreign(&self) -> Foreign {

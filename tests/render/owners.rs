@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Draft, Fact},
+    plan::{Blocked, Code, Draft, Fact},
 };
 
 use crate::{
@@ -22,11 +22,10 @@ fn conflict() -> Draft {
     ];
     let blocked = Blocked {
         facts,
-        ..Blocked::new(
-            "plan::conflict",
+        ..Blocked::because(
+            Code::Conflict,
             "`spec.minAvailable` of `PodDisruptionBudget/etcd-orders/orders` was set by kubectl-edit, and \
-             the plan would change it"
-                .to_owned(),
+             the plan would change it",
             "copy the live value into the stack file, take the field back, or list it under \
              `[[ownership.tolerate]]`",
         )

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::render,
-    plan::{Blocked, Contested, Draft},
+    plan::{Blocked, Code, Contested, Draft},
     value::object::Kind,
 };
 use jiff::Timestamp;
@@ -105,7 +105,7 @@ fn plan_json_has_structured_conflicts_and_replace_paths() {
     };
     let blocked = Blocked {
         contested: Some(Box::new(contested)),
-        ..Blocked::new("plan::conflict", "it is set by kubectl".into(), "take it")
+        ..Blocked::because(Code::Conflict, "it is set by kubectl", "take it")
     };
     let plan = Draft { blocked: vec![blocked], ..worlds::unchanged() };
     let json = crate::json(&plan, ABOUT);

@@ -9,7 +9,7 @@ use super::{Purpose, gather, look};
 use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
-    plan::{Blocked, Intent, MISSING_RIGHTS},
+    plan::{Blocked, Code, Intent},
     stack::{HostNames, Theirs, from_cluster, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
@@ -107,7 +107,7 @@ pub(crate) async fn adoption_blockers(
     let gathered = gather(None, Purpose::Run, reader, &stack, &intent, clock).await.ok()?;
     let plan = gathered.plan_without_file(&intent, reader.to_server_time(clock())).plan;
     // Ignore missing permissions, because another user may apply the plan.
-    Some(plan.blocked.iter().filter(|blocked| blocked.code != MISSING_RIGHTS).cloned().collect())
+    Some(plan.blocked.iter().filter(|blocked| !blocked.is(Code::MissingPermissions)).cloned().collect())
 }
 
 /// Returns the StatefulSet with the options that its members actually run with. If no member is running, returns

@@ -13,9 +13,6 @@ use crate::value::{
     shell::{LAST_RESORT, backquoted, without_commands},
 };
 
-/// The code for missing permissions.
-pub const MISSING_RIGHTS: &str = Code::MissingPermissions.as_str();
-
 /// The reason shown for a check that was skipped because no request was sent to the API server.
 pub const NOBODY_ASKED: &str = "no API server was contacted";
 
@@ -96,15 +93,10 @@ impl Blocked {
     }
 
     /// Creates a reason to block a plan, with a diagnostic code and a help text.
-    pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
-        let code = code.to_owned();
+    pub fn because(code: Code, reason: impl Into<String>, help: impl Into<String>) -> Self {
+        let code = code.as_str().to_owned();
         let help = Some(help.into());
-        Blocked { code, reason, facts: Vec::new(), help, key: None, contested: None }
-    }
-
-    /// Like `new`, but takes a typed `Code`.
-    pub(crate) fn because(code: Code, reason: impl Into<String>, help: impl Into<String>) -> Self {
-        Blocked::new(code.as_str(), reason.into(), help)
+        Blocked { code, reason: reason.into(), facts: Vec::new(), help, key: None, contested: None }
     }
 
     /// Sets the stack file key that causes the problem.

@@ -4,6 +4,7 @@ macro_rules! codes {
     ($($code:ident: $text:literal,)*) => {
         /// Identifies why a plan is blocked.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[allow(missing_docs, reason = "each blocker explains itself in its message")]
         pub enum Code {
             $($code,)*
         }
