@@ -36,7 +36,7 @@ pub struct Roster<'a> {
 }
 
 /// Everything known about one member. The optional fields are `None` if the member has never existed.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Known<'a> {
     /// The number at the end of the member's name; `usize::MAX` for an unknown member.
     pub ordinal: usize,
@@ -232,18 +232,7 @@ fn all_peer_urls_have_address(member: &Member, url: &str) -> bool {
 impl Known<'_> {
     /// Creates an entry for a member outside the stack, with only the name filled in.
     pub fn named(name: &str) -> Self {
-        Known {
-            ordinal: usize::MAX,
-            name: name.to_owned(),
-            listed: None,
-            status: None,
-            pod: None,
-            refusal: None,
-            node: None,
-            claim: None,
-            record: None,
-            diagnosis: Diagnosis::default(),
-        }
+        Known { ordinal: usize::MAX, name: name.to_owned(), ..Known::default() }
     }
 
     /// The member's ID in etcd's list; `None` if it is not listed.

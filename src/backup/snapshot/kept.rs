@@ -17,7 +17,7 @@ use super::TRAILER;
 use crate::value::install::InstallMark;
 
 /// A snapshot of a stack.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Kept {
     /// The file's path, or its address in a bucket.
     pub path: PathBuf,
@@ -137,13 +137,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
         saved_at: time.to_zoned(TimeZone::UTC).ok()?.timestamp(),
         revision: revision.parse().ok()?,
         cluster_id: cluster_id.to_owned(),
-        bytes: 0,
-        uncompressed_bytes: None,
-        proven_at: None,
-        unreadable: None,
-        unusable: None,
-        proves_log: false,
-        marks: Vec::new(),
+        ..Kept::default()
     })
 }
 
@@ -170,17 +164,12 @@ mod tests {
 
     fn unproven(cluster_id: &str, day: i64) -> Kept {
         Kept {
-            unreadable: None,
-            unusable: None,
-            proves_log: false,
-            marks: Vec::new(),
             path: PathBuf::from(format!("{cluster_id}-{day}")),
             saved_at: Timestamp::from_second(day * 86_400).unwrap(),
             revision: day,
             cluster_id: cluster_id.to_owned(),
             bytes: 1,
-            uncompressed_bytes: None,
-            proven_at: None,
+            ..Kept::default()
         }
     }
 

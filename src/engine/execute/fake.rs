@@ -175,34 +175,13 @@ pub fn pod_error(reason: &str) -> Trouble {
 
 fn pod(name: &str, ordinal: usize) -> Pod {
     Pod {
-        ip: None,
         name: name.to_owned(),
         uid: format!("pod-{ordinal}"),
-        created: None,
         node: Some(format!("node-{ordinal}")),
         phase: "Running".into(),
         ready: true,
-        terminating: false,
-        image: None,
         client_port: Some(2379),
-        plain: BTreeSet::new(),
-        stop_hook: None,
-        mounts_no_claim: false,
-        killed_for_memory: None,
-        evicted: None,
-        unready_since: None,
-        counted: [].into(),
-        readiness_changed: None,
-        exited_at: None,
-        last_exit: None,
-        is_probed_on_client_port: false,
-        foreign: None,
-        missing_labels: Vec::new(),
-        finalizers: Vec::new(),
-        restarts: 0,
-        revision: None,
-        owner: None,
-        trouble: None,
+        ..Pod::default()
     }
 }
 

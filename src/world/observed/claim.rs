@@ -6,7 +6,7 @@ use super::Pod;
 use crate::value::{claim_metadata::ClaimMetadata, member::Id, quantity::Quantity};
 
 /// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Claim::of_pod`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claim {
     /// The PVC's name, such as `data-<stack>-<ordinal>`.
     pub name: String,
@@ -68,23 +68,9 @@ impl Claim {
         Claim {
             name: pod.name.clone(),
             uid: pod.uid.clone(),
-            version: String::new(),
             phase: "Bound".to_owned(),
-            cluster_id: None,
             terminating: pod.terminating,
-            owners: Vec::new(),
-            class: None,
-            requested: None,
-            capacity: None,
-            growing: None,
-            prunable: false,
-            is_exclusive: false,
-            finalizers: Vec::new(),
-            volume: None,
-            metadata: ClaimMetadata::default(),
-            folder: None,
-            own_folder: None,
-            record: None,
+            ..Claim::default()
         }
     }
 

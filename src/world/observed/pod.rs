@@ -20,7 +20,7 @@ pub struct ForeignPod {
 }
 
 /// A member's pod.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pod {
     /// The pod's name, `<stack>-<ordinal>`.
     pub name: String,

@@ -40,12 +40,8 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
         revision: 100 * hours,
         cluster_id: Id(cluster).to_string(),
         bytes: 1,
-        uncompressed_bytes: None,
         proven_at: Some(at(hours)),
-        unreadable: None,
-        unusable: None,
-        proves_log: false,
-        marks: Vec::new(),
+        ..Kept::default()
     }
 }
 
