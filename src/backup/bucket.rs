@@ -205,10 +205,6 @@ impl Bucket {
     }
 
     /// Reads a small object. Returns `None` if it does not exist.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the request fails.
     pub async fn read(&self, from: &Address) -> Result<Option<Vec<u8>>, Error> {
         let read = async { self.store.get(&object_key(from)).await?.bytes().await };
         match read.await {
@@ -237,10 +233,6 @@ impl Bucket {
     }
 
     /// Returns an object's size, or `None` if it does not exist.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the request fails.
     pub async fn size(&self, of: &Address) -> Result<Option<u64>, Error> {
         match self.store.head(&object_key(of)).await {
             Ok(found) => Ok(Some(found.size)),
@@ -266,10 +258,6 @@ impl Bucket {
     }
 
     /// Deletes an object. A missing object is not an error.
-    ///
-    /// # Errors
-    ///
-    /// If the server refuses to delete it.
     pub async fn delete(&self, address: &Address) -> Result<(), Error> {
         match self.store.delete(&object_key(address)).await {
             Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),
@@ -278,10 +266,6 @@ impl Bucket {
     }
 
     /// Lists the objects below an address recursively, with their sizes.
-    ///
-    /// # Errors
-    ///
-    /// If the server refuses to list them.
     pub async fn list(&self, below: &Address) -> Result<Vec<(Address, u64)>, Error> {
         let prefix = (!below.path.is_empty()).then(|| object_key(below));
         let what = || format!("listing {below}");

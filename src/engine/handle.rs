@@ -83,10 +83,6 @@ pub enum NotReady {
 
 impl Handle {
     /// Connects as kubectl would. From then on, `clock` is corrected to match the API server's time.
-    ///
-    /// # Errors
-    ///
-    /// Fails if [`Cluster::connect`] does.
     pub async fn connect(options: &Connect, clock: Clock) -> Result<Self, Error> {
         let cluster = Cluster::connect(options).await?.with_clock(&clock);
         Ok(Handle { cluster, who: identity::for_current_process(clock.now()), clock, snapshots: None })

@@ -38,10 +38,6 @@ pub enum Forge {
 
 impl Forge {
     /// Returns the name of the user that the token belongs to.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the user cannot be looked up.
     pub async fn me(&self) -> Result<String, Error> {
         match self {
             Forge::GitHub(forge) => forge.fetch_token_user().await,
@@ -50,10 +46,6 @@ impl Forge {
     }
 
     /// Returns the comments by the user `me` that begin with a marker.
-    ///
-    /// # Errors
-    ///
-    /// Fails if any comment cannot be read.
     pub async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
         match self {
             Forge::GitHub(forge) => forge.fetch_own_comments(me).await,
@@ -101,10 +93,6 @@ impl Forge {
     }
 
     /// Hides a comment as outdated. GitLab cannot hide comments, so there the text is replaced instead.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the forge rejects the change or does not respond.
     pub async fn hide(&self, note: &Note) -> Result<(), Error> {
         match self {
             Forge::GitHub(forge) => forge.hide(note).await,
@@ -113,10 +101,6 @@ impl Forge {
     }
 
     /// Fetches the pull request's author, head commit and state.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the pull request cannot be read.
     pub async fn request(&self) -> Result<Request, Error> {
         match self {
             Forge::GitHub(forge) => forge.fetch_pull_request().await,
@@ -138,10 +122,6 @@ impl Forge {
     }
 
     /// Returns the number of the merged pull request that `commit` came from. `None` unless exactly one matches.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the commit's pull requests cannot be read.
     pub async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
         match self {
             Forge::GitHub(forge) => forge.find_merged_pull_request(commit, None).await,

@@ -158,10 +158,6 @@ impl Bucket {
     }
 
     /// Uploads a snapshot, with the proof and the marks that lie next to it.
-    ///
-    /// # Errors
-    ///
-    /// Fails if any upload fails.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
         let to =
             below.below(&self.name_with_suffixes(&file.file_name().unwrap_or_default().to_string_lossy()));
@@ -175,20 +171,12 @@ impl Bucket {
     }
 
     /// Uploads a proof for `snapshot`. `copy` is the local copy of that snapshot which passed the drill.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the upload fails.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
         self.put(&snapshot::proof_of(copy), &metadata_address(snapshot, PROOF)).await
     }
 
     /// Lists a stack's snapshots, newest first, and reads their proofs. Also mentions the objects that only look like
     /// snapshots.
-    ///
-    /// # Errors
-    ///
-    /// If the server refuses to list them.
     pub async fn list_snapshots(
         &self,
         below: &Address,
@@ -245,10 +233,6 @@ impl Bucket {
 
     /// Deletes a snapshot and these marks of it. The proof is deleted first, so an interruption leaves the snapshot
     /// unproven.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the server rejects a deletion.
     pub async fn delete_snapshot(&self, address: &Address, marks: &[InstallMark]) -> Result<(), Error> {
         for path in files_to_delete(&address.path, marks) {
             self.delete(&Address { path, ..address.clone() }).await?;

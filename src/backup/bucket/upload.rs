@@ -34,10 +34,6 @@ impl Error {
 
 impl Bucket {
     /// Uploads a file atomically: the object only appears once it is complete.
-    ///
-    /// # Errors
-    ///
-    /// If the file cannot be read, or the server refuses it.
     pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if to.cloud == Cloud::Claim
             && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()

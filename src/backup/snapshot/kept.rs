@@ -101,10 +101,6 @@ pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a K
 }
 
 /// Records that this snapshot was restored and read.
-///
-/// # Errors
-///
-/// Fails if the proof file cannot be written.
 pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
     let proof = Proof { sha256: sha256.to_owned(), proven_at: now, proves_log: false };
     fs::write(proof_of(path), serde_json::to_string(&proof)?)

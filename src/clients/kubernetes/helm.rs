@@ -108,10 +108,6 @@ fn describe_release(
 impl Writer {
     /// Hides a release from Helm by removing its `owner` label, so that Helm cannot delete its objects. The
     /// revisions are kept, and restoring the label undoes this.
-    ///
-    /// # Errors
-    ///
-    /// If a request fails.
     pub async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Error> {
         for revision in list_revisions(&self.http, namespace, release, Content::Metadata).await? {
             let without = json!({ "metadata": { "labels": { OWNER: null } } });

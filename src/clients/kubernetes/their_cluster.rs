@@ -25,10 +25,6 @@ pub struct TheirCluster {
 
 impl Reader {
     /// Reads a StatefulSet and its related objects. Returns `None` if the StatefulSet does not exist.
-    ///
-    /// # Errors
-    ///
-    /// If any of these objects cannot be read.
     pub async fn their_cluster(&self, key: &ObjectKey) -> Result<Option<TheirCluster>, Error> {
         let Some(body) = self.get(key).await? else { return Ok(None) };
         let stateful_set = Object { key: key.clone(), body };

@@ -132,10 +132,6 @@ impl Writer {
 
     /// Deletes the object with this UID, using the object's own grace period. Does nothing if it is already
     /// deleted, being deleted, or was recreated.
-    ///
-    /// # Errors
-    ///
-    /// If the request fails.
     pub async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Error> {
         self.delete_with_grace_period(key, uid, None).await
     }

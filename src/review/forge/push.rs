@@ -28,10 +28,6 @@ impl Push {
     }
 
     /// Returns the number of the newest pull request in the push that changed any of `files`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the pull requests cannot be read.
     pub async fn changed(&mut self, forge: &GitHub, files: &[String]) -> Result<Option<u64>, Error> {
         // Match by suffix, because the CI job may run in a subdirectory of the repository.
         let is_wanted =
