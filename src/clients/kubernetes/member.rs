@@ -47,8 +47,8 @@ impl Reader {
         let labels = &mut pod.body["metadata"]["labels"];
         labels["statefulset.kubernetes.io/pod-name"] = json!(pod.key.name);
         labels["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
-        if let Some(revision) = set.body.pointer("/status/updateRevision") {
-            labels["controller-revision-hash"] = revision.clone();
+        if let Some(revision) = set.update_revision() {
+            labels["controller-revision-hash"] = json!(revision);
         }
         pod.body["metadata"]["ownerReferences"] = json!([{
             "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.key.name, "uid": set.uid(), "controller": true,
