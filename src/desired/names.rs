@@ -155,6 +155,13 @@ impl Names {
         .into()
     }
 
+    /// The labels of a pod that runs `application` for this stack, and is not a member.
+    pub(super) fn application_labels(&self, application: &str) -> BTreeMap<String, String> {
+        [("app.kubernetes.io/name", application), ("app.kubernetes.io/instance", &self.stack)]
+            .map(|(key, value)| (key.to_owned(), value.to_owned()))
+            .into()
+    }
+
     /// The labels that select exactly the members' pods.
     pub fn selector(&self) -> BTreeMap<String, String> {
         if self.inherited.labels.is_empty() { self.our_labels() } else { self.inherited.labels.clone() }

@@ -22,9 +22,7 @@ const SEGMENT_BUFFER_BYTES: u64 = 5 << 28;
 
 /// The labels of the streamer's pod. They match no selector for members, jobs or the guard.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
-    [("app.kubernetes.io/name", "etcdctl-stack-streamer"), ("app.kubernetes.io/instance", &names.stack)]
-        .map(|(key, value)| (key.to_owned(), value.to_owned()))
-        .into()
+    names.application_labels("etcdctl-stack-streamer")
 }
 
 /// Builds the streamer's Deployment. Returns `None` unless `backup.continuous` is set.

@@ -31,9 +31,7 @@ const DEAD_NODE_TOLERATION_SECONDS: u32 = 30;
 
 /// The labels of the guard's pod. They match no selector for members or jobs.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
-    [("app.kubernetes.io/name", "etcdctl-stack-guard"), ("app.kubernetes.io/instance", &names.stack)]
-        .map(|(key, value)| (key.to_owned(), value.to_owned()))
-        .into()
+    names.application_labels("etcdctl-stack-guard")
 }
 
 pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {

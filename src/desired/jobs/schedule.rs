@@ -72,9 +72,7 @@ pub fn pod_metadata(stack: &Stack, names: &Names, own_labels: BTreeMap<String, S
 
 /// The labels of job pods. Neither the Services nor the StatefulSet select them.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
-    [("app.kubernetes.io/name", "etcdctl"), ("app.kubernetes.io/instance", &names.stack)]
-        .map(|(key, value)| (key.to_owned(), value.to_owned()))
-        .into()
+    names.application_labels("etcdctl")
 }
 
 /// Returns true if a pod has this stack's job labels.
