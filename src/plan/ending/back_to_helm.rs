@@ -23,7 +23,7 @@ const UPGRADE_NOTE: &str =
 
 /// Returns the steps that make the previous tool recreate its StatefulSet.
 pub fn steps(names: &Names, live: &Live) -> Vec<String> {
-    let Some(release) = release(live) else { return vec![step_for_unread_release(names, live)] };
+    let Some(release) = live.former_helm_release() else { return vec![step_for_unread_release(names, live)] };
     let upgrade = upgrade_command(release, live);
     if release.part.is_none() {
         let label = format!(
@@ -42,7 +42,7 @@ pub fn steps(names: &Names, live: &Live) -> Vec<String> {
 
 /// Warns against the revisions that the adoption has removed etcd from. Returns `None` if there are none.
 pub fn rollback_warning(names: &Names, live: &Live) -> Option<Warning> {
-    let release = release(live).filter(|release| is_taken_out(release))?;
+    let release = live.former_helm_release().filter(|release| is_taken_out(release))?;
     Some(WarningCode::HelmRollbackDeletesEtcd.warning(format!(
         "after going back, never roll Helm release {} back to a revision that exists now (see `helm \
          --namespace {} history {}`). The adoption has removed etcd from all of them, so Helm would \
@@ -55,10 +55,6 @@ pub fn rollback_warning(names: &Names, live: &Live) -> Option<Warning> {
         names.stateful_set(),
         upgrade_command(release, live)
     )))
-}
-
-fn release(live: &Live) -> Option<&HelmRelease> {
-    live.former.found()?.release.as_ref()
 }
 
 fn is_taken_out(release: &HelmRelease) -> bool {

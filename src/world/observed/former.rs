@@ -60,6 +60,11 @@ pub enum GitOps {
 }
 
 impl Live {
+    /// Returns the Helm release that installed an adopted cluster, if it was read.
+    pub(crate) fn former_helm_release(&self) -> Option<&HelmRelease> {
+        self.former.found()?.release.as_ref()
+    }
+
     /// Returns the Helm release that the first of these objects with Helm's annotation belongs to.
     pub(crate) fn annotated_helm_release(&self, keys: impl IntoIterator<Item = ObjectKey>) -> Option<&str> {
         keys.into_iter().find_map(|key| self.object(&key)?.annotation("meta.helm.sh/release-name"))

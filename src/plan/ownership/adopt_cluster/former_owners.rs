@@ -20,13 +20,9 @@ use crate::{
     world::observed::{GitOps, HelmRelease, Live, Observed},
 };
 
-fn former_helm_release(live: &Live) -> Option<&HelmRelease> {
-    live.former.found()?.release.as_ref()
-}
-
 /// Returns the step that stops Helm from changing or deleting the cluster, if one is needed.
 pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
-    let HelmRelease { namespace, name: release, part, .. } = former_helm_release(live)?.clone();
+    let HelmRelease { namespace, name: release, part, .. } = live.former_helm_release()?.clone();
     let Some(part) = part else {
         let title =
             format!("hide release `{release}` from Helm, so that `helm uninstall` cannot delete the cluster");
@@ -56,7 +52,7 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
     let live = &observed.live;
     let Some(set) = stateful_set_to_adopt(desired, live, &intended.adopt) else { return Vec::new() };
-    let is_release_missing = former_helm_release(live).is_none() && is_adoption_unstarted(desired, live);
+    let is_release_missing = live.former_helm_release().is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
         WarningCode::HelmReleaseNotFound.warning(format!(
@@ -82,7 +78,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
         .into_iter()
         .chain(from_git)
         .chain(
-            former_helm_release(live)
+            live.former_helm_release()
                 .into_iter()
                 .flat_map(|release| parent_release_warnings(desired, observed, release)),
         )
@@ -140,7 +136,7 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
 pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
     let live = &observed.live;
     let mark = Mark::of(set)?;
-    let part = former_helm_release(live).and_then(|release| release.part.as_ref());
+    let part = live.former_helm_release().and_then(|release| release.part.as_ref());
     let git_ops_state = live.former.found().and_then(|former| former.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
@@ -159,7 +155,7 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
         _ if is_detached => None,
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("the state of Argo CD or Flux was not read"),
-        _ if mark.applier == Applier::HelmRelease && former_helm_release(live).is_none() => {
+        _ if mark.applier == Applier::HelmRelease && live.former_helm_release().is_none() => {
             Some("its Helm release is not in any Secret that you have permission to list")
         }
         Some(_) => None,
@@ -258,7 +254,7 @@ fn helm_release_instructions(
     observed: &Observed,
     mark: &Mark,
 ) -> Vec<(String, Vec<String>)> {
-    let release = former_helm_release(&observed.live);
+    let release = observed.live.former_helm_release();
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = parent_charts::describe_git_ops_commit(desired, observed, key);
     let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
