@@ -335,22 +335,13 @@ impl State {
                 .cloned()
                 .or(self.is_foreign(ordinal).then(|| "etcd:own".into()))
                 .or(self.image(ordinal).map(str::to_owned)),
-            client_port: None,
             plain: [(Side::Peer, pod.plain), (Side::Client, pod.revision == "theirs")]
                 .into_iter()
                 .filter_map(|(side, is_plain)| is_plain.then_some(side))
                 .collect(),
-            mounts_no_claim: false,
-            killed_for_memory: None,
-            evicted: None,
             unready_since: pod.unready_since,
-            counted: [].into(),
-            readiness_changed: None,
             exited_at: pod.last_exit.as_ref().map(|(at, _)| *at),
             last_exit: self.last_exit(ordinal),
-            is_probed_on_client_port: false,
-            foreign: None,
-            missing_labels: Vec::new(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),
@@ -368,6 +359,7 @@ impl State {
                     exit_code: pod.words.is_some().then_some(1),
                 })
             }),
+            ..Pod::default()
         })
     }
 
@@ -419,12 +411,9 @@ impl State {
             class: Some(claim.class.clone()),
             requested: Some(claim.requested),
             capacity: claim.is_bound.then_some(claim.capacity),
-            growing: None,
             prunable: claim.prunable,
-            is_exclusive: false,
-            metadata: Default::default(),
             finalizers: finalizers(&self.obstacles.held_claims, ordinal),
-            volume: None,
+            ..Claim::default()
         })
     }
 }

@@ -85,34 +85,11 @@ fn id(ordinal: usize) -> Id {
 
 fn pod(ordinal: usize) -> Pod {
     Pod {
-        ip: None,
         name: name(ordinal),
-        uid: String::new(),
-        created: None,
         node: Some(format!("node-{ordinal}")),
         phase: "Running".into(),
         ready: true,
-        terminating: false,
-        image: None,
-        client_port: None,
-        plain: Default::default(),
-        stop_hook: None,
-        mounts_no_claim: false,
-        killed_for_memory: None,
-        evicted: None,
-        unready_since: None,
-        counted: [].into(),
-        readiness_changed: None,
-        exited_at: None,
-        last_exit: None,
-        is_probed_on_client_port: false,
-        foreign: None,
-        missing_labels: Vec::new(),
-        finalizers: Vec::new(),
-        restarts: 0,
-        revision: None,
-        owner: None,
-        trouble: None,
+        ..Pod::default()
     }
 }
 

@@ -17,7 +17,7 @@ use etcdctl_stack::{
     world::observed::{
         Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod,
         Proposal, SecretFacts, StorageClass, Target, Traits,
-        journal::{BootstrapRecord, Made, RecordedMember},
+        journal::{BootstrapRecord, RecordedMember},
     },
 };
 use jiff::{SignedDuration, Timestamp};
@@ -359,34 +359,16 @@ pub fn days(days: i64) -> Timestamp {
 
 pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
     Pod {
-        ip: None,
         name: desired.names.member(ordinal),
         uid: format!("pod {ordinal}"),
         created: Some(days(-100) + SignedDuration::from_hours(2)),
         node: Some(format!("node-{}", ordinal + 1)),
         phase: "Running".into(),
         ready: true,
-        terminating: false,
         image: Some(format!("registry.k8s.io/etcd:v{}", desired.stack.version)),
         client_port: Some(2379),
-        plain: Default::default(),
-        stop_hook: None,
-        mounts_no_claim: false,
-        killed_for_memory: None,
-        evicted: None,
-        unready_since: None,
-        counted: [].into(),
-        readiness_changed: None,
-        exited_at: None,
-        last_exit: None,
-        is_probed_on_client_port: false,
-        foreign: None,
-        missing_labels: Vec::new(),
-        finalizers: Vec::new(),
-        restarts: 0,
         revision: Some(TEMPLATE.into()),
-        owner: None,
-        trouble: None,
+        ..Pod::default()
     }
 }
 
@@ -397,20 +379,11 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         version: "1".into(),
         phase: "Bound".into(),
         cluster_id: Some(CLUSTER),
-        record: None,
-        terminating: false,
-        owners: Vec::new(),
         class: Some("local".into()),
         requested: "8Gi".parse().ok(),
         capacity: "8Gi".parse().ok(),
-        growing: None,
-        prunable: false,
-        is_exclusive: false,
-        metadata: Default::default(),
-        finalizers: Vec::new(),
-        volume: None,
-        folder: None,
         own_folder: desired.names.own_folder.clone(),
+        ..Claim::default()
     }
 }
 
@@ -464,12 +437,6 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         claim_uid: claim(desired, ordinal).uid,
     };
     Journal {
-        expect_required_since: None,
-        moving: None,
-        guard: Default::default(),
-        from_version: None,
-        run: None,
-        history: Vec::new(),
         founding: Some(BootstrapRecord {
             started_at: days(-100),
             claim_uid: Some(claim(desired, 0).uid),
@@ -484,11 +451,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
             .collect(),
         version: Some("3.6.16".into()),
         place: Some(desired.names.data_place()),
-        auth: Made::default(),
-        folder: None,
-        before: None,
-        left: Default::default(),
-        set_aside: BTreeMap::new(),
+        ..Journal::default()
     }
 }
 
