@@ -290,21 +290,14 @@ fn killed(plan: &Draft, who: &str) -> Live {
     let run = Run {
         digest: "c04d5e77".repeat(8),
         actions: action_hashes(&plan.steps),
-        removed: Default::default(),
-        not_ours: Default::default(),
         who: who.to_owned(),
         tool_version: "0.1.0".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
         intended: Intended {
             replace: BTreeMap::from([("orders-1".into(), replaced)]),
             ..Intended::default()
         },
-        summary: String::new(),
         steps: StepCount { all: 8, done: 2 },
-        snapshot: None,
-        stack: String::new(),
+        ..Run::started(NOW)
     };
     let journal = Journal { run: Some(run), ..Journal::default() };
     Live {

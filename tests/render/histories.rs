@@ -18,15 +18,8 @@ const RUNNER: &str = "ci@runner/4711.81523.3f2a-pid4026531836";
 pub fn run() -> Run {
     Run {
         digest: "c04d5e77".repeat(8),
-        actions: Vec::new(),
-        removed: Default::default(),
-        not_ours: Default::default(),
         who: RUNNER.into(),
         tool_version: "0.2.0".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
-        intended: Default::default(),
         summary: "0 to create, 1 to change, 2 to delete, 7 steps, voters 5 -> 3".into(),
         steps: StepCount { all: 7, done: 3 },
         snapshot: Some(Snapshot {
@@ -35,7 +28,7 @@ pub fn run() -> Run {
             sha256: "5a".into(),
             saved_at: NOW,
         }),
-        stack: String::new(),
+        ..Run::started(NOW)
     }
 }
 

@@ -303,7 +303,7 @@ pub struct Run {
 
 impl Run {
     /// Returns an empty run with this start time.
-    pub(crate) fn started(started_at: Timestamp) -> Self {
+    pub fn started(started_at: Timestamp) -> Self {
         Run {
             digest: String::new(),
             actions: Vec::new(),

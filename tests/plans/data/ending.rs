@@ -42,18 +42,12 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
     Run {
         digest: "d".into(),
         actions: action_hashes(&plan.steps),
-        removed: Default::default(),
-        not_ours: Default::default(),
         who: "ann@laptop".into(),
         tool_version: "1".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
         intended: Intended { end: Some(end), ..Intended::default() },
-        summary: String::new(),
         steps: StepCount { all: 5, done: 2 },
         snapshot,
-        stack: String::new(),
+        ..Run::started(NOW)
     }
 }
 

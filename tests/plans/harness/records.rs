@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::Restore,
-    world::observed::journal::{Intended, Run, Snapshot, StepCount},
+    world::observed::journal::{Intended, Run, Snapshot},
 };
 
 use crate::harness::worlds::{NOW, days};
@@ -10,19 +10,11 @@ use crate::harness::worlds::{NOW, days};
 pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
     Run {
         digest: "d".into(),
-        actions: Vec::new(),
-        removed: Default::default(),
-        not_ours: Default::default(),
         who: "somebody".into(),
         tool_version: "0".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
         intended,
-        summary: String::new(),
-        steps: StepCount::default(),
         snapshot,
-        stack: String::new(),
+        ..Run::started(NOW)
     }
 }
 

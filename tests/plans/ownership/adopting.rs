@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         Intended, Lookup,
-        journal::{Adopted, Run, StepCount},
+        journal::{Adopted, Run},
     },
 };
 use serde_json::{Value, json};
@@ -102,18 +102,10 @@ fn remembered(world: &mut World, plan: &Plan) {
     world.journal().run = Some(Run {
         digest: "a".into(),
         actions: action_hashes(&plan.steps),
-        removed: Default::default(),
-        not_ours: Default::default(),
         who: "you".into(),
         tool_version: "1".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
         intended: plan.intended.clone(),
-        summary: String::new(),
-        steps: StepCount::default(),
-        snapshot: None,
-        stack: String::new(),
+        ..Run::started(NOW)
     });
     world.intent.adopt.clear();
 }
