@@ -24,5 +24,7 @@ mod server;
 mod troubles;
 mod world;
 
+#[path = "../drafts/blank.rs"]
+mod blank;
 #[path = "../drafts/file.rs"]
 mod drafts;

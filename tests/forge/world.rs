@@ -10,19 +10,18 @@ use std::{
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, Saved},
         render::Limit,
     },
-    plan::{Basis, BeforeAfter, Digest, Draft, Intent, Step},
+    plan::{Basis, Digest, Draft, Step},
     review::comment::{Body, Part, Run, State, body},
-    world::observed::{Lookup, Target},
 };
 use jiff::Timestamp;
 use serde_json::json;
 use tempfile::TempDir;
 
 use crate::{
-    drafts::finished,
+    blank::{blank, content},
     github::{BASE, GitHub, HEAD},
     gitlab::GitLab,
     server::Server,
@@ -44,12 +43,12 @@ pub fn saved(file: &str, made_at: i64) -> Saved {
         costs: Vec::new(),
     };
     let plan = Draft { steps: vec![step], ..unchanged() };
-    of(file, made_at, Content::Plan(Box::new(made(plan))))
+    of(file, made_at, content(&plan))
 }
 
 /// One without changes.
 pub fn nothing(file: &str, made_at: i64) -> Saved {
-    of(file, made_at, Content::Plan(Box::new(made(unchanged()))))
+    of(file, made_at, content(&unchanged()))
 }
 
 /// None: the file is broken.
@@ -62,47 +61,8 @@ fn of(file: &str, made_at: i64, content: Content) -> Saved {
     Saved { tool_version: "0.1.0".into(), made_at, file: file.into(), content }
 }
 
-fn made(plan: Draft) -> Made {
-    Made {
-        stack: String::new(),
-        intent: Intent::default(),
-        plan: finished(&plan),
-        unfinished: None,
-        last_run: None,
-    }
-}
-
 fn unchanged() -> Draft {
-    Draft {
-        stack: "orders".into(),
-        namespace: "etcd-orders".into(),
-        namespace_exists: true,
-        target: Target { context: "prod-eu".into(), cluster_uid: Lookup::Found("7c1f".into()) },
-        basis: Basis::default(),
-        digest: Some(Digest(digest())),
-        changes: Vec::new(),
-        unchanged: Vec::new(),
-        foreign: Vec::new(),
-        access: Vec::new(),
-        steps: Vec::new(),
-        blocked: Vec::new(),
-        warnings: Vec::new(),
-        rollback: None,
-        checks: Vec::new(),
-        etcd: None,
-        recorded: None,
-        version: "3.6.16".into(),
-        intended: Default::default(),
-        saved: None,
-        guard: Default::default(),
-        keys: None,
-        inventory: Default::default(),
-        complete: true,
-        voters: BeforeAfter { before: 3, after: 3 },
-        can_lose: 1,
-        unread: Vec::new(),
-        against: None,
-    }
+    Draft { digest: Some(Digest(digest())), ..blank() }
 }
 
 /// The comment that a run about this commit writes for one plan.

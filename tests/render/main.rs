@@ -30,6 +30,8 @@ mod statuses;
 mod summaries;
 mod worlds;
 
+#[path = "../drafts/blank.rs"]
+mod blank;
 #[path = "../drafts/file.rs"]
 mod drafts;
 #[path = "../expected/file.rs"]

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, Saved},
         render::{self, Limit, Links, Told},
     },
     plan::{
@@ -23,7 +23,7 @@ use serde_json::json;
 
 use crate::{
     access::access,
-    finished,
+    blank::content,
     judge::judge,
     worlds::{self, field, key, made, step},
 };
@@ -49,14 +49,7 @@ pub fn run() -> Run {
 }
 
 pub fn saved(file: &str, plan: Draft) -> Saved {
-    let made = Made {
-        stack: String::new(),
-        intent: Default::default(),
-        plan: finished(&plan),
-        unfinished: None,
-        last_run: None,
-    };
-    with(file, Content::Plan(Box::new(made)))
+    with(file, content(&plan))
 }
 
 pub fn with(file: &str, content: Content) -> Saved {

@@ -2,52 +2,30 @@
 
 use etcdctl_stack::{
     plan::{
-        Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Draft, Etcd,
-        FieldChange, Outcome, Source, Step, Tally, Verb, WarningCode,
+        Action, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Draft, Etcd, FieldChange,
+        Outcome, Source, Step, Tally, Verb, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
         object::{Kind, ObjectKey},
     },
-    world::observed::{Lookup, Target},
 };
 use serde_json::{Value, json};
+
+use crate::blank::blank;
 
 /// A stack that is as it should be.
 pub fn unchanged() -> Draft {
     Draft {
-        guard: Default::default(),
-        keys: None,
-        stack: "orders".into(),
-        namespace: "etcd-orders".into(),
-        namespace_exists: true,
-        target: Target { context: "prod-eu".into(), cluster_uid: Lookup::Found("7c1f".into()) },
-        basis: Basis::default(),
-        against: None,
         digest: Some(Digest("7f3a91c2".repeat(8))),
-        changes: Vec::new(),
         unchanged: vec![
             key(Kind::Service, "orders"),
             key(Kind::Service, "orders-peer"),
             key(Kind::StatefulSet, "orders"),
         ],
-        foreign: Vec::new(),
-        access: Vec::new(),
-        steps: Vec::new(),
-        blocked: Vec::new(),
-        warnings: Vec::new(),
-        rollback: None,
-        checks: Vec::new(),
         etcd: Some(etcd()),
         recorded: Some(etcd().cluster_id),
-        version: "3.6.16".into(),
-        intended: Default::default(),
-        saved: None,
-        inventory: Default::default(),
-        complete: true,
-        voters: BeforeAfter { before: 3, after: 3 },
-        can_lose: 1,
-        unread: Vec::new(),
+        ..blank()
     }
 }
 
