@@ -34,14 +34,7 @@ pub fn digest() -> String {
 
 /// A plan of one step for this file, made in this second.
 pub fn saved(file: &str, made_at: i64) -> Saved {
-    let step = Step {
-        title: format!("restart orders-0, as planned at {made_at}"),
-        actions: Vec::new(),
-        before: Vec::new(),
-        after: Vec::new(),
-        tally: None,
-        costs: Vec::new(),
-    };
+    let step = Step::new(format!("restart orders-0, as planned at {made_at}"), Vec::new());
     let plan = Draft { steps: vec![step], ..unchanged() };
     of(file, made_at, content(&plan))
 }

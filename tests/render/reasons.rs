@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, View},
-    plan::{Blocked, Draft},
+    plan::Draft,
     world::observed::Unread,
 };
 
@@ -80,15 +80,8 @@ Blocked for 1 reason. Nothing was changed.
 
 #[test]
 fn forbidden_reads_are_omitted_when_missing_permissions_are_listed() {
-    let reason = "2 of 30 permissions are missing: get secrets in n, list pods in n".to_owned();
-    let blocked = vec![Blocked {
-        code: "plan::missing_rights".into(),
-        reason,
-        facts: Vec::new(),
-        help: None,
-        key: None,
-        contested: None,
-    }];
+    let reason = "2 of 30 permissions are missing: get secrets in n, list pods in n";
+    let blocked = vec![worlds::without_help("plan::missing_rights", reason)];
     let world = Draft { blocked, ..forbidden() };
     shows(
         &plan(&world, WIDE),
@@ -109,15 +102,8 @@ Blocked for 1 reason. Nothing was changed.
 
 #[test]
 fn plan_header_shows_the_namespace_as_missing_if_create_namespace_is_false() {
-    let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false".to_owned();
-    let blocked = vec![Blocked {
-        code: "plan::namespace_missing".into(),
-        reason,
-        facts: Vec::new(),
-        help: None,
-        key: None,
-        contested: None,
-    }];
+    let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false";
+    let blocked = vec![worlds::without_help("plan::namespace_missing", reason)];
     let world = Draft { namespace_exists: false, blocked, ..worlds::unchanged() };
     assert!(plan(&world, WIDE).contains("namespace etcd-orders (missing)"));
 }

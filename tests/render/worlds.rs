@@ -2,8 +2,8 @@
 
 use etcdctl_stack::{
     plan::{
-        Action, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Draft, Etcd, FieldChange,
-        Outcome, Source, Step, Tally, Verb, WarningCode,
+        Action, BeforeAfter, Blocked, Change, Check, Code, Confidence, Cost, Digest, Draft, Etcd,
+        FieldChange, Outcome, Source, Step, Tally, Verb, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -253,27 +253,26 @@ fn image() -> FieldChange {
 
 /// A growing cluster with two things in the way, one in a server's own words.
 pub fn blocked() -> Draft {
-    Draft {
-        blocked: vec![
-            Blocked {
-                code: "plan::unhealthy".into(),
-                reason: "only 2 of 3 voters are healthy: `orders-2` does not answer".into(),
-                facts: Vec::new(),
-                help: Some("repair it first; `etcdctl-stack status` shows what is wrong with it".into()),
-                key: None,
-                contested: None,
-            },
-            Blocked {
-                code: "plan::refused".into(),
-                reason: "the API server refuses `Service/etcd-orders/orders`:\nport \u{1b}[31m0 is invalid"
-                    .into(),
-                facts: Vec::new(),
-                help: None,
-                key: None,
-                contested: None,
-            },
-        ],
-        ..grow()
+    let unhealthy = Blocked::because(
+        Code::Unhealthy,
+        "only 2 of 3 voters are healthy: `orders-2` does not answer",
+        "repair it first; `etcdctl-stack status` shows what is wrong with it",
+    );
+    let refused = without_help(
+        "plan::refused",
+        "the API server refuses `Service/etcd-orders/orders`:\nport \u{1b}[31m0 is invalid",
+    );
+    Draft { blocked: vec![unhealthy, refused], ..grow() }
+}
+
+pub fn without_help(code: &str, reason: &str) -> Blocked {
+    Blocked {
+        code: code.into(),
+        reason: reason.into(),
+        facts: Vec::new(),
+        help: None,
+        key: None,
+        contested: None,
     }
 }
 
@@ -306,14 +305,7 @@ fn check(name: &str, outcome: Outcome, detail: &str) -> Check {
 pub fn step(title: &str, voters: Option<usize>) -> Step {
     let tally =
         voters.map(|voters| Tally { voters, quorum: voters / 2 + 1, can_lose: voters - (voters / 2 + 1) });
-    Step {
-        title: title.into(),
-        actions: Vec::new(),
-        before: Vec::new(),
-        after: Vec::new(),
-        tally,
-        costs: Vec::new(),
-    }
+    Step { tally, ..Step::new(title, Vec::new()) }
 }
 
 pub fn etcd() -> Etcd {
