@@ -16,15 +16,11 @@ use serde_json::json;
 
 use crate::{
     NARROW, WIDE, finished, fits,
-    plans::{ABOUT, NOTHING, VIEW},
-    shows, worlds,
+    plans::{ABOUT, NOTHING, VIEW, plan},
+    rendered, shows, worlds,
 };
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
-
-fn plan(plan: &Draft, style: Style) -> String {
-    render::plan(&finished(plan), VIEW, style)
-}
 
 fn allowed(claims: &[&str], downtime: bool) -> Allowances {
     let claims: BTreeSet<String> = claims.iter().map(|claim| (*claim).to_owned()).collect();
@@ -221,7 +217,7 @@ Steps
 fn granted_allowances_are_not_listed_as_needed() {
     let needs = |world: &Draft, permissions: &Allowances| {
         let view = View { about: About { permissions, ..ABOUT }, ..VIEW };
-        let text = render::plan(&finished(world), view, WIDE);
+        let text = rendered(world, view, WIDE);
         text.lines().filter(|line| line.starts_with("Needs")).map(str::to_owned).collect::<Vec<_>>()
     };
     let shrink = worlds::shrink();
@@ -310,7 +306,7 @@ fn killed(plan: &Draft, who: &str) -> Live {
 
 fn header(world: &Draft, unfinished: &Unfinished, style: Style) -> String {
     let about = About { unfinished: Some(unfinished), ..ABOUT };
-    let text = render::plan(&finished(world), View { about, ..VIEW }, style);
+    let text = rendered(world, View { about, ..VIEW }, style);
     text.split("\n\n").next().unwrap_or_default().to_owned()
 }
 

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::{
     WIDE, finished,
     plans::{NOTHING, VIEW},
-    worlds,
+    rendered, worlds,
 };
 
 fn ends(end: Ending, verb: Verb) -> Draft {
@@ -35,7 +35,7 @@ fn ends(end: Ending, verb: Verb) -> Draft {
 }
 
 fn shown(plan: &Draft) -> String {
-    render::plan(&finished(plan), VIEW, WIDE)
+    rendered(plan, VIEW, WIDE)
 }
 
 #[test]

@@ -1,16 +1,16 @@
 //! The second line of a plan's header, which summarizes the state of the etcd cluster.
 
 use etcdctl_stack::{
-    output::render::{self, Style},
+    output::render::Style,
     plan::{Draft, Etcd},
     value::member::Role,
 };
 
-use crate::{WIDE, finished, plans::VIEW, worlds};
+use crate::{WIDE, plans::VIEW, rendered, worlds};
 
 /// The second line: the cluster as it is.
 fn running(world: &Draft) -> String {
-    let text = render::plan(&finished(world), VIEW, Style { width: 120, ..WIDE });
+    let text = rendered(world, VIEW, Style { width: 120, ..WIDE });
     text.lines().nth(1).unwrap_or_default().to_owned()
 }
 

@@ -27,7 +27,7 @@ use crate::{
     markdowns::{PLANS_URL, RUN_URL, foreign, run, saved, with},
     pages::is_whole,
     plans::{ABOUT, VIEW},
-    worlds,
+    rendered, worlds,
 };
 
 /// Text that means more than itself to somebody.
@@ -337,7 +337,7 @@ proptest! {
             plan.foreign.push(one);
             let about = About { file: "orders.toml", ..ABOUT };
             for style in [WIDE, NARROW] {
-                let text = render::plan(&finished(&plan), View { about, detail: Detail::Whole, ..VIEW }, style);
+                let text = rendered(&plan, View { about, detail: Detail::Whole, ..VIEW }, style);
                 prop_assert!(!text.contains(SECRET), "{text}");
             }
             prop_assert!(!render::json(&finished(&plan), about).to_string().contains(SECRET));

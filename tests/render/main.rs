@@ -42,7 +42,7 @@ mod valid;
 use std::sync::LazyLock;
 
 use etcdctl_stack::{
-    output::render::{self, About, Style},
+    output::render::{self, About, Style, View},
     plan::Draft,
 };
 use serde_json::Value;
@@ -51,6 +51,11 @@ use drafts::finished;
 
 const WIDE: Style = Style { color: false, width: 100 };
 const NARROW: Style = Style { color: false, width: 40 };
+
+/// A plan for a terminal.
+fn rendered(plan: &Draft, view: View<'_>, style: Style) -> String {
+    render::plan(&finished(plan), view, style)
+}
 
 /// A plan for programs, as the published schema says.
 #[track_caller]

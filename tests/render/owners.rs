@@ -1,14 +1,14 @@
 //! Output of plans that are blocked by a field conflict with another manager.
 
 use etcdctl_stack::{
-    output::render::{self, Style},
+    output::render::Style,
     plan::{Blocked, Code, Draft, Fact},
 };
 
 use crate::{
-    NARROW, WIDE, finished, fits,
+    NARROW, WIDE, fits,
     plans::{ABOUT, VIEW},
-    shows, worlds,
+    rendered, shows, worlds,
 };
 
 fn conflict() -> Draft {
@@ -34,7 +34,7 @@ fn conflict() -> Draft {
 }
 
 fn card(style: Style) -> String {
-    let text = render::plan(&finished(&conflict()), VIEW, style);
+    let text = rendered(&conflict(), VIEW, style);
     text[text.find('✗').expect("a reason")..].to_owned()
 }
 

@@ -8,7 +8,7 @@ use etcdctl_stack::{
     value::object::Kind,
 };
 
-use crate::{NARROW, WIDE, finished, fits, shows, worlds};
+use crate::{NARROW, WIDE, fits, rendered, shows, worlds};
 
 const HINT: Hint<'_> = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
 pub static NOTHING: Allowances = Allowances {
@@ -28,7 +28,7 @@ pub const VIEW: View<'_> = View {
 
 pub fn plan(plan: &Draft, style: Style) -> String {
     crate::json(plan, ABOUT);
-    render::plan(&finished(plan), VIEW, style)
+    rendered(plan, VIEW, style)
 }
 
 #[test]
@@ -261,13 +261,13 @@ No changes. 3 objects and 3 voters match orders.toml.
 
 #[test]
 fn verbose_plan_lists_container_args_and_unchanged_objects() {
-    let text = render::plan(&finished(&worlds::create()), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = rendered(&worlds::create(), View { detail: Detail::Listed, ..VIEW }, WIDE);
     assert!(
         text.contains(
             "args       --name=$(NAME) --data-dir=/var/lib/etcd --quota-backend-bytes=3865470566\n"
         )
     );
-    let text = render::plan(&finished(&worlds::grow()), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { detail: Detail::Listed, ..VIEW }, WIDE);
     assert!(
         text.contains("2 objects unchanged: Service/etcd-orders/orders, Service/etcd-orders/orders-peer\n")
     );
@@ -279,7 +279,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
     let asked = &["--replace orders-1".to_owned()];
     let target = render::target("orders.toml", Some("prod-eu"), kubeconfig);
     let hint = Some(Hint::File { whole_digest: true, target: &target, asked });
-    let text = render::plan(&finished(&worlds::grow()), View { hint, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { hint, ..VIEW }, WIDE);
     let digest = "7f3a91c2".repeat(8);
     let command = "etcdctl-stack apply orders.toml --context prod-eu --kubeconfig 'my configs/eu' --replace orders-1 --expect";
     assert!(text.ends_with(&format!("\nApply it:  {command} {digest}\n")), "{text}");
@@ -287,7 +287,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
 
 #[test]
 fn plan_suggests_no_next_command_in_automation() {
-    let text = render::plan(&finished(&worlds::grow()), View { hint: None, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { hint: None, ..VIEW }, WIDE);
     assert!(text.ends_with("No restart. No data is deleted.\n"), "{text}");
 }
 

@@ -1,18 +1,17 @@
 //! Text and JSON output of plans that recreate an object.
 
-use etcdctl_stack::output::render;
 use serde_json::json;
 
 use crate::{
-    WIDE, finished,
+    WIDE,
     plans::{ABOUT, VIEW},
-    shows, worlds,
+    rendered, shows, worlds,
 };
 
 #[test]
 fn a_recreated_stateful_set_says_that_its_pods_keep_running() {
     shows(
-        &render::plan(&finished(&worlds::larger()), VIEW, WIDE),
+        &rendered(&worlds::larger(), VIEW, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
 cluster 9f1e  ·  3 of 3 voters healthy  ·  leader orders-2  ·  database 1.2 GiB of 6 GiB
 

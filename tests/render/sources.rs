@@ -2,15 +2,15 @@
 //! and what `-v` and `-vv` add.
 
 use etcdctl_stack::{
-    output::render::{self, Detail, Style, View},
+    output::render::{Detail, Style, View},
     plan::{Draft, FieldChange, Source},
 };
 use serde_json::{Value, json};
 
 use crate::{
-    NARROW, WIDE, finished, fits,
+    NARROW, WIDE, fits,
     plans::{ABOUT, VIEW},
-    shows, worlds,
+    rendered, shows, worlds,
 };
 
 /// A growing stack to which the cluster adds a label, a container and defaults.
@@ -33,7 +33,7 @@ fn added() -> Draft {
 }
 
 fn object(detail: Detail, style: Style) -> String {
-    let text = render::plan(&finished(&added()), View { detail, ..VIEW }, style);
+    let text = rendered(&added(), View { detail, ..VIEW }, style);
     let lines = text.lines().skip_while(|line| !line.starts_with("Objects")).skip(1);
     lines.take_while(|line| line.starts_with("  ")).map(|line| format!("{line}\n")).collect()
 }
@@ -78,7 +78,7 @@ fn plan_json_includes_the_source_of_each_field() {
 
 #[test]
 fn double_verbose_plan_shows_objects_in_full() {
-    let text = render::plan(&finished(&worlds::create()), View { detail: Detail::Whole, ..VIEW }, WIDE);
+    let text = rendered(&worlds::create(), View { detail: Detail::Whole, ..VIEW }, WIDE);
     let budget = r#"  + PodDisruptionBudget/etcd-orders/orders  predicted
       at least 2 members stay up
       full object:
