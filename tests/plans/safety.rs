@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     desired::{Window, window},
-    plan::{Plan, PlanInputs, plan},
+    plan::Plan,
     value::{
         member::{Alarm, Id},
         vitals::Vitals,
@@ -14,14 +14,14 @@ use etcdctl_stack::{
 use crate::{
     harness::{
         faults::dies,
-        worlds::{NOW, World, codes, reasons, titles},
+        worlds::{World, codes, reasons, titles},
     },
     members::in_pods,
 };
 
 /// Links are in no recording, so this plan is not compared with one.
 fn planned(world: &World) -> Plan {
-    plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
+    world.unchecked_plan()
 }
 
 #[track_caller]

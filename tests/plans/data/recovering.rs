@@ -2,7 +2,7 @@
 //! and `--restore` saves their data before it stops them.
 
 use etcdctl_stack::{
-    plan::{Plan, PlanInputs, Restore, action_hashes, is_left_of},
+    plan::{Plan, Restore, action_hashes, is_left_of},
     report::run_summary,
     value::{
         certificate::Side,
@@ -238,8 +238,7 @@ fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data()
     assert!(titles(&world.plan())[0].starts_with("stop "));
     world.status("orders-2").revision = 9000;
     // Not compared with an offline plan: a recording holds no revisions.
-    let plan =
-        etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
+    let plan = world.unchecked_plan();
     assert!(titles(&plan)[0].starts_with("save a snapshot of orders-2"));
 }
 

@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     output::plan_file::Saved,
-    plan::{PlanInputs, Remedy, Restore, plan, remedy},
-    report::status::{self, State},
+    plan::{Remedy, Restore, remedy},
+    report::status::State,
     value::{certificate::Side, member::Id},
     world::{
         observed::{
@@ -219,15 +219,14 @@ fn restore_bumps_the_revision_past_every_known_backup() {
     has_snapshot(&mut world, Id(7), 2_000_000_125);
     world.live.snapshots.found[0].path = "/backups/later.db".into();
     // `World::plan` expects the same from a recording, which has no backups.
-    let steps =
-        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW)).into_draft().steps;
+    let steps = world.unchecked_plan().into_draft().steps;
     assert!(format!("{steps:?}").contains("--bump-revision=3000000000"));
 }
 
 #[test]
 fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
     let told = |world: &World| {
-        let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+        let status = world.report();
         (status.state, status.problems)
     };
     let mut begun = World::with_namespace();

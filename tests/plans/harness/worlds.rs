@@ -7,6 +7,7 @@ use crate::stored::recorded;
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, SecretRequest, desired},
     plan::{Action, Intent, Plan, PlanInputs, Step, adoptions, plan, questions, settle},
+    report::status::{self, ClusterStatus},
     stack::parse_and_check,
     value::{
         certificate::{Authority, Facts, Handshake, Side, Usage},
@@ -150,13 +151,23 @@ impl World {
         Observed { live, proposals, members, handshakes }
     }
 
+    /// The plan, without the checks of [`World::plan`]. It suits a world that a recording cannot hold.
+    pub fn unchecked_plan(&self) -> Plan {
+        plan(PlanInputs::new(&self.desired, &self.observed(), &self.intent, NOW))
+    }
+
     pub fn plan(&self) -> Plan {
-        let plan = plan(PlanInputs::new(&self.desired, &self.observed(), &self.intent, NOW));
+        let plan = self.unchecked_plan();
         told::valid(&plan);
         allowances::cover_every_deleted_pvc(&plan);
         // A recording has no keys, and nothing that a kubelet has measured.
         let is_live_only = self.live.keys.is_some() || !self.live.free_bytes.is_empty();
         if is_live_only { plan } else { recorded::agreed(self, plan) }
+    }
+
+    /// What the `status` command reports.
+    pub fn report(&self) -> ClusterStatus {
+        status::of(&self.plan(), &self.desired, &self.observed(), NOW)
     }
 
     /// Puts an object there as the API server would keep it.

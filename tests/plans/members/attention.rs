@@ -1,7 +1,7 @@
 //! Problems that `status` reports even though all members are healthy.
 
 use etcdctl_stack::{
-    report::status::{self, ClusterStatus, State},
+    report::status::State,
     value::{member::Role, vitals::Vitals},
     world::observed::{Intended, LeaseHolder, Lookup, Node},
 };
@@ -11,18 +11,14 @@ use crate::harness::{
     worlds::{NOW, World, days, node},
 };
 
-fn status(world: &World) -> ClusterStatus {
-    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
-}
-
 #[test]
 fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
     let mut world = World::founded();
     world.journal().run = Some(run(Intended { maintain: true, ..Intended::default() }, None));
-    let said = status(&world).attention.concat();
+    let said = world.report().attention.concat();
     assert!(said.contains("did not finish; requested: compact and defragment"), "{said}");
     world.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: days(1) });
-    assert!(!status(&world).attention.concat().contains("did not finish"));
+    assert!(!world.report().attention.concat().contains("did not finish"));
 }
 
 #[test]
@@ -33,11 +29,11 @@ fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
     finished.finished_at = Some(NOW);
     world.journal().run = Some(finished);
     world.delete(&names.stateful_set());
-    let told = status(&world);
+    let told = world.report();
     assert_eq!(told.attention[0], "StatefulSet/orders was deleted since the last apply");
     assert_eq!(told.state, State::Healthy);
     world.delete(&names.peer_service());
-    let told = status(&world);
+    let told = world.report();
     assert_eq!(told.problems, ["Service/orders-peer was deleted since the last apply"]);
     assert_eq!(told.state, State::Unhealthy);
 }
@@ -46,7 +42,7 @@ fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
 fn oom_killed_member_still_needs_attention_after_it_restarts() {
     let mut world = World::founded();
     world.pods()[1].killed_for_memory = Some(NOW);
-    let told = status(&world);
+    let told = world.report();
     assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
     assert_eq!(
         told.attention,
@@ -59,7 +55,7 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
 fn terminating_pvcs_need_attention_in_status() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
-    assert!(status(&world).attention.concat().contains("is being deleted"));
+    assert!(world.report().attention.concat().contains("is being deleted"));
 }
 
 #[test]
@@ -70,11 +66,11 @@ fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc
     world.listed()[2].role = Role::Learner;
     world.status("orders-2").role = Role::Learner;
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
-    let advice = format!("{:?}", status(&world).remedy);
+    let advice = format!("{:?}", world.report().remedy);
     assert!(advice.contains("every PVC is being deleted"), "{advice}");
 
     world.claims()[0].terminating = false;
-    let advice = format!("{:?}", status(&world).remedy);
+    let advice = format!("{:?}", world.report().remedy);
     assert!(!advice.contains("every PVC is being deleted"), "{advice}");
 }
 
@@ -84,7 +80,7 @@ fn status_shows_the_watcher_count_of_an_oom_killed_member() {
     world.pods()[1].killed_for_memory = Some(NOW);
     let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
-    let attention = status(&world).attention.concat();
+    let attention = world.report().attention.concat();
     assert!(attention.contains("orders-1 now has 1959 watchers"), "{attention}");
 }
 
@@ -95,8 +91,8 @@ fn members_that_share_one_of_three_zones_get_only_a_note() {
         let in_zone =
             |(number, zone): (usize, &&str)| Node { zone: Some((*zone).to_owned()), ..node(number) };
         world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
-        let told = status(&world);
-        assert_eq!((told.state, told.attention), (State::Healthy, status(&World::founded()).attention));
+        let told = world.report();
+        assert_eq!((told.state, told.attention), (State::Healthy, World::founded().report().attention));
         told.notes.concat()
     };
     assert!(notes(&["a", "a", "b", "c"]).contains("orders-0 and orders-1 share the zone `a`"));

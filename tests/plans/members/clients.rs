@@ -1,11 +1,11 @@
 //! What `status` reports when healthy members may be slow to serve clients.
 
-use etcdctl_stack::report::status::{self, State};
+use etcdctl_stack::report::status::State;
 
-use crate::harness::worlds::{NOW, World};
+use crate::harness::worlds::World;
 
 fn said(world: &World) -> (State, String) {
-    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    let status = world.report();
     (status.state, format!("{:?}", (status.problems, status.attention, status.remedy)))
 }
 

@@ -2,8 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{PlanInputs, Restore},
-    report::status,
+    plan::Restore,
     value::{
         member::Alarm,
         member_log::{Line, lines, telling},
@@ -45,7 +44,7 @@ fn all_silent(seconds: i64, log: &[Line]) -> World {
 
 #[track_caller]
 fn says(world: &World, words: &[&str], never: &[&str]) {
-    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    let status = world.report();
     let text =
         render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
     assert!(words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
@@ -203,8 +202,7 @@ fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
         let stack = "go.etcd.io/bbolt.(*DB).grow(0x1)\n\tgo.etcd.io/bbolt@v1.4.3/db.go:1 +0x1";
         crashing(&mut world, 1, 3, stack).log =
             Some(logged("error", "growing db size failed", Some(refusal)));
-        let plan =
-            etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
+        let plan = world.unchecked_plan();
         assert!(!reasons(&plan).iter().any(|(code, _)| *code == "plan::member_lost"), "{refusal}");
     }
 }
@@ -294,7 +292,7 @@ fn status_json_keeps_pvc_deletion_as_the_remedy_although_it_is_a_last_resort() {
         &["Next: bring back a node", "again:\n      kubectl -n etcd-orders delete pvc data-orders-1"],
         &[],
     );
-    let status = json!(status::of(&world.plan(), &world.desired, &world.observed(), NOW));
+    let status = json!(world.report());
     assert_eq!(status["remedy"]["do"], "kubectl");
     assert_eq!(status["remedy"]["arguments"], status["last_resort"]["step"]["arguments"]);
     assert_eq!(status["last_resort"]["try_first"]["do"], "by_hand");

@@ -1,7 +1,7 @@
 //! Plans for members without PVCs, which lose their data when their pods are deleted.
 
 use etcdctl_stack::{
-    plan::{PlanInputs, Precondition, Restore, Verb, plan, remedy, settle},
+    plan::{Precondition, Restore, Verb, remedy, settle},
     world::observed::{Claim, KnownSnapshot, Lookup, Members},
 };
 
@@ -223,7 +223,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
         world.reading().linearizable = false;
         world.intent.restore = Some(Restore::Survivors);
         change(&mut world);
-        let plan = plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
+        let plan = world.unchecked_plan();
         reasons(&plan).into_iter().map(|(_, reason)| reason).collect::<String>()
     };
     assert_eq!(survivor(&|_| {}), "");
@@ -278,9 +278,7 @@ fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
         advice(&world)
     );
     world.intent.restore = crate::harness::records::snapshot();
-    let restoring =
-        |world: &World| plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW));
-    let steps = restoring(&world).into_draft().steps;
+    let steps = world.unchecked_plan().into_draft().steps;
     assert!(steps[0].title.starts_with("save a snapshot of orders-0"));
     assert!(
         steps[1].title.contains("deletes their data")
@@ -288,7 +286,7 @@ fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
     );
 
     world.reading().statuses.insert("orders-0".to_owned(), Err("it hangs".to_owned()));
-    assert_eq!(codes(&restoring(&world)), ["plan::cannot_recover"]);
+    assert_eq!(codes(&world.unchecked_plan()), ["plan::cannot_recover"]);
     world.intent.restore = None;
     assert!(advice(&world).contains("keep the pod of orders-0") && !advice(&world).contains("destroy"));
 }

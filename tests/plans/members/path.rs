@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    report::status::{self, ClusterStatus, State},
+    report::status::State,
     value::{
         certificate::{Refused, Side, Usage},
         member::Id,
@@ -74,13 +74,9 @@ fn none_answers(world: &mut World) {
     world.members = Members::Failed("no connection within 5 s".into());
 }
 
-fn status(world: &World) -> ClusterStatus {
-    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
-}
-
 #[track_caller]
 fn says(world: &World, state: State, words: &[&str]) {
-    let status = status(world);
+    let status = world.report();
     let text =
         render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
     assert!(status.state == state && words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
@@ -117,7 +113,7 @@ fn status_does_not_suggest_unlabelling_the_pod_of_another_stack() {
     let mut world = routed();
     slices(&mut world).push(slice("orders", CONTROLLER, vec![endpoint("10.0.0.9", "search-0")]));
     says(&world, State::Unhealthy, &["for pod search-0"]);
-    assert!(!format!("{:?}", status(&world).remedy).contains("label"));
+    assert!(!format!("{:?}", world.report().remedy).contains("label"));
 }
 
 #[test]
@@ -134,7 +130,7 @@ fn ready_endpoint_that_is_not_a_member_makes_the_status_unhealthy() {
         "only if that EndpointSlice was added by mistake",
     ];
     says(&world, State::Unhealthy, &words);
-    let failure = &json!(status(&world))["path"][2];
+    let failure = &json!(world.report())["path"][2];
     assert_eq!((&failure["link"], &failure["state"]), (&json!("endpoints"), &json!("failed")));
     assert_eq!(failure["failures"][0]["seen"][0]["source"], "EndpointSlice orders-x");
     // kube-proxy ignores a slice without the Service's port.
@@ -218,7 +214,7 @@ fn status_trusts_a_guard_report_of_an_unreachable_member_until_pod_readiness_cha
         "likely: the pod network to node-2",
     ];
     says(&world, State::Unhealthy, &words);
-    assert_eq!(status(&world).notes.iter().filter(|note| note.contains("its words")).count(), 0);
+    assert_eq!(world.report().notes.iter().filter(|note| note.contains("its words")).count(), 0);
     world.pods()[1].readiness_changed = Some(NOW);
     says(&world, State::Healthy, &["the guard is blocked: its words"]);
 }
@@ -287,7 +283,7 @@ fn status_is_unknown_if_only_this_tool_cannot_reach_ready_members() {
         State::Unknown,
         &["does not answer this tool, although its pod is Ready", "do not restart or replace any member"],
     );
-    let unknown = status(&world);
+    let unknown = world.report();
     assert!(unknown.problems.is_empty() && unknown.healthy.is_none() && unknown.members[1].healthy.is_none());
     world.status("orders-0").leader = Id(0);
     says(&world, State::Unhealthy, &["there is no quorum"]);
@@ -349,7 +345,7 @@ fn status_suggests_the_take_flag_for_a_foreign_init_container_that_blocks_a_pod(
     // The rest of that edit would reach the healthy members with their restart.
     let fields = json!({ "f:resources": { "f:limits": { "f:cpu": {} } } });
     edits_etcd(&mut world, fields, |etcd| etcd["resources"]["limits"]["cpu"] = json!("10m"));
-    let advice = format!("{:?}", status(&world).remedy);
+    let advice = format!("{:?}", world.report().remedy);
     assert!(advice.contains("initContainers") && advice.contains(".resources"), "{advice}");
 
     let rejected = Proposal::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
@@ -364,7 +360,7 @@ fn status_suggests_no_patch_for_a_selector_changed_only_in_the_stack_file() {
     none_answers(&mut world);
     slices(&mut world).clear();
     world.desired.peer_service.body["spec"]["selector"]["team"] = json!("a");
-    assert!(!format!("{:?}", status(&world).remedy).contains("patch"));
+    assert!(!format!("{:?}", world.report().remedy).contains("patch"));
 }
 
 #[test]
@@ -414,7 +410,7 @@ fn members_that_trust_the_wrong_ca_fail_the_tls_check_and_apply_repairs_them() {
     says(&world, State::Unhealthy, &words);
     assert_eq!(titles(&world.plan()).len(), 2, "the Secret is written, and the members restart");
     assert!(
-        status(&world).members.iter().all(|member| !member.cause.as_ref().unwrap().contains("not known"))
+        world.report().members.iter().all(|member| !member.cause.as_ref().unwrap().contains("not known"))
     );
 }
 
@@ -451,7 +447,7 @@ fn status_suggests_the_take_flag_for_a_foreign_env_var_only_once_clients_are_rej
     let key = world.desired.names.stateful_set();
     sets(&mut world, &key, "etcdctl-stack", json!({}));
     adds_env(&mut world, "GODEBUG", "fips140=only");
-    assert_eq!(status(&world).remedy, None);
+    assert_eq!(world.report().remedy, None);
     let message = "rejected connection on client endpoint";
     let entry = json!({ "msg": message, "remote-addr": "10.0.1.1:1", "error": "tls: no cipher suite" });
     world.live.network.rejections =
@@ -471,7 +467,7 @@ fn status_suggests_the_take_flag_for_a_lowered_memory_limit_after_an_oom_kill() 
     let conflicts = vec![Conflict { field, manager: "kubectl-edit".into() }];
     let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
     world.answers.insert(key, Proposal::Conflict { conflicts, forced });
-    assert_eq!(status(&world).remedy, None);
+    assert_eq!(world.report().remedy, None);
     world.pods()[1].killed_for_memory = Some(NOW);
     says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "too little memory"]);
 }

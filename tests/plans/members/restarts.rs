@@ -2,7 +2,6 @@
 
 use etcdctl_stack::{
     plan::Remedy,
-    report::status::{self, ClusterStatus},
     value::member::Alarm,
     world::observed::{FailedProbe, LastExit, ProbeKind, journal::Run},
 };
@@ -41,10 +40,6 @@ fn exited(seconds_ago: i64, exit: LastExit) -> World {
     world
 }
 
-fn status(world: &World) -> ClusterStatus {
-    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
-}
-
 #[test]
 fn repeated_kills_need_attention_while_the_cluster_is_healthy() {
     let probe = FailedProbe {
@@ -52,7 +47,7 @@ fn repeated_kills_need_attention_while_the_cluster_is_healthy() {
         message: Some("Liveness probe failed: EOF".into()),
         is_confirmed: true,
     };
-    let status = status(&exited(20, LastExit { failed_probe: Some(probe), ..third_kill() }));
+    let status = exited(20, LastExit { failed_probe: Some(probe), ..third_kill() }).report();
     let warning = "orders-1 keeps restarting (3 exits in total). At 07:59:40 UTC, the kubelet stopped etcd because \
                    its liveness probe failed. Event: Liveness probe failed: EOF";
     assert_eq!(status.attention, [warning]);
@@ -81,7 +76,7 @@ fn restart_that_is_not_part_of_a_cycle_is_only_a_note() {
         ),
     ] {
         let note = format!("orders-1 restarted recently ({} exits in total)", exit.count);
-        let status = status(&exited(seconds_ago, exit));
+        let status = exited(seconds_ago, exit).report();
         assert!(!status.needs_attention() && status.remedy.is_none(), "{case}: {status:?}");
         assert!(status.notes.concat().contains(&note), "{case}");
     }
@@ -92,14 +87,14 @@ fn old_exits_and_exits_during_a_run_are_not_reported() {
     let mut during_run = exited(20, third_kill());
     during_run.journal().run = Some(Run { finished_at: ago(5), ..run(Default::default(), None) });
     for world in [during_run, exited(3600, third_kill())] {
-        let status = status(&world);
+        let status = world.report();
         assert!(![status.notes, status.attention].concat().concat().contains("orders-1"));
     }
 }
 
 #[test]
 fn more_memory_is_advised_between_two_oom_kills() {
-    let remedy = status(&exited(20, LastExit { reason: "OOMKilled".into(), ..third_kill() })).remedy;
+    let remedy = exited(20, LastExit { reason: "OOMKilled".into(), ..third_kill() }).report().remedy;
     assert!(
         matches!(&remedy, Some(Remedy::Edit { set, .. }) if set.contains_key("resources.limits.memory")),
         "{remedy:?}"
@@ -110,13 +105,13 @@ fn more_memory_is_advised_between_two_oom_kills() {
 fn raised_memory_limit_is_applied_between_two_oom_kills() {
     let mut world = exited(20, LastExit { reason: "OOMKilled".into(), ..third_kill() });
     world.desired = stack("[resources]\nlimits.memory = '32Gi'");
-    let remedy = status(&world).remedy;
+    let remedy = world.report().remedy;
     assert!(matches!(remedy, Some(Remedy::Apply { .. })), "{remedy:?}");
 }
 
 #[test]
 fn member_that_keeps_crashing_gets_advice_while_it_serves() {
-    let remedy = status(&exited(20, LastExit { code: 2, ..third_kill() })).remedy;
+    let remedy = exited(20, LastExit { code: 2, ..third_kill() }).report().remedy;
     assert!(format!("{remedy:?}").contains("logs orders-1 -c etcd --previous"), "{remedy:?}");
 }
 
@@ -126,7 +121,7 @@ fn slow_liveness_kills_and_quick_panics_need_attention() {
         LastExit { started_at: ago(900), ..third_kill_by(ProbeKind::Liveness) },
         LastExit { started_at: ago(30), code: 2, ..third_kill() },
     ] {
-        let status = status(&exited(20, exit.clone()));
+        let status = exited(20, exit.clone()).report();
         assert!(status.attention.concat().contains("orders-1 keeps restarting"), "{exit:?}");
     }
 }
@@ -134,7 +129,7 @@ fn slow_liveness_kills_and_quick_panics_need_attention() {
 #[test]
 fn earlier_probe_failure_is_not_given_as_the_cause_of_the_last_exit() {
     let probe = FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: false };
-    let text = status(&exited(20, LastExit { failed_probe: Some(probe), ..third_kill() })).attention.concat();
+    let text = exited(20, LastExit { failed_probe: Some(probe), ..third_kill() }).report().attention.concat();
     assert!(
         text.contains("UTC, etcd exited with code 137 (Error). At an earlier exit, the kubelet"),
         "{text}"
@@ -151,7 +146,7 @@ fn pending_change_is_advised_only_if_it_may_stop_the_restarts() {
         for code in [137, 2] {
             let mut world = exited(20, LastExit { code, ..third_kill() });
             world.desired = stack(&change);
-            let remedy = format!("{:?}", status(&world).remedy);
+            let remedy = format!("{:?}", world.report().remedy);
             let wanted = if is_advised { "Apply" } else { "find out what stops etcd" };
             assert!(remedy.contains(wanted), "{change}, code {code}: {remedy}");
         }
@@ -164,7 +159,7 @@ fn restarts_are_reported_even_if_the_kubelet_has_lost_the_last_exit() {
         let mut world = exited(20, LastExit { started_at: None, code: LastExit::NO_RECORD, ..third_kill() });
         world.pods()[1].exited_at = None;
         world.pods()[1].created = ago(seconds);
-        status(&world)
+        world.report()
     };
     let young = with_pod_age(130);
     assert!(young.attention.concat().contains("orders-1 keeps restarting") && young.remedy.is_some());
@@ -175,7 +170,7 @@ fn restarts_are_reported_even_if_the_kubelet_has_lost_the_last_exit() {
 #[test]
 fn earlier_probe_failure_is_not_blamed_for_a_panic() {
     let probe = FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: false };
-    let remedy = status(&exited(20, LastExit { failed_probe: Some(probe), code: 2, ..third_kill() })).remedy;
+    let remedy = exited(20, LastExit { failed_probe: Some(probe), code: 2, ..third_kill() }).report().remedy;
     let remedy = format!("{remedy:?}");
     assert!(remedy.contains("what stops etcd") && !remedy.contains("liveness"), "{remedy}");
 }
@@ -185,7 +180,7 @@ fn one_liveness_kill_after_two_exits_while_joining_is_only_a_note() {
     for (count, needs_attention) in [(3, false), (5, true)] {
         let mut world = exited(20, LastExit { count, ..third_kill_by(ProbeKind::Liveness) });
         world.journal().run = Some(Run { finished_at: ago(40), ..run(Default::default(), None) });
-        let status = status(&world);
+        let status = world.report();
         assert_eq!(status.needs_attention(), needs_attention, "{status:?}");
         assert!([status.notes, status.attention].concat().concat().contains("liveness probe failed"));
     }
@@ -196,7 +191,7 @@ fn clearing_an_alarm_is_advised_before_investigating_restarts() {
     let mut world = exited(20, third_kill());
     let member_id = world.reading().membership.members[0].id;
     world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
-    let remedy = format!("{:?}", status(&world).remedy);
+    let remedy = format!("{:?}", world.report().remedy);
     assert!(remedy.contains("clears the NOSPACE alarm"), "{remedy}");
 }
 
@@ -209,7 +204,7 @@ fn members_that_all_stopped_at_once_are_pointed_out() {
             pod.exited_at = ago(seconds);
             pod.last_exit = Some(once.clone());
         }
-        let notes = status(&world).notes.concat();
+        let notes = world.report().notes.concat();
         assert!(notes.contains("restarted recently"), "{notes}");
         assert_eq!(notes.contains("All members stopped together"), is_together, "{notes}");
     }

@@ -2,7 +2,7 @@
 //! frequent leader elections.
 
 use etcdctl_stack::{
-    report::status::{self, ClusterStatus},
+    report::status::ClusterStatus,
     value::{
         quantity::Quantity,
         vitals::{Recent, Vitals},
@@ -29,7 +29,7 @@ fn status_in(mut world: World, page: &str, recent: Option<Recent>) -> ClusterSta
     vitals.performance.recent = recent;
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
     world.pods()[1].counted.insert("limits.memory".into(), Quantity::mebi(100));
-    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
+    world.report()
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::plan_file::Saved,
-    plan::{Outcome, Plan, PlanInputs, Remedy, plan},
+    plan::{Outcome, Plan, Remedy},
     report::status::{self, ClusterStatus, State},
     value::{
         certificate::{Refused, Side},
@@ -27,7 +27,7 @@ const HOLD: &str = "example.com/hold";
 
 /// Links and dry-runs are in no recording, so these plans are not compared with one.
 fn planned(world: &World) -> Plan {
-    plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
+    world.unchecked_plan()
 }
 
 fn status(world: &World) -> ClusterStatus {

@@ -2,14 +2,13 @@
 
 use etcdctl_stack::{
     desired::restore_pod,
-    plan::{PlanInputs, plan},
     world::observed::{Lookup, Proposal},
 };
 use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{NOW, World, codes, stack},
+    worlds::{World, codes, stack},
 };
 
 pub const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
@@ -119,19 +118,21 @@ fn plan_warns_when_members_are_in_the_mesh_but_cron_jobs_are_not() {
     assert_eq!(["", "[pod]\nsidecars_in_jobs = true"].map(warns), [true, false]);
 }
 
+/// The world in Istio's ambient mode, behind a network policy that opens only this port.
+fn ambient(mut world: World, open_port: u16) -> World {
+    let namespace = world.desired.namespace.key.clone();
+    world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
+    let ingress = json!([{ "ports": [{ "port": open_port }] }]);
+    let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
+    world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
+    world
+}
+
 #[test]
 fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
     let warns = |file: &str, open_port: u16| {
-        let mut world = World::applied(file);
-        let namespace = world.desired.namespace.key.clone();
-        world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
-        let ingress = json!([{ "ports": [{ "port": open_port }] }]);
-        let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
-        world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
-        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
-            .warning_texts()
-            .concat()
-            .contains("port 15008")
+        let world = ambient(World::applied(file), open_port);
+        world.unchecked_plan().warning_texts().concat().contains("port 15008")
     };
     let policy = "[network]\npolicy = true\n";
     assert!(warns(policy, 80));
@@ -142,16 +143,8 @@ fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
 #[test]
 fn plan_warns_until_the_probes_of_ambient_mode_may_reach_the_metrics_port() {
     let warns = |metrics: &str| {
-        let mut world = World::applied(&format!("[network]\npolicy = true\n{metrics}"));
-        let namespace = world.desired.namespace.key.clone();
-        world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
-        let ingress = json!([{ "ports": [{ "port": 15008 }] }]);
-        let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
-        world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
-        plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
-            .warning_texts()
-            .concat()
-            .contains("169.254.7.127")
+        let world = ambient(World::applied(&format!("[network]\npolicy = true\n{metrics}")), 15008);
+        world.unchecked_plan().warning_texts().concat().contains("169.254.7.127")
     };
     assert!(!warns(""));
     assert!(warns("allow_metrics = [{ podSelector = {} }]"));

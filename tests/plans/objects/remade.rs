@@ -4,7 +4,6 @@
 use etcdctl_stack::{
     desired::CLUSTER_ID,
     plan::{Action, Change, Expects, Plan, Precondition, Verb, deletes},
-    report::status,
     value::object::Kind,
     world::observed::{Lookup, Members, Trouble},
 };
@@ -12,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{CLUSTER, NOW, World, codes, reasons, stops, titles},
+    worlds::{CLUSTER, World, codes, reasons, stops, titles},
 };
 
 /// A larger volume and the quota that the members have.
@@ -160,7 +159,7 @@ fn status_notes_an_old_storage_class_without_asking_for_attention() {
     for (claim, class) in world.claims().iter_mut().zip(["slow", "local", "slow"]) {
         claim.class = Some(class.into());
     }
-    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    let status = world.report();
     assert!(
         status.notes.concat().contains("apply FILE --replace orders-0 --replace orders-2`"),
         "{status:?}"

@@ -1,13 +1,10 @@
 //! The notes that `status` prints when no Prometheus selects the stack's PrometheusRule or
 //! PodMonitor.
 
-use etcdctl_stack::{
-    report::status,
-    world::observed::{Lookup, Prometheus, Selection},
-};
+use etcdctl_stack::world::observed::{Lookup, Prometheus, Selection};
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, World};
+use crate::harness::worlds::World;
 
 fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
     let both = Selection { objects, namespaces };
@@ -23,7 +20,7 @@ fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
 fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
     let mut world = World::applied(&format!("[monitoring]\npod_monitor = true\nrules = true\n{labels}\n"));
     world.live.prometheuses = listed;
-    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    let status = world.report();
     assert!(!status.needs_attention());
     status.notes.into_iter().filter(|note| note.contains("Prometheus")).collect()
 }

@@ -1,7 +1,7 @@
 //! Plans for the connection Secret that is copied into an application's namespace.
 
 use etcdctl_stack::{
-    plan::{Action, PlanInputs, plan},
+    plan::Action,
     value::{
         access::Auth,
         binding::Bound,
@@ -10,10 +10,7 @@ use etcdctl_stack::{
     world::observed::Lookup,
 };
 
-use crate::harness::{
-    warnings::WarningTexts,
-    worlds::{NOW, World},
-};
+use crate::harness::{warnings::WarningTexts, worlds::World};
 
 const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace = 'shop'\nsecret = 'etcd'\n\
                       [auth]\nenabled = true\nusers = [{ name = 'app', roles = [], password_secret = 'gone' }]\n";
@@ -26,11 +23,8 @@ fn outdated_app_secret_is_not_updated_if_no_password_is_available_for_it() {
         let bound = Bound { exists: true, is_ours: true, has_password, ..Bound::default() };
         world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
         // A recording does not say what is in a copy.
-        let mut actions = plan(PlanInputs::new(&world.desired, &world.observed(), &world.intent, NOW))
-            .into_draft()
-            .steps
-            .into_iter()
-            .flat_map(|step| step.actions);
+        let plan = world.unchecked_plan();
+        let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
         assert_eq!(actions.any(|one| matches!(one, Action::Bind { .. })), has_password);
     }
 }

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use etcdctl_stack::{
     desired::{Names, SecretRequest},
     plan::{Action, IssueReason, Plan},
-    report::status::{self, ClusterStatus},
     value::{
         certificate::{Authority, Refused, Side},
         object::ObjectKey,
@@ -19,7 +18,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{Change, NOW, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
+    worlds::{Change, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
 };
 
 const RENEW_ONE: &str = "renew 1 certificate: members load them at the next TLS handshake, without a restart";
@@ -236,13 +235,9 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     let key = world.desired.names.server_secret();
     world.trusts(&key)[1].not_after = days(119);
     assert_eq!(titles(&world.plan()), [rolling[0].as_str(), &rolling[2]]);
-    let told = status(&world);
+    let told = world.report();
     let note = "orders-0, orders-2 must restart soon: the loaded CA is expiring or being replaced";
     assert_eq!((told.healthy, told.notes), (Some(true), vec![note.to_owned()]));
-}
-
-fn status(world: &World) -> ClusterStatus {
-    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
 }
 
 /// Somebody put another key into the Secrets of an authority and its leaves: files that fit
@@ -253,7 +248,7 @@ fn members_that_reject_current_certificates_are_unhealthy_and_restart_together()
     for said in world.handshakes.values_mut() {
         said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Authority);
     }
-    let told = status(&world);
+    let told = world.report();
     let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
                    the certificates in use. etcd must restart to load a new CA";
     assert_eq!((told.healthy, told.members[2].problem.as_deref()), (Some(false), Some(problem)));

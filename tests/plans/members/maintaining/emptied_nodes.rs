@@ -2,7 +2,7 @@
 //! data with them.
 
 use etcdctl_stack::{
-    plan::{Allowances, Ending, Outcome, Plan, PlanInputs, Which, needed},
+    plan::{Allowances, Ending, Outcome, Plan, Which, needed},
     world::observed::{Lookup, Volume},
 };
 use serde_json::json;
@@ -93,12 +93,7 @@ fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
     let mut world = on_volumes(HIBERNATE, HOST);
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[1].traits.as_mut().expect("known").labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
-    let plan = etcdctl_stack::plan::plan(PlanInputs::new(
-        &world.desired,
-        &world.observed(),
-        &world.intent,
-        crate::harness::worlds::NOW,
-    ));
+    let plan = world.unchecked_plan();
     assert_eq!(needed(&plan).at_risk, ["data-orders-1"]);
 }
 
