@@ -119,8 +119,7 @@ fn includes(needs: &Needs, earlier: &Needs) -> bool {
 }
 
 fn label_for_karpenter(world: &mut World) {
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    for traits in nodes.iter_mut().flat_map(|node| &mut node.traits) {
+    for traits in world.nodes().iter_mut().flat_map(|node| &mut node.traits) {
         traits.labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
     }
 }

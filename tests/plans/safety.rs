@@ -66,8 +66,7 @@ fn corrupt_last_voter_is_removed_only_after_another_is_promoted() {
 #[test]
 fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
     let mut world = in_pods::founded();
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = 2.into();
+    world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
     world.claims().pop();
     world.reading().statuses.remove("orders-2");

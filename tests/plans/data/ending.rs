@@ -166,8 +166,7 @@ fn destroy_does_not_delete_recreated_objects_or_those_of_another_stack() {
 #[test]
 fn foreign_fields_do_not_block_destroy() {
     let mut world = destroyed(World::founded(), &[]);
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["metadata"]["managedFields"] =
+    world.stateful_set()["metadata"]["managedFields"] =
         json!([{ "manager": "kubectl-rollout", "operation": "Update", "fieldsV1": { "f:spec": {} } }]);
     assert!(world.plan().is_applicable());
 }
@@ -236,9 +235,8 @@ fn destroy_without_quorum_is_blocked_and_suggests_a_snapshot_of_the_surviving_me
 fn destroy_only_restarts_members_for_a_snapshot_if_a_quorum_is_schedulable() {
     let cordoned = |nodes: usize, file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
-        let Lookup::Found(all) = &mut world.live.nodes else { panic!("nodes were read") };
         let taint = json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" });
-        all[..nodes]
+        world.nodes()[..nodes]
             .iter_mut()
             .for_each(|node| node.traits.as_mut().expect("known").taints.push(taint.clone()));
         world.plan()
@@ -373,8 +371,7 @@ fn resumed_destroy_reuses_its_snapshot_only_if_the_stateful_set_is_deleted() {
     world.live.has_snapshot = true;
     world.pods().clear();
     world.members = Members::NotRunning;
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["template"] = closed;
+    world.stateful_set()["spec"]["template"] = closed;
     let plan = world.plan();
     assert_eq!((codes(&plan), &plan.saved), (vec!["plan::no_snapshot"], &None));
     stop(&mut world);
@@ -414,13 +411,12 @@ fn destroy_checks_data_consistency_only_if_it_deletes_data() {
 #[test]
 fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let set = world.desired.names.stateful_set();
     let claim_uid = Some(world.claims()[0].uid.clone());
     *world.journal() = Journal {
         founding: Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: None }),
         ..Journal::default()
     };
-    world.body(&set)["metadata"]["annotations"] = json!({});
+    world.stateful_set()["metadata"]["annotations"] = json!({});
     world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
     assert!(titles(&world.plan()).contains(&"save a snapshot and verify it"), "{:?}", world.plan());
     stop(&mut world);
@@ -468,8 +464,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
 #[test]
 fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
     let mut world = destroyed(World::founded(), &[]);
-    let set = world.desired.names.stateful_set();
-    world.delete(&set);
+    world.delete_stateful_set();
     let plan = world.plan();
     assert_eq!(
         titles(&plan)[1],
@@ -641,7 +636,6 @@ fn destroy_that_deletes_data_warns_that_the_next_cluster_will_be_empty() {
 #[test]
 fn destroy_warns_that_it_cannot_stop_a_member_whose_node_is_not_ready() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    nodes[2].ready = false;
+    world.nodes()[2].ready = false;
     assert!(world.plan().warning_texts().iter().any(|one| one.starts_with("orders-2 cannot be stopped")));
 }

@@ -22,8 +22,7 @@ use crate::{
 };
 
 fn deletes_claims(world: &mut World) {
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = json!("Delete");
+    world.stateful_set()["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = json!("Delete");
 }
 
 #[test]
@@ -82,8 +81,7 @@ fn resumed_destroy_reuses_its_snapshot_only_after_all_pods_are_gone() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let whole = with_a_fresh_snapshot(&mut world);
     assert_eq!(titles(&world.plan()), titles(&whole), "the members run, and take writes");
-    let set = world.desired.names.stateful_set();
-    world.delete(&set);
+    world.delete_stateful_set();
     assert_eq!(codes(&world.plan()), ["plan::no_snapshot"], "nobody can tell them to listen elsewhere");
     world.members = Members::Failed("connection refused".into());
     assert_eq!(codes(&world.plan()), ["plan::no_snapshot"], "pods are there still");

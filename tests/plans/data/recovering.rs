@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member::{Member, Role},
     },
     world::observed::{
-        Intended, Lookup, Members, Trouble,
+        Intended, Members, Trouble,
         journal::{Restored, Run, Snapshot, Source},
     },
 };
@@ -115,8 +115,7 @@ fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
         let again = world.plan();
         assert_eq!((titles(&again), &again.saved), (titles(&first), &None));
         assert!(is_left_of(world.journal().run.as_ref().expect("it began"), &again, false));
-        let set = world.desired.names.stateful_set();
-        world.body(&set)["spec"]["replicas"] = 0.into();
+        world.stateful_set()["spec"]["replicas"] = 0.into();
         let stopping = world.plan();
         assert!(titles(&stopping)[0].starts_with("stop "), "{:?}", titles(&stopping));
         assert_eq!(stopping.saved.clone().map(|saved| saved.path).as_deref(), Some("last.db"));
@@ -187,8 +186,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
     assert_eq!(refused(&unplaced), "3 of 3 members still have their volumes: orders-0, orders-1, orders-2");
     let on_a_dead_node = |world: &mut World| {
         losing(world, &[0, 1]);
-        let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("read") };
-        nodes[1].ready = false;
+        world.nodes()[1].ready = false;
     };
     let reason = "orders-1 is on node-2, which does not answer, so the member may still be running there";
     assert_eq!(refused(&on_a_dead_node), reason);
@@ -245,8 +243,7 @@ fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data()
 #[test]
 fn rebound_pvcs_are_reported_individually_instead_of_as_total_data_loss() {
     let mut world = World::founded();
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = 0.into();
+    world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();
     (world.members, world.handshakes) = (Members::NotRunning, Default::default());
     world.claims().iter_mut().for_each(|claim| claim.uid.push('x'));

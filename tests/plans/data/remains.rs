@@ -161,8 +161,7 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
     begun.snapshot =
         Some(Snapshot { path: "/last.db".into(), revision: 5, sha256: "5a".into(), saved_at: NOW });
     world.live.has_snapshot = true;
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = 0.into();
+    world.stateful_set()["spec"]["replicas"] = 0.into();
     assert!(titles(&world.plan())[0].starts_with("copy the database"), "{:?}", titles(&world.plan()));
 }
 

@@ -296,8 +296,7 @@ fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_join
         world.reading().membership.members.truncate(2);
         world.reading().statuses.remove("orders-2");
         world.pods().truncate(2);
-        let set = world.desired.names.stateful_set();
-        world.body(&set)["spec"]["replicas"] = 2.into();
+        world.stateful_set()["spec"]["replicas"] = 2.into();
         if was_used {
             world.journal().left.insert(uid);
         }
@@ -404,8 +403,7 @@ fn restore_cannot_be_combined_with_a_storage_size_change() {
 #[test]
 fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
     let mut world = World::founded();
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("they were read") };
-    nodes[2].ready = false;
+    world.nodes()[2].ready = false;
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
     world.reading().linearizable = false;

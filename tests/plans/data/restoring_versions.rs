@@ -238,8 +238,7 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
             Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run =
             Some(crate::harness::records::run(Intended { restore, ..Intended::default() }, None));
-        let set = world.desired.names.stateful_set();
-        world.body(&set)["spec"]["replicas"] = 0.into();
+        world.stateful_set()["spec"]["replicas"] = 0.into();
         world.pods().clear();
         (world.members, world.intent.abandon) = (Members::NotRunning, true);
         world.plan()

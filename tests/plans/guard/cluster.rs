@@ -27,8 +27,7 @@ pub fn full(in_use: u64) -> Guard {
 }
 
 fn scale(world: &mut World, replicas: usize) {
-    let key = world.desired.names.stateful_set();
-    let body = world.body(&key);
+    let body = world.stateful_set();
     body["spec"]["replicas"] = json!(replicas);
     body["metadata"]["managedFields"] = json!([{
         "manager": "kubectl", "operation": "Update", "subresource": "scale",

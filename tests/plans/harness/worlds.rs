@@ -189,6 +189,15 @@ impl World {
         }
     }
 
+    /// The body of the live StatefulSet.
+    pub fn stateful_set(&mut self) -> &mut Value {
+        self.body(&self.desired.names.stateful_set())
+    }
+
+    pub fn delete_stateful_set(&mut self) {
+        self.delete(&self.desired.names.stateful_set());
+    }
+
     pub fn certificate(&mut self, key: &ObjectKey) -> &mut Facts {
         let secret = self.live.secrets.get_mut(key).expect("a Secret of the stack");
         secret.certificate.as_mut().expect("a certificate").as_mut().expect("a readable one")
@@ -205,6 +214,10 @@ impl World {
 
     pub fn classes(&mut self) -> &mut Vec<StorageClass> {
         found(&mut self.live.storage_classes)
+    }
+
+    pub fn nodes(&mut self) -> &mut Vec<Node> {
+        found(&mut self.live.nodes)
     }
 
     pub fn pods(&mut self) -> &mut Vec<Pod> {

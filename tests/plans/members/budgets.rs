@@ -58,8 +58,7 @@ fn restore_to_fewer_members_lowers_the_pdb_after_they_stop() {
 #[test]
 fn pdb_is_not_lowered_by_a_plan_that_cannot_remove_members() {
     let mut world = World::of(3, "[cluster]\nmembers = 1\n");
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = json!(1);
+    world.stateful_set()["spec"]["replicas"] = json!(1);
     world.pods().truncate(1);
     world.members = Members::Failed("no quorum".into());
     let plan = world.plan();

@@ -203,8 +203,7 @@ fn missing_storage_class_and_terminating_namespace_are_both_reported() {
 #[test]
 fn without_a_default_storage_class_the_stack_must_name_one() {
     let mut world = World::with_namespace();
-    let Lookup::Found(classes) = &mut world.live.storage_classes else { panic!("no classes") };
-    classes[0].is_default = false;
+    world.classes()[0].is_default = false;
     let reason = "the cluster has no default StorageClass, and the stack file does not specify a class";
     assert_eq!(reasons(&world.plan()), [("plan::storage_class", reason)]);
     world.desired = stack("[storage]\nclass = \"local\"\n");

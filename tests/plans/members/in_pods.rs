@@ -148,8 +148,7 @@ fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
     world.journal().place = Some(world.desired.names.data_place());
     let set = world.desired.stateful_set.clone();
     world.store(set);
-    let names = world.desired.names.clone();
-    world.body(&names.stateful_set())["spec"]["replicas"] = serde_json::json!(5);
+    world.stateful_set()["spec"]["replicas"] = serde_json::json!(5);
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.voters.after), (Vec::new(), 3));
     assert!(plan.needs().data_loss.is_empty());

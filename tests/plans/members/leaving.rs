@@ -193,8 +193,7 @@ fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
 fn replace_is_blocked_if_no_node_can_run_the_new_member() {
     let mut world = World::founded();
     world.intent.replace.insert("orders-1".into());
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    nodes[1].ready = false;
+    world.nodes()[1].ready = false;
     assert_eq!(codes(&world.plan()), ["plan::no_node"]);
 }
 
@@ -294,8 +293,7 @@ fn stale_members_in_the_journal_do_not_raise_the_replica_count() {
     let mut world = World::of(5, THREE);
     world.listed().truncate(3);
     world.pods().truncate(3);
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["spec"]["replicas"] = json!(3);
+    world.stateful_set()["spec"]["replicas"] = json!(3);
     let plan = world.plan();
     let raised = plan.steps.iter().flat_map(|step| &step.actions).any(|action| {
         matches!(action, Action::Apply { object, .. } if object.body["spec"]["replicas"].as_u64() > Some(3))

@@ -44,8 +44,7 @@ fn scale_down_removes_a_member_that_lost_its_data_without_replacing_it() {
 fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = 2.into();
+    world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
     let reading = world.reading();
     reading.linearizable = false;

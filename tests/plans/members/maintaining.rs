@@ -155,8 +155,7 @@ fn a_single_member_is_unavailable_while_it_is_defragmented() {
 #[test]
 fn hibernation_continues_while_pods_are_still_terminating() {
     let mut world = World::wanting("[cluster]\nhibernate = true\n");
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["spec"]["replicas"] = 0.into();
+    world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().iter_mut().for_each(|pod| (pod.ready, pod.terminating) = (false, true));
     world.members = Members::Failed("nobody answers".into());
     assert!(titles(&world.plan())[0].starts_with("stop "));

@@ -12,8 +12,7 @@ use crate::harness::worlds::{CLUSTER, World, codes, node, reasons, titles, voter
 
 /// `kubectl scale` as the API server remembers it.
 fn scaled_by_hand(world: &mut World, replicas: usize) {
-    let key = world.desired.names.stateful_set();
-    let body = world.body(&key);
+    let body = world.stateful_set();
     body["spec"]["replicas"] = json!(replicas);
     body["metadata"]["managedFields"] = json!([
         { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:spec": { "f:replicas": {} } } },

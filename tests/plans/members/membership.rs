@@ -90,16 +90,14 @@ fn conflicting_recorded_cluster_ids_block_the_plan() {
     world.claims()[2].cluster_id = other;
     stops(&world, "plan::two_clusters", two);
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("d2");
+    world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("d2");
     stops(&world, "plan::two_clusters", two);
 }
 
 #[test]
 fn invalid_cluster_id_annotation_blocks_the_plan() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("orders");
+    world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("orders");
     stops(
         &world,
         "plan::unreadable_cluster",

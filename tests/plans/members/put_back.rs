@@ -50,8 +50,7 @@ fn edited() -> World {
 }
 
 fn edit(world: &mut World, seconds: u32) {
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["spec"]["template"]["spec"]["terminationGracePeriodSeconds"] = json!(seconds);
+    world.stateful_set()["spec"]["template"]["spec"]["terminationGracePeriodSeconds"] = json!(seconds);
 }
 
 fn take(world: &mut World, field: &str) {
@@ -188,10 +187,9 @@ fn reverting_a_template_restarts_all_members_if_the_stateful_set_is_recreated() 
 #[test]
 fn template_not_yet_observed_by_the_controller_is_matched_to_its_revision() {
     let mut world = edited();
-    let key = world.desired.names.stateful_set();
     let wanted = world.desired.stateful_set.body["spec"]["template"].clone();
-    world.body(&key)["spec"]["template"] = wanted;
-    world.body(&key)["metadata"]["generation"] = json!(3);
+    world.stateful_set()["spec"]["template"] = wanted;
+    world.stateful_set()["metadata"]["generation"] = json!(3);
     assert!(world.plan().is_empty(), "{:?}", titles(&world.plan()));
     world.pods()[1].revision = Some(EDITED.into());
     assert_eq!(world.plan().restarts(), ["orders-1"]);

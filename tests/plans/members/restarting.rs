@@ -65,8 +65,7 @@ fn interrupted_rolling_restart_resumes_with_the_outdated_pods() {
 #[test]
 fn all_pods_restart_if_the_controller_has_no_revision_for_the_template_yet() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["metadata"]["generation"] = json!(2);
+    world.stateful_set()["metadata"]["generation"] = json!(2);
     world.revisions().clear();
     assert_eq!(world.plan().restarts().len(), 3);
 }
@@ -465,8 +464,7 @@ fn version_reported_by_members_overrides_the_image_tag() {
         ("registry.example.com:5000/etcd:latest", "3.5.35", &[]),
     ] {
         let mut world = World::wanting(&format!("[cluster]\nversion = \"{wanted}\"\n"));
-        let key = world.desired.names.stateful_set();
-        world.body(&key)["spec"]["template"]["spec"]["containers"][0]["image"] = live.into();
+        world.stateful_set()["spec"]["template"]["spec"]["containers"][0]["image"] = live.into();
         for member in ["orders-0", "orders-1", "orders-2"] {
             world.status(member).version = "3.5.21".into();
         }

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     plan::Outcome,
-    world::observed::{Lookup, Node, Volume},
+    world::observed::{Lookup, Volume},
 };
 use serde_json::{Value, json};
 
@@ -31,18 +31,13 @@ fn why(file: &str, change: Change) -> Option<String> {
     Some(reason.strip_prefix("no node could run orders-1 again: ").expect(reason).to_owned())
 }
 
-fn nodes(world: &mut World) -> &mut Vec<Node> {
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    nodes
-}
-
 pub fn label(world: &mut World, number: usize, key: &str, value: &str) {
-    let traits = nodes(world)[number - 1].traits.as_mut().expect("known");
+    let traits = world.nodes()[number - 1].traits.as_mut().expect("known");
     traits.labels.insert(key.into(), value.into());
 }
 
 fn taint(world: &mut World, number: usize, taint: Value) {
-    nodes(world)[number - 1].traits.as_mut().expect("known").taints.push(taint);
+    world.nodes()[number - 1].traits.as_mut().expect("known").taints.push(taint);
 }
 
 /// A volume of 10 GiB on one node.
@@ -68,11 +63,11 @@ const OTHERS: &str = "2 ruled out by pod anti-affinity";
 #[test]
 fn replacement_can_run_on_the_node_of_the_old_member_or_on_a_spare_node() {
     assert_eq!(why("", &|_| {}), None);
-    let gone = |world: &mut World| nodes(world)[1].ready = false;
+    let gone = |world: &mut World| world.nodes()[1].ready = false;
     assert_eq!(why("", &gone), Some(format!("1 not Ready; {OTHERS}")));
     let more = |world: &mut World| {
         gone(world);
-        nodes(world).push(node(4));
+        world.nodes().push(node(4));
     };
     assert_eq!(why("", &more), None);
 }
@@ -81,14 +76,14 @@ fn replacement_can_run_on_the_node_of_the_old_member_or_on_a_spare_node() {
 fn two_replacements_are_not_promised_the_same_free_node() {
     let moving_two = |world: &mut World| {
         world.intent.replace.insert("orders-2".into());
-        nodes(world).push(node(4));
+        world.nodes().push(node(4));
         [1, 4].into_iter().for_each(|number| label(world, number, "pool", "new"));
     };
     let mut world = replacing("[placement]\nnode_selector = { pool = 'new' }\n", &moving_two);
     let plan = world.plan();
     let [("plan::no_node", reason)] = reasons(&plan)[..] else { panic!("{:?}", plan.blocked) };
     assert!(reason.ends_with(&format!("again: 2 excluded by `placement`; {OTHERS}")), "{reason}");
-    nodes(&mut world).push(node(5));
+    world.nodes().push(node(5));
     label(&mut world, 5, "pool", "new");
     assert_eq!(reasons(&world.plan()), []);
 }
@@ -96,7 +91,7 @@ fn two_replacements_are_not_promised_the_same_free_node() {
 #[test]
 fn scale_down_frees_a_node_for_the_replacement_of_a_member() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
-    *nodes(&mut world) = [1, 3, 4, 5].map(node).into();
+    *world.nodes() = [1, 3, 4, 5].map(node).into();
     world.pods()[1].node = None;
     world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());
@@ -163,7 +158,7 @@ fn replacement_needs_a_node_that_satisfies_the_required_zone_spread() {
     assert_eq!(why(file, &zones(["a", "b", "c"])), None);
     let down = |world: &mut World| {
         zones(["a", "b", "c"])(world);
-        nodes(world)[1].ready = false;
+        world.nodes()[1].ready = false;
     };
     assert_eq!(why(file, &down), Some("2 excluded by a topology spread constraint; 1 not Ready".to_owned()));
 }
@@ -277,7 +272,7 @@ fn zonal(volume: Volume) -> Volume {
 
 #[test]
 fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
-    let gone = |world: &mut World| drop(nodes(world).remove(1));
+    let gone = |world: &mut World| drop(world.nodes().remove(1));
     let refused = replacing("", &gone).plan();
     assert!(
         refused.blocked[0].help.as_ref().unwrap().ends_with("set `autoscaler = true` under `[placement]`")
@@ -292,7 +287,7 @@ fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
 fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
     let with = |free: Volume| {
         move |world: &mut World| {
-            nodes(world).remove(1);
+            world.nodes().remove(1);
             world.live.volumes = Lookup::Found(vec![volume(1, false), free.clone(), volume(3, false)]);
         }
     };
@@ -317,7 +312,7 @@ fn autoscaler_allows_moving_members_to_an_empty_node_pool_unless_volumes_are_loc
 #[test]
 fn scale_down_on_two_nodes_removes_both_members_before_adding_the_replacement() {
     let mut world = World::of(3, "[cluster]\nmembers = 2\n");
-    *nodes(&mut world) = [1, 3].map(node).into();
+    *world.nodes() = [1, 3].map(node).into();
     world.pods()[1].node = None;
     world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());

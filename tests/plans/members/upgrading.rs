@@ -263,8 +263,7 @@ fn upgrading_an_adopted_cluster_to_3_6_checks_for_members_marked_as_removed() {
 fn upgrade_does_not_wait_for_the_storage_format_while_restarts_are_deferred() {
     let mut world = world("3.5.35", "3.6.16");
     run(&mut world, "orders-2", "3.6.16");
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.complete), (vec![], false));
     assert!(!titles(&plan).iter().any(|title| title.starts_with("wait until")), "{:?}", titles(&plan));

@@ -16,8 +16,7 @@ use crate::{
 
 fn gone() -> World {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     world
 }
 

@@ -250,8 +250,7 @@ fn pending_pvc_is_skipped_during_volume_expansion() {
 fn stateful_set_can_change_its_pod_management_policy_but_not_its_service_or_selector() {
     let refused = |field: &str, value: Value| {
         let mut world = World::founded();
-        let key = world.desired.names.stateful_set();
-        world.body(&key)["spec"][field] = value;
+        world.stateful_set()["spec"][field] = value;
         world.plan()
     };
     let plan = refused("serviceName", json!("other"));
@@ -310,8 +309,7 @@ fn secret_with_extra_keys_is_not_recreated() {
 #[test]
 fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(
@@ -325,8 +323,7 @@ fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
 #[test]
 fn recreating_a_deleted_stateful_set_brings_back_terminating_pods() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     world.pods()[1].terminating = true;
     let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-1 back with its data";
     assert_eq!(titles(&world.plan()), [back]);
@@ -335,8 +332,7 @@ fn recreating_a_deleted_stateful_set_brings_back_terminating_pods() {
 #[test]
 fn stateful_set_deleted_with_its_pods_is_recreated_for_all_recorded_members() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     world.live.pods = Lookup::Found(Vec::new());
     world.members = Members::NotRunning;
     let plan = world.plan();
@@ -352,8 +348,7 @@ fn stateful_set_deleted_with_its_pods_is_recreated_for_all_recorded_members() {
 fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs() {
     let gone = |change: &dyn Fn(&mut World)| {
         let mut world = World::founded();
-        let key = world.desired.names.stateful_set();
-        world.delete(&key);
+        world.delete_stateful_set();
         world.live.pods = Lookup::Found(Vec::new());
         world.members = Members::NotRunning;
         change(&mut world);
@@ -381,8 +376,7 @@ fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs
 #[test]
 fn version_comes_from_pods_or_the_journal_when_the_stateful_set_is_deleted() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     world.journal().version = Some("3.6.2".into());
     world.pods().iter_mut().for_each(|pod| pod.image = None);
     let version =

@@ -86,8 +86,7 @@ pub fn interrupted() -> World {
 }
 
 pub fn etcd(world: &mut World) -> &mut Value {
-    let key = world.desired.names.stateful_set();
-    &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]
+    &mut world.stateful_set()["spec"]["template"]["spec"]["containers"][0]
 }
 
 /// A Helm release that runs the cluster, and these programs.
@@ -288,8 +287,7 @@ fn auth_error_during_adoption_says_that_no_password_was_sent() {
 fn adoption_warns_about_containers_and_flags_that_it_removes() {
     let mut world = theirs();
     assert!(!world.plan().warning_texts().concat().contains("no longer have"));
-    let key = world.desired.names.stateful_set();
-    let containers = &mut world.body(&key)["spec"]["template"]["spec"]["containers"];
+    let containers = &mut world.stateful_set()["spec"]["template"]["spec"]["containers"];
     containers[0]["args"] = json!(["--peer-cert-allowed-cn=member"]);
     containers.as_array_mut().expect("a list").push(json!({ "name": "backup" }));
     let warnings = world.plan().warning_texts().concat();
@@ -332,8 +330,7 @@ fn resumed_adoption_gives_a_volume_to_a_member_that_rejoined_with_a_new_id() {
 #[test]
 fn adopting_members_without_volumes_is_blocked_by_existing_pvcs_or_etcd_3_3() {
     let mut world = theirs();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
+    world.stateful_set()["spec"]["volumeClaimTemplates"] = json!([]);
     assert!(reasons(&world.plan())[0].1.contains("PVC `datadir-orders-0` already exists"));
     world.status("orders-1").version = "3.3.27".into();
     assert!(reasons(&world.plan())[0].1.contains("as learners, but etcd 3.3.27 does not"));
@@ -357,8 +354,7 @@ fn restore_and_destroy_are_blocked_while_an_adopted_pod_has_no_pvc() {
 #[test]
 fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     let mut world = interrupted();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["spec"]["replicas"] = json!(1);
+    world.stateful_set()["spec"]["replicas"] = json!(1);
     world.pods().truncate(1);
     world.reading().statuses.retain(|name, _| name == "orders-0");
     world.reading().linearizable = false;
@@ -366,9 +362,9 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
         world.plan().into_draft().blocked.into_iter().filter_map(|one| one.help).collect::<String>()
     };
     assert!(help(&world).contains("scale statefulset orders --replicas 3"), "{}", help(&world));
-    world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
+    world.stateful_set()["spec"]["volumeClaimTemplates"] = json!([]);
     for replicas in [1, 3] {
-        world.body(&key)["spec"]["replicas"] = json!(replicas);
+        world.stateful_set()["spec"]["replicas"] = json!(replicas);
         let help = help(&world);
         assert!(
             help.contains("save a snapshot of orders-0") && help.contains("--restore SNAPSHOT"),
@@ -403,8 +399,7 @@ fn plan_suggests_a_restore_when_the_cluster_is_uninstalled_during_adoption() {
 #[test]
 fn adoption_ignores_a_pod_volume_shadowed_by_a_pvc_template() {
     let mut world = theirs();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["spec"]["template"]["spec"]["volumes"] =
+    world.stateful_set()["spec"]["template"]["spec"]["volumes"] =
         json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "datadir" } }]);
     assert_eq!(reasons(&world.plan()), []);
 }
@@ -412,8 +407,7 @@ fn adoption_ignores_a_pod_volume_shadowed_by_a_pvc_template() {
 #[test]
 fn adoption_detects_argo_cd_by_its_field_manager() {
     let mut world = theirs();
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["metadata"]["managedFields"][0]["manager"] = json!("argocd-controller");
+    world.stateful_set()["metadata"]["managedFields"][0]["manager"] = json!("argocd-controller");
     assert!(reasons(&world.plan())[0].1.contains("an Argo CD application still manages it"));
 }
 

@@ -83,8 +83,7 @@ fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
 fn members_keep_both_peer_urls_if_their_restarts_are_deferred_to_the_next_plan() {
     let mut world = interrupted();
     world.intent.adopt.clear();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
+    world.delete_stateful_set();
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
     assert!(!titles(&plan).iter().any(|title| title.contains("single peer URL")), "{:?}", titles(&plan));

@@ -14,7 +14,6 @@ use crate::harness::worlds::{World, claim, codes, reasons};
 /// pods that do not carry our labels.
 fn chart() -> World {
     let mut world = World::with_namespace();
-    let names = world.desired.names.clone();
     for mut object in [world.desired.stateful_set.clone(), world.desired.client_service.clone()] {
         object.body["metadata"]["labels"] = json!({ MANAGED_BY: "Helm" });
         object.body["metadata"]["annotations"] = json!({
@@ -22,7 +21,7 @@ fn chart() -> World {
         });
         world.store(object);
     }
-    let container = &mut world.body(&names.stateful_set())["spec"]["template"]["spec"]["containers"][0];
+    let container = &mut world.stateful_set()["spec"]["template"]["spec"]["containers"][0];
     container["image"] = json!("docker.io/bitnami/etcd:3.5.9");
     let theirs = |ordinal| Claim { cluster_id: None, ..claim(&world.desired, ordinal) };
     world.live.claims = Lookup::Found((0..3).map(theirs).collect());

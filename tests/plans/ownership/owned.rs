@@ -113,9 +113,8 @@ fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
 #[test]
 fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
     let runs = world.desired.stateful_set.clone();
-    let body = world.body(&key);
+    let body = world.stateful_set();
     body["spec"]["template"]["spec"]["containers"][0]["image"] = json!("registry.k8s.io/etcd:v3.6.1");
     let owner = |manager: &str, operation: &str| {
         let image = json!({ "f:containers": { "k:{\"name\":\"etcd\"}": { "f:image": {} } } });
@@ -126,7 +125,7 @@ fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
     let wanted = settle(&stack(""), &world.live).stateful_set;
     assert_eq!(wanted.body["spec"]["template"], runs.body["spec"]["template"]);
     // A version that we set is kept, even if the default has changed since.
-    world.body(&key)["metadata"]["managedFields"] =
+    world.stateful_set()["metadata"]["managedFields"] =
         json!([owner("kubectl-set", "Update"), owner("etcdctl-stack", "Apply")]);
     assert_eq!(settle(&stack(""), &world.live).stack.version.to_string(), "3.6.1");
 }
@@ -154,8 +153,7 @@ fn field_conflict_is_resolved_by_a_take_rule_or_a_tolerate_rule_in_the_stack_fil
 #[test]
 fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
     let mut world = World::founded();
-    let key = world.desired.names.stateful_set();
-    let live = &mut world.body(&key)["spec"];
+    let live = &mut world.stateful_set()["spec"];
     let resources = &mut live["template"]["spec"]["containers"][0]["resources"];
     resources["limits"]["memory"] = json!("5368709120");
     resources["requests"]["cpu"] = json!("300m");

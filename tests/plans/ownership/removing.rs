@@ -88,8 +88,7 @@ fn field_with_two_managers_is_removed_only_when_taken_from_both() {
     let item =
         json!({ "f:env": { "k:{\"name\":\"ETCD_LOG_LEVEL\"}": { ".": {}, "f:name": {}, "f:value": {} } } });
     edits_etcd(&mut world, item, |_| {});
-    let key = world.desired.names.stateful_set();
-    world.body(&key)["metadata"]["managedFields"][1]["manager"] = json!("helm");
+    world.stateful_set()["metadata"]["managedFields"][1]["manager"] = json!("helm");
     take(&mut world, &named(ENV, "kubectl-edit"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::nothing_to_take", "plan::dangerous_field", "plan::dangerous_field"]);

@@ -8,7 +8,7 @@ use etcdctl_stack::{
         certificate::{Authority, Facts, Refused, Side, Usage},
         object::{Kind, ObjectKey},
     },
-    world::observed::{Lookup, Members, SecretFacts},
+    world::observed::{Members, SecretFacts},
 };
 
 use crate::{
@@ -359,8 +359,7 @@ fn not_ready_node_outranks_an_expired_client_certificate_but_not_an_expired_peer
     world.certificate(&key("server-cert")).not_after = days(-1);
     assert!(advice(&world).contains("in Secret server-cert"), "{}", advice(&world));
 
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    nodes[2].ready = false;
+    world.nodes()[2].ready = false;
     world.reading().statuses.insert("orders-2".into(), Err("no connection within 5 s".into()));
     assert!(advice(&world).contains("node-3"), "{}", advice(&world));
 

@@ -91,8 +91,8 @@ fn autoscaler_warning_applies_only_to_local_volumes_that_the_plan_keeps() {
 #[test]
 fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
     let mut world = on_volumes(HIBERNATE, HOST);
-    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
-    nodes[1].traits.as_mut().expect("known").labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
+    let traits = world.nodes()[1].traits.as_mut().expect("known");
+    traits.labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
     let plan = world.unchecked_plan();
     assert_eq!(needed(&plan).at_risk, ["data-orders-1"]);
 }

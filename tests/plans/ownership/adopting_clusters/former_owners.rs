@@ -24,16 +24,14 @@ pub fn parent(is_current: bool) -> HelmRelease {
 
 pub fn owned_by(label: Option<&str>, git_ops: Option<GitOps>, release: Option<HelmRelease>) -> World {
     let mut world = theirs();
-    let set = world.desired.names.stateful_set();
-    label.into_iter().for_each(|label| world.body(&set)["metadata"]["labels"][label] = json!("shop"));
+    label.into_iter().for_each(|label| world.stateful_set()["metadata"]["labels"][label] = json!("shop"));
     world.live.former = Lookup::Found(Former { git_ops, release, ..Former::default() });
     world
 }
 
 /// The same after the first step.
 fn kept(mut world: World) -> World {
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["metadata"]["annotations"] = json!({
+    world.stateful_set()["metadata"]["annotations"] = json!({
         "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
         "kustomize.toolkit.fluxcd.io/prune": "disabled",
         "helm.sh/resource-policy": "keep",
@@ -128,7 +126,6 @@ fn flux_annotation_with_another_value_is_no_protection_from_pruning() {
     let mut world = kept(owned_by(Some("kustomize.toolkit.fluxcd.io/name"), Some(GitOps::HasLetGo), None));
     let asks_for_protection = |world: &World| told(world).contains("prune=disabled");
     assert!(!asks_for_protection(&world));
-    let set = world.desired.names.stateful_set();
-    world.body(&set)["metadata"]["annotations"]["kustomize.toolkit.fluxcd.io/prune"] = json!("enabled");
+    world.stateful_set()["metadata"]["annotations"]["kustomize.toolkit.fluxcd.io/prune"] = json!("enabled");
     assert!(asks_for_protection(&world));
 }
