@@ -15,7 +15,7 @@ use serde_json::json;
 use crate::harness::{
     edits::adds_env,
     records::saved,
-    warnings::WarningTexts,
+    warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, days, reasons, titles, uid},
 };
 
@@ -128,7 +128,7 @@ fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
     assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
     let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");
     assert_eq!(titles(&plan).into_iter().filter(delete).count(), 3);
-    assert!(plan.warning_texts()[0].starts_with("kept: PersistentVolumeClaim/data-orders-7, Secret/"));
+    first_warning_starts(&plan, "kept: PersistentVolumeClaim/data-orders-7, Secret/");
     assert!(!titles(&plan).iter().any(|title| title.contains("journal")), "a PVC is left");
 }
 
@@ -472,7 +472,7 @@ fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
     );
     let why = "no snapshot will be saved, because clients cannot be disconnected without \
                `StatefulSet/etcd-orders/orders`";
-    assert!(plan.warning_texts()[0].starts_with(why), "{:?}", plan.warnings);
+    first_warning_starts(&plan, why);
     assert_eq!(plan.steps[1].actions, [Action::EndPods { ordinals: vec![0, 1, 2] }]);
 }
 
@@ -630,7 +630,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
 #[test]
 fn destroy_that_deletes_data_warns_that_the_next_cluster_will_be_empty() {
     let plan = destroyed(World::wanting(DELETES_DATA), &[]).plan();
-    assert!(plan.warning_texts().concat().contains("for a new, empty cluster"), "{:?}", plan.warnings);
+    warns_of(&plan, "for a new, empty cluster");
 }
 
 #[test]

@@ -19,7 +19,7 @@ use crate::{
     harness::{
         faults::losing,
         records::{run, snapshot},
-        warnings::WarningTexts,
+        warnings::{WarningTexts, warns_of},
         worlds::{NOW, World, codes, titles, voter},
     },
 };
@@ -51,11 +51,7 @@ fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
     world.status("orders-2").revision = 3123;
     let plan = world.plan();
     needs(&plan, 0, true);
-    assert!(
-        plan.warning_texts().iter().any(|text| text.contains("orders-2 is at revision 3123")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "orders-2 is at revision 3123");
     world.intent.skip_snapshot = true;
     assert_eq!(titles(&world.plan()), titles(&plan), "the last member must be saved");
     assert_eq!(titles(&plan)[0], "save a snapshot of orders-2, the only member that is left, and verify it");
@@ -266,7 +262,7 @@ fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
     world.intent.restore = Some(Restore::Survivors);
-    assert!(world.plan().warning_texts().concat().contains("delete pod orders-"));
+    warns_of(&world.plan(), "delete pod orders-");
 }
 
 #[test]

@@ -17,7 +17,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     records::{run, snapshot},
-    warnings::WarningTexts,
+    warnings::warns_of,
     worlds::{CLUSTER, NOW, World, claim, codes, stack, titles},
 };
 
@@ -62,11 +62,7 @@ fn recovery_from_volumes_is_suggested_before_a_snapshot_when_all_members_crash()
     world.intent.restore = Some(Restore::Survivors);
     let plan = world.plan();
     assert!(titles(&plan)[0].starts_with("copy the databases from the volumes of orders-0"));
-    assert!(
-        plan.warning_texts().concat().contains("the newest snapshot has revision 40"),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "the newest snapshot has revision 40");
 }
 
 #[test]
@@ -98,10 +94,10 @@ fn bootstrapping_an_empty_cluster_warns_if_the_stack_has_snapshots() {
     let mut world = World::with_namespace();
     assert_eq!((world.plan().warnings.len(), advice(&world).as_str()), (0, "None"));
     has_snapshot(&mut world, Id(7), 40);
-    assert!(world.plan().warning_texts().concat().contains("EMPTY cluster"));
+    warns_of(&world.plan(), "EMPTY cluster");
     assert_eq!(advice(&world), "--restore /backups/monday.db");
     world.intent.restore = snapshot();
-    assert!(world.plan().warning_texts().concat().contains("clients need new certificates"));
+    warns_of(&world.plan(), "clients need new certificates");
 }
 
 #[test]
@@ -118,7 +114,7 @@ fn replacing_a_lost_ca_requires_allow_new_certificates() {
     world.intent.allow_new_certificates = true;
     let plan = world.plan();
     assert_eq!((codes(&plan).len(), &plan.intended.reissue), (0, &[Side::Client].into()));
-    assert!(plan.warning_texts().concat().contains("clients need new certificates"), "{:?}", plan.warnings);
+    warns_of(&plan, "clients need new certificates");
 }
 
 #[test]
@@ -134,7 +130,7 @@ fn data_is_not_reported_lost_while_pvcs_cannot_be_read() {
 fn advice_leaves_the_snapshot_choice_to_the_user_if_the_bucket_was_not_listed() {
     let mut world = World::with_namespace();
     world.live.snapshots.unread = Some("the bucket was not listed".into());
-    assert!(world.plan().warning_texts().concat().contains("the bucket was not listed"));
+    warns_of(&world.plan(), "the bucket was not listed");
     has_snapshot(&mut world, Id(7), 40);
     assert!(advice(&world).contains("Choose { what: \"the bucket was not listed"), "{}", advice(&world));
 }
@@ -208,7 +204,7 @@ fn backup_of_another_cluster_is_offered_as_an_alternative_to_recovery() {
         assert!(advice.contains(words), "{advice}");
     }
     world.intent.restore = Some(Restore::Survivors);
-    assert!(world.plan().warning_texts().concat().contains("may leave out writes of cluster 7"));
+    warns_of(&world.plan(), "may leave out writes of cluster 7");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use etcdctl_stack::{
 use crate::harness::{
     faults::losing,
     records::{run, snapshot},
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
 
@@ -64,11 +64,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
         ]
     );
     assert!(plan.complete && plan.voters.after == 3, "{:?}", titles(&plan));
-    assert!(
-        plan.warning_texts().iter().any(|text| text.contains("in the directory `data`")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "in the directory `data`");
     let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
@@ -128,11 +124,7 @@ fn restored_cluster_needs_no_further_changes_and_the_restore_can_be_undone() {
             "replicas 0 -> 3: bring orders-0, orders-1, orders-2 back with their data",
         ]
     );
-    assert!(
-        plan.warning_texts().iter().any(|text| text.contains("every client that watches")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "every client that watches");
 }
 
 #[test]
@@ -165,11 +157,7 @@ fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert!(plan.steps.iter().any(|step| step.title.contains("bring orders-0, orders-2 back")));
-    assert!(
-        plan.warning_texts().iter().any(|warning| warning.contains("--replace orders-1")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "--replace orders-1");
 
     replace(&mut world, 2);
     let reason = "the data from before the last restore is incomplete: the volume of orders-1, orders-2 was lost or replaced";
@@ -233,7 +221,7 @@ fn restore_is_blocked_if_the_snapshot_is_too_large() {
     }
     let mut world = restored();
     world.intent.restore = snapshot();
-    assert!(world.plan().warning_texts().concat().contains("still hold data from before an earlier restore"));
+    warns_of(&world.plan(), "still hold data from before an earlier restore");
 }
 
 #[test]
@@ -459,9 +447,9 @@ fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first()
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
     world.intent.restore = snapshot();
-    assert!(world.plan().warning_texts().concat().contains("Once a snapshot is saved"));
+    warns_of(&world.plan(), "Once a snapshot is saved");
     world.intent.skip_snapshot = true;
-    assert!(world.plan().warning_texts().concat().contains("saves no snapshot"));
+    warns_of(&world.plan(), "saves no snapshot");
 }
 
 #[test]
@@ -469,7 +457,7 @@ fn restore_with_a_terminating_pvc_and_skip_snapshot_warns_that_no_data_is_saved(
     let mut world = restored();
     world.claims()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
-    assert!(world.plan().warning_texts().concat().contains("saves no snapshot"));
+    warns_of(&world.plan(), "saves no snapshot");
     world.intent.restore = Some(Restore::Previous);
     assert!(format!("{:?}", world.plan().blocked).contains("is being deleted"));
 }
@@ -533,13 +521,7 @@ fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
 fn releasing_a_stack_warns_that_the_last_restore_can_no_longer_be_undone() {
     let mut world = restored();
     world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
-    assert!(
-        world
-            .plan()
-            .warning_texts()
-            .concat()
-            .contains("`--restore previous` will no longer be able to return")
-    );
+    warns_of(&world.plan(), "`--restore previous` will no longer be able to return");
 }
 
 #[test]

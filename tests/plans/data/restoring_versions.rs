@@ -13,7 +13,7 @@ use crate::{
     harness::{
         faults::{dies, losing},
         records::snapshot,
-        warnings::WarningTexts,
+        warnings::{WarningTexts, warns_of},
         worlds::{World, reasons},
     },
     members::upgrading::{adopted, run, unfinished_from, want, world},
@@ -59,10 +59,8 @@ fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
         }
         let plan = plan("3.5.35");
         assert_eq!(reasons(&plan), []);
-        assert!(
-            plan.warning_texts().concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35")
-        );
-        assert!(plan.warning_texts().concat().contains("`--restore previous` cannot undo this restore"));
+        warns_of(&plan, "the restored cluster will run etcd 3.5.35, not 3.4.35");
+        warns_of(&plan, "`--restore previous` cannot undo this restore");
     }
 }
 
@@ -169,13 +167,7 @@ fn restore_can_change_the_minor_version_if_the_cluster_has_lost_all_data() {
     restore_after_losing(&mut world, &[0, 1, 2]);
     want(&mut world, "3.7.3");
     (world.members, world.intent.restore) = (Members::Failed("connection refused".into()), snapshot_of(7));
-    assert!(
-        world
-            .plan()
-            .warning_texts()
-            .concat()
-            .contains("the restored cluster will run etcd 3.7.3, not 3.5.35")
-    );
+    warns_of(&world.plan(), "the restored cluster will run etcd 3.7.3, not 3.5.35");
     // A member that is down may still have its data.
     let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
     assert_eq!(recorded.as_deref(), Some("3.5.35"));

@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::harness::{
     records::run,
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, reasons, titles},
 };
 
@@ -64,7 +64,7 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
         ],
         &["--replace"],
     );
-    assert!(world.plan().warning_texts().concat().contains("log: 08:00:00 db file is flocked"));
+    warns_of(&world.plan(), "log: 08:00:00 db file is flocked");
 
     silent(&mut world, 1, 60).log = Some(logged("warn", "gremlins \u{1b}[2J", Some("in the wires")));
     let next = "Next: kubectl -n shop delete pod orders-1".replace("shop", &world.desired.names.namespace);
@@ -361,7 +361,7 @@ fn failed_probe_replaces_the_guess_about_a_clean_exit() {
     let failed_probe = Some(FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: true });
     pod.last_exit = Some(LastExit { failed_probe, ..LastExit::default() });
     says(&world, &["is not running: the kubelet stopped etcd"], &["may have been removed"]);
-    assert!(world.plan().warning_texts().concat().contains("cause: the kubelet stopped etcd"));
+    warns_of(&world.plan(), "cause: the kubelet stopped etcd");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::harness::{
     records::run,
-    warnings::WarningTexts,
+    warnings::{WarningTexts, first_warning_starts},
     worlds::{NOW, World, claim, codes, node, reasons, titles, voter},
 };
 
@@ -33,10 +33,7 @@ fn scaling_from_five_to_three_removes_the_highest_ordinal_first() {
     );
     assert!(plan.is_applicable() && plan.complete, "{:?}", plan.blocked);
     assert_eq!((plan.needs().data_loss.len(), plan.restarts().len(), plan.voters.after), (0, 0, 3));
-    assert!(
-        plan.warning_texts()[0]
-            .starts_with("the volumes of removed members are kept (data-orders-4, data-orders-3)")
-    );
+    first_warning_starts(&plan, "the volumes of removed members are kept (data-orders-4, data-orders-3)");
     assert_eq!(plan.lowest(), Some((2, Tally { voters: 4, quorum: 3, can_lose: 1 })));
 }
 

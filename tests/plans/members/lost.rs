@@ -5,7 +5,7 @@ use etcdctl_stack::value::member::Role;
 
 use crate::harness::{
     faults::dies,
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, codes, reasons, stops, titles},
 };
 
@@ -51,13 +51,7 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     reading.statuses.remove("orders-2");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
-    assert!(
-        plan.warning_texts()
-            .iter()
-            .any(|warning| warning.contains("`etcdctl-stack apply FILE --replace orders-1`")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
 }
 
 #[test]

@@ -17,7 +17,7 @@ use crate::harness::{
     edits::{adds_env, edits_etcd, edits_pod, sets},
     records::run,
     told,
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, days, titles},
 };
 
@@ -263,7 +263,7 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
     world.certificate(&world.desired.names.server_secret()).usage = Usage::ServerAndClient;
     assert_eq!(world.plan().warning_texts(), [""; 0]);
     world.intent.verify = true;
-    assert!(world.plan().warning_texts().concat().contains("NetworkPolicy closed"));
+    warns_of(&world.plan(), "NetworkPolicy closed");
     world.live.network.policies =
         Lookup::Found(vec![closed, policy("open", json!({ "namespaceSelector": {} }))]);
     assert_eq!(world.plan().warning_texts(), [""; 0]);

@@ -9,7 +9,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
 
@@ -232,7 +232,7 @@ fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_membe
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
     let revision = world.pods()[0].revision.replace(crate::harness::worlds::TEMPLATE.into());
-    assert!(world.plan().warning_texts().iter().any(|one| one.contains("revert the change and apply")));
+    warns_of(&world.plan(), "revert the change and apply");
     world.pods()[0].revision = revision;
     // The pod is older than this run, which may be the revert of the one that changed it.
     let before = NOW - jiff::SignedDuration::from_mins(1);
@@ -280,7 +280,7 @@ fn deleted_peer_service_is_created_again_without_quorum() {
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
     assert_eq!(titles(&plan), ["apply Service/etcd-orders/orders-peer"]);
-    assert!(plan.warning_texts()[0].starts_with("the cluster has no quorum"), "{:?}", plan.warnings);
+    first_warning_starts(&plan, "the cluster has no quorum");
 }
 
 #[test]
@@ -360,9 +360,7 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     // A restart does not free space by itself, whatever its reason.
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 50 << 20;
-    assert!(
-        world.plan().warning_texts()[0].starts_with("etcd refuses every write: the database takes up 50Mi")
-    );
+    first_warning_starts(&world.plan(), "etcd refuses every write: the database takes up 50Mi");
     world.intent.restart = true;
     assert_eq!(codes(&world.plan()), ["plan::quota_reached"]);
 }

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{Change, World, node, reasons, titles},
 };
 
@@ -279,7 +279,7 @@ fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
     );
     let plan = replacing(AUTOSCALER, &gone).plan();
     assert_eq!((reasons(&plan), titles(&plan)), (vec![], titles(&replacing("", &|_| {}).plan())));
-    assert!(plan.warning_texts().concat().contains(&format!("no node can run orders-1 now ({OTHERS})")));
+    warns_of(&plan, &format!("no node can run orders-1 now ({OTHERS})"));
     assert!(World::wanting(AUTOSCALER).plan().changes.is_empty());
 }
 

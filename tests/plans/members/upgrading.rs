@@ -8,7 +8,7 @@ use etcdctl_stack::{
 
 use crate::{
     harness::{
-        warnings::WarningTexts,
+        warnings::{WarningTexts, warns_of},
         worlds::{World, reasons, stack, titles},
     },
     ownership::adopting_clusters::INHERITED,
@@ -321,11 +321,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
-    assert!(
-        plan.warning_texts().concat().contains("`etcdctl-stack apply FILE --replace orders-1`"),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
     world.intent.replace.insert("orders-1".to_owned());
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::{
     harness::{
         records::{run, snapshot},
-        warnings::WarningTexts,
+        warnings::{WarningTexts, warns_of},
         worlds::{NOW, TEMPLATE, World, codes, reasons, stack, stack_file, titles},
     },
     members::in_pods::founded_with,
@@ -146,11 +146,7 @@ fn restart_skips_new_defaults_that_would_exceed_a_resource_quota() {
     world.intent.restart = true;
     let plan = planned(&world, "").plan;
     assert_eq!((reasons(&plan), plan.restarts().len(), waits(&plan)), (vec![], 3, true));
-    assert!(
-        plan.warning_texts().concat().contains("would block this plan, so they are left out"),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "would block this plan, so they are left out");
 }
 
 #[test]
@@ -247,11 +243,7 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
     ] {
         let Planned { plan, desired, observed } = planned(&world, file);
         assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
-        assert!(
-            plan.warning_texts().concat().contains(&format!("new defaults ({subjects}) are postponed")),
-            "{:?}",
-            plan.warnings
-        );
+        warns_of(&plan, &format!("new defaults ({subjects}) are postponed"));
         for said in [plan.warning_texts(), status::of(&plan, &desired, &observed, NOW).attention] {
             let said = said.iter().find(|one| one.starts_with("all data can be lost"));
             assert_eq!(

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::warns_of,
     worlds::{World, codes, reasons},
 };
 
@@ -220,5 +220,5 @@ fn plan_suggests_a_lower_memory_limit_when_the_default_is_rejected() {
     let message = "maximum memory usage per Container is 8Gi, but limit is 16Gi".to_owned();
     let answer = etcdctl_stack::world::observed::Proposal::Rejected { message, fields: Vec::new() };
     world.answers.insert(world.desired.pod.key.clone(), answer);
-    assert!(world.plan().warning_texts().concat().contains(line));
+    warns_of(&world.plan(), line);
 }

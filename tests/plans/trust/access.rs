@@ -18,7 +18,7 @@ use etcdctl_stack::{
 };
 
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
 
@@ -195,7 +195,7 @@ fn role_permissions_are_granted_before_any_are_revoked() {
     );
     let plan = world.plan();
     assert_eq!(titles(&plan), ["grant access: role orders", "revoke access: role orders"]);
-    assert!(plan.warning_texts().concat().contains("watches that are already open"));
+    warns_of(&plan, "watches that are already open");
     assert_eq!(
         changes(&plan),
         [
@@ -286,7 +286,7 @@ fn access_is_revoked_before_auth_is_enabled() {
 #[test]
 fn recreating_a_user_warns_about_open_watches() {
     let plan = after(&ORDERS.replace("password_secret = \"legacy-etcd\"\n", "")).plan();
-    assert!(plan.warning_texts().concat().contains("watches that are already open"), "{:?}", plan.warnings);
+    warns_of(&plan, "watches that are already open");
 }
 
 #[test]
@@ -384,16 +384,8 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     there(&mut world).enabled = false;
     let plan = world.plan();
     assert_eq!((changes(&plan), plan.restarts().len()), (vec!["enable auth".to_owned()], 3));
-    assert!(
-        plan.warning_texts()[0].starts_with("auth was disabled since the last apply"),
-        "{:?}",
-        plan.warnings
-    );
-    assert!(
-        plan.warning_texts().concat().contains("a password for `app`, `legacy`, `root`"),
-        "{:?}",
-        plan.warnings
-    );
+    first_warning_starts(&plan, "auth was disabled since the last apply");
+    warns_of(&plan, "a password for `app`, `legacy`, `root`");
     let drift = drift(&world.desired, &world.observed(), NOW);
     assert_eq!(drift.access.iter().map(|one| &one.of).collect::<Vec<_>>(), [&Subject::Auth]);
     assert_eq!(drift.count(), 1);
@@ -405,11 +397,7 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     world.journal().run =
         Some(Run { stack, finished_at: Some(NOW), ..crate::harness::records::run(Default::default(), None) });
     let plan = world.plan();
-    assert!(
-        plan.warning_texts()[0].starts_with("auth was disabled since the last apply"),
-        "{:?}",
-        plan.warnings
-    );
+    first_warning_starts(&plan, "auth was disabled since the last apply");
     assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));
 }
 
@@ -467,7 +455,7 @@ fn plan_warns_about_a_foreign_root_user_before_enabling_auth() {
     let mut world = before(ORDERS);
     there(&mut world).roles.insert(ROOT.into(), BTreeMap::new());
     there(&mut world).users.insert(ROOT.into(), User { roles: [ROOT.to_owned()].into(), ..User::default() });
-    assert!(world.plan().warning_texts().iter().any(|one| one.contains("`root`")));
+    warns_of(&world.plan(), "`root`");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use etcdctl_stack::{
 
 use crate::{
     harness::{
-        warnings::WarningTexts,
+        warnings::{WarningTexts, warns_of},
         worlds::{World, codes, days, stack, titles},
     },
     trust::certificates::ending,
@@ -173,7 +173,7 @@ fn auth_with_existing_certificates_requires_the_common_name_root() {
     assert!(!world.plan().warning_texts().concat().contains("pose as"));
     without_allowed_peers(&mut world);
     world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
-    assert!(world.plan().warning_texts().iter().any(|one| one.contains("a client can pose as a member")));
+    warns_of(&world.plan(), "a client can pose as a member");
 
     // Auth has to be disabled with it.
     let mut disabled = running();
@@ -254,11 +254,7 @@ fn imported_ca_replaces_the_generated_ca_without_cutting_off_clients() {
     let notes: Vec<&String> = plan.changes.iter().flat_map(|change| &change.notes).collect();
     assert!(notes.iter().any(|note| *note == copied), "{notes:?}");
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
-    assert!(
-        plan.warning_texts().iter().any(|warning| warning.contains("--retire-ca client")),
-        "{:?}",
-        plan.warnings
-    );
+    warns_of(&plan, "--retire-ca client");
 }
 
 #[test]

@@ -11,7 +11,7 @@ use etcdctl_stack::{
 };
 
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{World, codes, days, stack, titles},
 };
 
@@ -119,7 +119,7 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
     let mut given = begun(Side::Client, &[names.operator_secret()], &["old", "next"]);
     assert!(given.plan().steps.is_empty());
     given.intent = asked(&[Side::Client]);
-    assert!(given.plan().warning_texts().iter().any(|one| one.contains("no other CA is created")));
+    warns_of(&given.plan(), "no other CA is created");
     given.intent = retire.clone();
     let wanted = [
         &["ByNext orders-server"][..],

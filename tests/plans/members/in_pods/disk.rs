@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::founded_with;
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::warns_of,
     worlds::{World, codes, stack},
 };
 
@@ -72,5 +72,5 @@ fn low_ephemeral_storage_limit_blocks_a_rollout_but_not_a_repair() {
     super::lose(&mut world, "orders-1");
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.steps.is_empty(), "{:?}", plan.blocked);
-    assert!(plan.warning_texts().concat().contains("all data can be lost"), "{:?}", plan.warnings);
+    warns_of(&plan, "all data can be lost");
 }

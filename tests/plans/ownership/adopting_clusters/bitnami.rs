@@ -16,7 +16,7 @@ use super::{
     hook, interrupted, theirs,
 };
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{World, reasons, stack},
 };
 
@@ -137,7 +137,7 @@ fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
 fn adoption_warns_when_etcd_will_run_as_a_different_user() {
     let plan = adoption(Some(1001), "", &["another-pvc"]);
     assert_eq!(reasons(&plan), []);
-    assert!(plan.warning_texts().concat().contains("etcd runs as user 1001, and will run as user 65532"));
+    warns_of(&plan, "etcd runs as user 1001, and will run as user 65532");
     assert!(
         !adoption(Some(1001), "run_as_user = 1001", &[]).warning_texts().concat().contains("will run as")
     );
@@ -195,7 +195,7 @@ fn releasing_a_stack_keeps_peer_urls_once_the_adoption_has_restarted_a_member() 
     let plan = world.plan();
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
-    assert!(plan.warning_texts().concat().contains("has already restarted orders-2"));
+    warns_of(&plan, "has already restarted orders-2");
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn release_keeps_both_peer_urls_once_the_adoption_has_replaced_the_stateful_set(
 fn release_warns_if_the_adoption_has_left_the_pods_without_a_stateful_set() {
     let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
     world.delete(&world.desired.names.stateful_set());
-    assert!(world.plan().warning_texts().concat().contains("a deleted pod is not recreated"));
+    warns_of(&world.plan(), "a deleted pod is not recreated");
 }
 
 #[test]

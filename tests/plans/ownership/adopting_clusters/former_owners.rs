@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::theirs;
 use crate::harness::{
-    warnings::WarningTexts,
+    warnings::{WarningTexts, warns_of},
     worlds::{World, reasons, titles},
 };
 
@@ -51,7 +51,7 @@ fn adoption_removes_etcd_from_its_parent_helm_release_before_changing_objects() 
     assert_eq!(reasons(&plan), []);
     assert!(titles(&plan)[2].starts_with("take Secret/root, StatefulSet/orders out of every revision"));
     let upgrade = "until you switch etcd off (with `kv.enabled`)";
-    assert!(plan.warning_texts().concat().contains(upgrade), "{:?}", plan.warnings);
+    warns_of(&plan, upgrade);
 }
 
 #[test]
