@@ -318,8 +318,7 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
     world.journal().run = Some(run);
     stop(&mut world);
     world.live.has_snapshot = true;
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     let was_saved = "the data to be deleted was saved to `/s/orders.db` after all clients were disconnected";
     assert_eq!(plan.warning_texts()[0], was_saved);
 
@@ -452,8 +451,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     stop(&mut world);
     world.live.has_snapshot = true;
     world.intent.delete.clear();
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(titles(&plan), titles(&whole)[4..]);
     assert!(etcdctl_stack::plan::resumes(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
     // A recreated claim is a different one.
@@ -607,8 +605,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
     world.intent.end = Some(Ending::Release);
     let budget = world.desired.names.budget();
     world.body(&budget)["metadata"]["labels"][STACK_LABEL] = json!("payments");
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(
         titles(&plan),
         [

@@ -133,8 +133,7 @@ fn deleting_a_secret_that_cannot_be_recreated_requires_an_allowance() {
     facts.keys.insert("keystore.jks".into());
     world.body(&names.operator_secret())["metadata"]["managedFields"] =
         json!([{ "manager": "reloader", "operation": "Update", "fieldsV1": { "f:data": {} } }]);
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(
         title_of(&plan, "orders-server"),
         "delete Secret/etcd-orders/orders-server: the Secret's data under `keystore.jks` will be lost, \

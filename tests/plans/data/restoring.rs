@@ -154,8 +154,7 @@ fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
         world.journal().members.get_mut(&format!("orders-{ordinal}")).expect("a member").claim_uid = uid;
     };
     replace(&mut world, 1);
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert!(plan.steps.iter().any(|step| step.title.contains("bring orders-0, orders-2 back")));
     warns_of(&plan, "--replace orders-1");
 

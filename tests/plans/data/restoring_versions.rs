@@ -27,8 +27,7 @@ fn snapshot_of(minor: u16) -> Option<Restore> {
 
 /// Records that this world's plan has begun.
 fn begin(world: &mut World) -> Intended {
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     world.journal().run = Some(crate::harness::records::run(plan.intended.clone(), None));
     world.journal().version = Some(plan.version.clone());
     plan.intended.clone()

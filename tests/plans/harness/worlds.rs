@@ -165,6 +165,22 @@ impl World {
         if is_live_only { plan } else { recorded::agreed(self, plan) }
     }
 
+    /// The plan, which nothing may block.
+    #[track_caller]
+    pub fn unblocked_plan(&self) -> Plan {
+        let plan = self.plan();
+        assert_eq!(reasons(&plan), []);
+        plan
+    }
+
+    /// The plan, which `apply` must accept.
+    #[track_caller]
+    pub fn applicable_plan(&self) -> Plan {
+        let plan = self.plan();
+        assert!(plan.is_applicable(), "{:?}", plan.blocked);
+        plan
+    }
+
     /// What the `status` command reports.
     pub fn report(&self) -> ClusterStatus {
         status::of(&self.plan(), &self.desired, &self.observed(), NOW)

@@ -55,8 +55,7 @@ fn healthy_in_memory_stack_has_no_changes() {
 fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
     let mut world = founded();
     lose(&mut world, "orders-1");
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(
         titles(&plan),
         [
@@ -79,8 +78,7 @@ fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
 fn template_change_replaces_in_memory_members_in_turn_with_the_leader_last() {
     let mut world = founded();
     world.desired = settle(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let removed = titles(&plan).into_iter().filter_map(|title| title.strip_prefix("remove "));
     let removed: Vec<&str> = removed.map(|rest| &rest[..8]).collect();
     assert_eq!(removed, ["orders-2", "orders-1", "orders-0"]);
@@ -94,8 +92,7 @@ fn interrupted_replacement_of_an_in_memory_member_resumes_by_adding_a_learner() 
     let mut world = founded();
     world.listed().remove(1);
     lose(&mut world, "orders-1");
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[0], "add orders-1 as a learner (only orders-1 may join)");
 }
 
@@ -159,8 +156,7 @@ fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
 fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
     let mut world = founded();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let lost: Vec<String> = plan.needs().data_loss.into_iter().collect();
     assert_eq!(lost, ["orders-0", "orders-1", "orders-2"]);
     assert!(titles(&plan).contains(&"save a snapshot and verify it"), "{:?}", titles(&plan));

@@ -263,8 +263,7 @@ fn mixed_minor_versions_block_a_scale_down() {
 fn scale_down_removes_a_dead_member_before_healthy_ones() {
     let mut world = World::of(5, THREE);
     world.reading().statuses.insert("orders-3".into(), Err("timed out".into()));
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(
         titles(&plan)[1..],
         [
@@ -364,8 +363,7 @@ fn corrupt_member_is_removed_before_other_live_voters() {
     one_is_dead.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
     one_is_dead.intent.replace = ["orders-1", "orders-3"].map(str::to_owned).into();
     for (world, place, can_lose) in [(shrinks, 1, 1), (one_is_dead, 2, 0)] {
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), []);
+        let plan = world.unblocked_plan();
         assert!(titles(&plan)[place].starts_with("remove orders-3"), "{:?}", titles(&plan));
         assert_eq!(plan.can_lose, can_lose);
     }

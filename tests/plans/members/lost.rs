@@ -23,8 +23,7 @@ fn wiped_volume_blocks_the_plan_and_suggests_replace() {
     let help = world.plan().blocked[0].help.clone().unwrap_or_default();
     assert!(help.starts_with("`etcdctl-stack apply FILE --replace orders-1`"), "{help}");
     world.intent.replace.insert("orders-1".into());
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     // Two of three serve: no other can be lost until the new one votes.
     let can_lose: Vec<usize> = plan.steps.iter().filter_map(|step| Some(step.tally?.can_lose)).collect();
     assert_eq!((plan.can_lose, can_lose.first(), can_lose.last()), (0, Some(&0), Some(&1)));

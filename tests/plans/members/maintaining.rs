@@ -12,7 +12,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{NOW, World, codes, reasons, stack, titles},
+    worlds::{NOW, World, codes, stack, titles},
 };
 
 pub mod emptied_nodes;
@@ -21,8 +21,7 @@ pub mod emptied_nodes;
 fn members_are_defragmented_one_by_one_with_the_leader_last() {
     let mut world = World::founded();
     world.intent.maintain = true;
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(
         titles(&plan),
         [
@@ -49,8 +48,7 @@ fn maintain_clears_a_nospace_alarm_but_is_blocked_by_a_corrupt_alarm() {
     }
     let alarms = &mut world.reading().alarms;
     alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan).last(), Some(&"clear the NOSPACE alarm, so that etcd accepts writes again"));
     // The data of one member differs, and another copy of it helps nobody.
     world.reading().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });

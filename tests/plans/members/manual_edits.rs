@@ -64,8 +64,7 @@ fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
         world.claims().remove(lost);
         (lost..members).for_each(|gone| drop(world.reading().statuses.remove(&format!("orders-{gone}"))));
         world.intent.replace.insert(format!("orders-{lost}"));
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), []);
+        let plan = world.unblocked_plan();
         let back = (members == 5).then_some("replicas 3 -> 5: bring orders-4 back with its data");
         let remove = format!("remove orders-{lost}, so that a new member can take its place");
         let add = format!("add orders-{lost} as a learner (only orders-{lost} may join)");
@@ -156,7 +155,6 @@ fn voter_that_never_started_blocks_the_plan_until_it_is_replaced() {
     world.listed().push(unstarted);
     assert_eq!(codes(&world.plan())[0], "plan::unstarted_voter");
     world.intent.replace.insert("orders-3".into());
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(titles(&plan)[2], "remove orders-3, so that a new member can take its place");
 }

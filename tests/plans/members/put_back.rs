@@ -61,8 +61,7 @@ fn take(world: &mut World, field: &str) {
 #[test]
 fn reverting_a_template_edit_restarts_only_pods_created_from_the_edited_template() {
     let mut world = edited();
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!((titles(&plan), plan.voters.after), (vec![APPLY], 3));
     world.pods()[2].revision = Some(EDITED.into());
     assert_eq!(titles(&world.plan()), [APPLY, "restart orders-2"]);
@@ -146,8 +145,7 @@ fn removing_foreign_template_fields_only_restarts_pods_that_have_them() {
     take(&mut world, "spec.containers[name=\"etcd\"].env[name=\"GODEBUG\"]");
     assert_eq!(world.plan().restarts().len(), 3);
     take(&mut world, "metadata.annotations.a.b/note");
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert!(titles(&plan).iter().all(|title| title.starts_with("remove ")), "{:?}", titles(&plan));
     assert_eq!(plan.steps.len(), 2);
     world.pods()[1].revision = Some(EDITED.into());

@@ -13,10 +13,7 @@ use serde_json::{Value, json};
 
 use crate::{
     drafts::finished,
-    harness::{
-        told,
-        worlds::{World, reasons},
-    },
+    harness::{told, worlds::World},
 };
 
 /// The changes to each object that differs, field by field.
@@ -68,8 +65,7 @@ fn closing_the_bootstrap_config_map_to_new_members_is_shown_as_a_field_change() 
     let open = etcdctl_stack::desired::Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
     let open = etcdctl_stack::desired::window(&world.desired.stack, &world.desired.names, &open);
     world.body(&bootstrap)["data"]["initial-cluster"] = open.body["data"]["initial-cluster"].clone();
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let sealed = "sealed=https://sealed.invalid:2380";
     let field = json!(["data.initial-cluster", open.body["data"]["initial-cluster"], sealed]);
     assert_eq!(changes(&plan), [(bootstrap.to_string(), Verb::Update, vec![field])]);

@@ -176,8 +176,7 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
     {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         lock_out(&mut world, ordinals);
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), []);
+        let plan = world.unblocked_plan();
         assert!(
             matches!(titles(&plan)[..], [one] if one.contains("not answered since")),
             "{:?}",
@@ -228,8 +227,7 @@ fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_membe
     };
     assert_eq!(silenced(3).plan().restarts(), [""; 0]);
     let mut world = silenced(1);
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
     let revision = world.pods()[0].revision.replace(crate::harness::worlds::TEMPLATE.into());
     warns_of(&world.plan(), "revert the change and apply");
@@ -262,8 +260,7 @@ fn template_change_is_allowed_while_a_member_has_no_pod() {
     let mut world = World::wanting(QUOTA);
     world.pods().pop();
     world.reading().statuses.remove("orders-2");
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(titles(&plan)[1], "restart orders-2, which currently serves no requests");
 }
 
@@ -314,8 +311,7 @@ fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
 fn lagging_voter_restarts_first_if_outdated_and_otherwise_blocks_restarts() {
     let mut world = World::wanting(QUOTA);
     world.status("orders-1").raft_applied_index = 6;
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     assert_eq!(plan.restarts(), ["orders-1", "orders-2", "orders-0"]);
     let title = "restart orders-1, which is not keeping up with the leader, and wait until it has caught up";
     assert_eq!(titles(&plan)[1], title);
@@ -509,8 +505,7 @@ fn learner_is_removed_before_nospace_is_cleared_and_added_again_afterwards() {
                 .is_some_and(|help| help.contains("`etcdctl-stack apply FILE --replace orders-2`"))
         );
         world.intent.replace.insert("orders-2".into());
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), []);
+        let plan = world.unblocked_plan();
         let titles = titles(&plan);
         let at = |start: &str| titles.iter().position(|title| title.starts_with(start)).expect(start);
         assert!(

@@ -95,8 +95,7 @@ fn scale_down_frees_a_node_for_the_replacement_of_a_member() {
     world.pods()[1].node = None;
     world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let changes =
         titles(&plan).into_iter().filter(|title| title.starts_with("remove") || title.starts_with("add"));
     let changes: Vec<&str> =
@@ -198,8 +197,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
 fn scale_up_warns_about_too_few_free_volumes() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let plan = world.applicable_plan();
     let told = "too few volumes: 1 suitable free volume for 2 new members";
     assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
     world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
@@ -316,8 +314,7 @@ fn scale_down_on_two_nodes_removes_both_members_before_adding_the_replacement() 
     world.pods()[1].node = None;
     world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let at = |words: &str| titles(&plan).iter().position(|title| title.starts_with(words)).expect(words);
     assert!(at("remove orders-1") < at("remove orders-2") && at("remove orders-2") < at("add orders-1"));
 }

@@ -83,8 +83,7 @@ fn interrupted_upgrade_resumes_and_rejects_a_third_minor_version() {
     // With one new member, etcd keeps the old format.
     world.status("orders-2").storage_version = "3.6.0".to_owned();
     world.pods()[2].revision = Some("orders-7d".to_owned());
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(plan.restarts(), ["orders-1", "orders-0"]);
     assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
     want(&mut world, "3.5.35");
@@ -103,8 +102,7 @@ fn upgrade_can_be_rolled_back_if_the_last_member_fails_to_start() {
     assert!(early.iter().any(|title| title.starts_with("convert the data to the 3.6 format")), "{early:?}");
     world.reading().statuses.insert("orders-0".to_owned(), Err("nobody listens".to_owned()));
     world.pods()[0].ready = false;
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[..2], [SAVE, APPLY]);
 }
 
@@ -127,8 +125,7 @@ fn unfinished_downgrade_is_completed_or_cancelled() {
     assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
     // A learner cannot join until the downgrade ends, and the downgrade cannot end until it joins.
     world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
     assert!(titles(&plan).iter().any(|title| title.starts_with("promote orders-2")), "{:?}", titles(&plan));
     // Once it is cancelled, other members can join in the same plan.
@@ -323,8 +320,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     let plan = world.plan();
     warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
     world.intent.replace.insert("orders-1".to_owned());
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert!(titles(&plan).iter().any(|title| title.starts_with("restart orders-2")), "{:?}", titles(&plan));
 }
 
@@ -394,8 +390,7 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
     // The last member did not start with 3.5, so the data is still that of 3.4.
     unfinished_from(&mut world, "3.4.35");
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert!(!titles(&plan).iter().any(|title| title.contains("convert the data")), "{:?}", titles(&plan));
 }
 

@@ -310,8 +310,7 @@ fn secret_with_extra_keys_is_not_recreated() {
 fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
     let mut world = World::founded();
     world.delete_stateful_set();
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(
         titles(&plan),
         ["create StatefulSet/etcd-orders/orders with 3 replicas to adopt the running pods"]
@@ -335,8 +334,7 @@ fn stateful_set_deleted_with_its_pods_is_recreated_for_all_recorded_members() {
     world.delete_stateful_set();
     world.live.pods = Lookup::Found(Vec::new());
     world.members = Members::NotRunning;
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let all = "create StatefulSet/etcd-orders/orders with 5 replicas: bring orders-0, orders-1, orders-2, orders-3, \
                orders-4 back with their data";
     assert_eq!(titles(&plan).last(), Some(&all));
@@ -403,8 +401,7 @@ fn full_volumes_are_expanded_even_without_a_quorum() {
         world.reading().statuses.insert(format!("orders-{ordinal}"), Err("connection refused".into()));
     }
     world.reading().linearizable = false;
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan).iter().filter(|title| title.starts_with("grow")).count(), 2, "{plan:?}");
 }
 

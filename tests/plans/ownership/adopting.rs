@@ -78,8 +78,7 @@ fn error_about_a_foreign_object_names_its_creator_and_the_adopt_flag() {
 fn adoption_takes_ownership_of_an_object_before_applying_it() {
     let (mut world, key) = by_helm(|world| world.desired.names.peer_service());
     adopt(&mut world, "Service/orders-peer");
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", reasons(&plan));
+    let plan = world.applicable_plan();
     assert_eq!(titles(&plan), [format!("adopt {key} from helm"), format!("apply {key}")]);
     let change = &plan.changes[0];
     assert_eq!((change.verb, change.adopting.len()), (Verb::Adopt, 1));
@@ -308,8 +307,7 @@ fn client_service_is_adopted_only_after_the_new_cluster_has_finished_bootstrappi
     world.store(service.clone());
     helms(&mut world, &service.key);
     adopt(&mut world, "Service/orders");
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", reasons(&plan));
+    let plan = world.applicable_plan();
     let place = |title: &str| titles(&plan).iter().position(|one| one.starts_with(title));
     let sealed = place("seal").expect("a seal");
     assert_eq!(place(&format!("adopt {}", service.key)), Some(sealed + 1), "{:#?}", titles(&plan));

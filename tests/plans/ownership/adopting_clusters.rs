@@ -107,8 +107,7 @@ fn hook(needs: Option<Needs>) -> StopHook {
 fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     let mut world = theirs();
     world.live.former = helm(&[]);
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     let first = [
         "save a snapshot and verify it",
         "record cluster c1: from now on, it belongs to this stack",
@@ -432,8 +431,7 @@ fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
             crate::members::upgrading::run(&mut world, member, runs);
         }
         world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), []);
+        let plan = world.unblocked_plan();
         let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
         // The pods are still those of the chart.

@@ -100,8 +100,7 @@ fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
     }
     (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
     assert_eq!(titles(&plan).last(), Some(&"register a single peer URL, with TLS, for each member"));
 }

@@ -74,8 +74,7 @@ fn take_flag_resolves_a_conflict_only_if_field_and_manager_match() {
     let mut world = World::founded();
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", reasons(&plan));
+    let plan = world.applicable_plan();
     let conflict = Conflict { field: "spec.minAvailable".into(), manager: "kubectl-edit".into() };
     assert_eq!(taken(&plan), [format!("PodDisruptionBudget/etcd-orders/orders: {:?}", [conflict])]);
     assert_eq!(plan.changes[0].fields[0].path, "spec.minAvailable");
@@ -188,8 +187,7 @@ fn taking_the_container_args_removes_a_flag_added_by_another_manager() {
     let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
     world.answers.insert(key, Proposal::Conflict { conflicts, forced });
     world.intent.take.insert(format!("StatefulSet/orders:{field}@helm").parse().expect("a field"));
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
+    let plan = world.unblocked_plan();
     assert_eq!(plan.changes[0].fields[0].source, Source::Other);
     assert_eq!(taken(&plan).len(), 1, "{:?}", plan.steps);
 }

@@ -36,8 +36,7 @@ fn taking_a_foreign_env_var_removes_it_before_members_restart() {
     adds_env(&mut world, "ETCD_LOG_LEVEL", "(not shown)");
     world.takes_template_up("orders-7d");
     take(&mut world, &named(ENV, "kubectl-edit"));
-    let plan = world.plan();
-    assert!(plan.is_applicable(), "{:?}", reasons(&plan));
+    let plan = world.applicable_plan();
     assert_eq!(
         titles(&plan),
         [

@@ -58,8 +58,7 @@ fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warni
         for key in [&claim, &journal] {
             written_down(&mut world, key);
         }
-        let plan = world.plan();
-        assert!(plan.is_applicable(), "{:?}", plan.blocked);
+        let plan = world.applicable_plan();
         assert!(plan.changes.iter().all(|change| change.key != journal), "{end:?}");
         if end != Some(Ending::Release) {
             assert!(!touched(&plan, "data-orders-0"), "{end:?}: {:?}", titles(&plan));
