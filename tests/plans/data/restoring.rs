@@ -13,7 +13,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     faults::losing,
-    records::{run, snapshot},
+    records::{run, snapshot, snapshot_at},
     warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
@@ -75,12 +75,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
 fn restore_plan_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
     let digest = |path: &str, sha256: &str| {
         let mut world = World::founded();
-        world.intent.restore = Some(Restore::Snapshot {
-            path: path.into(),
-            sha256: sha256.into(),
-            bytes: 9,
-            contents: Default::default(),
-        });
+        world.intent.restore = snapshot_at(path, sha256, 9);
         world.plan().into_draft().digest
     };
     assert_eq!(digest("/a/one.db", "5a"), digest("/b/one.db", "5a"));
@@ -202,20 +197,10 @@ fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
 #[test]
 fn restore_is_blocked_if_the_snapshot_is_too_large() {
     let mut world = World::founded();
-    world.intent.restore = Some(Restore::Snapshot {
-        path: "large.db".into(),
-        sha256: "5a".into(),
-        bytes: 9 << 30,
-        contents: Default::default(),
-    });
+    world.intent.restore = snapshot_at("large.db", "5a", 9 << 30);
     assert_eq!(codes(&world.plan()), ["plan::no_room"]);
     for mut world in [World::founded(), World::with_namespace()] {
-        world.intent.restore = Some(Restore::Snapshot {
-            path: "a.db".into(),
-            sha256: "5a".into(),
-            bytes: 5 << 30,
-            contents: Default::default(),
-        });
+        world.intent.restore = snapshot_at("a.db", "5a", 5 << 30);
         assert!(reasons(&world.plan())[0].1.contains("leaves no room for writes"));
     }
     let mut world = restored();

@@ -19,12 +19,12 @@ pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
 }
 
 pub fn snapshot() -> Option<Restore> {
-    Some(Restore::Snapshot {
-        path: "/backups/monday.db".into(),
-        sha256: "5a".repeat(32),
-        bytes: 1 << 20,
-        contents: Default::default(),
-    })
+    snapshot_at("/backups/monday.db", &"5a".repeat(32), 1 << 20)
+}
+
+/// A request to restore the snapshot at this path.
+pub fn snapshot_at(path: &str, sha256: &str, bytes: u64) -> Option<Restore> {
+    Some(Restore::Snapshot { path: path.into(), sha256: sha256.into(), bytes, contents: Default::default() })
 }
 
 pub fn saved() -> Option<Snapshot> {

@@ -363,13 +363,7 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
         key_matches: true,
         signed_by: Some(format!("key of {signer}")),
     };
-    let trusts = authority.as_ref().map(|_| Authority {
-        name: signer.to_string(),
-        sha256: format!("sha256 of {signer}"),
-        key_sha256: format!("key of {signer}"),
-        not_before: days(-100),
-        not_after: days(3550),
-    });
+    let trusts = authority.as_ref().map(|signer| self::authority(&signer.to_string()));
     let keys = match request.usage {
         Usage::Authority => vec!["tls.crt", "tls.key"],
         Usage::ServerAndClient | Usage::Client | Usage::Server => vec!["ca.crt", "tls.crt", "tls.key"],
@@ -379,6 +373,17 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
         certificate: Some(Ok(facts)),
         trusts: trusts.into_iter().collect(),
         next: None,
+    }
+}
+
+/// An authority that was created a hundred days ago, for ten years.
+pub fn authority(name: &str) -> Authority {
+    Authority {
+        name: name.to_owned(),
+        sha256: format!("sha256 of {name}"),
+        key_sha256: format!("key of {name}"),
+        not_before: days(-100),
+        not_after: days(3550),
     }
 }
 
@@ -435,6 +440,12 @@ pub fn voter(desired: &Desired, ordinal: usize) -> Member {
         client_urls: vec![format!("https://{}:2379", desired.names.host(ordinal))],
         role: Role::Voter,
     }
+}
+
+/// A member that somebody added by hand, and that has not started.
+pub fn stranger(role: Role) -> Member {
+    let peer_urls = vec!["https://10.0.0.9:2380".into()];
+    Member { id: Id(0xbad), name: String::new(), peer_urls, client_urls: Vec::new(), role }
 }
 
 /// This many voters, the first of which leads.

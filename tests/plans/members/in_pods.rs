@@ -210,6 +210,13 @@ fn storage_kind_cannot_change_after_the_stateful_set_is_deleted() {
     assert!(codes(&world.plan()).contains(&"plan::immutable"));
 }
 
+/// The cluster has a snapshot `a.db` of this revision.
+fn has_snapshot(world: &mut World, revision: i64) {
+    let cluster_id = world.journal().cluster_id.expect("one");
+    let snapshot = KnownSnapshot { path: "a.db".into(), cluster_id, revision, saved_at: NOW, bytes: 9 };
+    world.live.snapshots.found.push(snapshot);
+}
+
 #[test]
 fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit() {
     let survivor = |change: Change| {
@@ -229,16 +236,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
         world.live.evidence.entry("orders-1".into()).or_default().log = Some(Vec::new());
     });
     assert!(hangs.contains("orders-1 does not answer, and its pod may have newer data"), "{hangs}");
-    let is_behind = survivor(&|world| {
-        let (path, cluster_id) = ("a.db".into(), world.journal().cluster_id.expect("one"));
-        world.live.snapshots.found.push(KnownSnapshot {
-            path,
-            cluster_id,
-            revision: 1 << 40,
-            saved_at: NOW,
-            bytes: 9,
-        });
-    });
+    let is_behind = survivor(&|world| has_snapshot(world, 1 << 40));
     assert!(is_behind.contains("a snapshot is newer"), "{is_behind}");
     let is_large = survivor(&|world| world.status("orders-0").db_size_in_use = 300 << 20);
     assert!(is_large.contains("may not fit"), "{is_large}");
@@ -258,14 +256,7 @@ fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
         advice(&world)
     );
 
-    let (path, cluster_id) = ("a.db".into(), world.journal().cluster_id.expect("one"));
-    world.live.snapshots.found.push(KnownSnapshot {
-        path,
-        cluster_id,
-        revision: 1 << 20,
-        saved_at: NOW,
-        bytes: 9,
-    });
+    has_snapshot(&mut world, 1 << 20);
     world.live.snapshots.unread = None;
     assert!(
         advice(&world).contains(r#"Apply { flags: ["--restore a.db", "--allow-data-loss orders-0""#),

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{CLUSTER, World, codes, node, reasons, titles, voter};
+use crate::harness::worlds::{CLUSTER, World, codes, node, reasons, stranger, titles, voter};
 
 /// `kubectl scale` as the API server remembers it.
 fn scaled_by_hand(world: &mut World, replicas: usize) {
@@ -107,13 +107,7 @@ fn foreign_edit_of_initial_cluster_blocks_a_scale_up_without_the_take_flag() {
 #[test]
 fn unknown_learner_can_be_removed_from_a_single_member_cluster() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
-    world.listed().push(Member {
-        id: Id(0xbad),
-        name: String::new(),
-        peer_urls: vec!["https://10.0.0.9:2380".into()],
-        client_urls: Vec::new(),
-        role: Role::Learner,
-    });
+    world.listed().push(stranger(Role::Learner));
     world.intent.remove.insert(Id(0xbad));
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
 }
@@ -121,14 +115,7 @@ fn unknown_learner_can_be_removed_from_a_single_member_cluster() {
 #[test]
 fn unknown_member_is_removed_by_id_unless_it_is_the_leader() {
     let mut world = World::founded();
-    let stranger = Member {
-        id: Id(0xbad),
-        name: String::new(),
-        peer_urls: vec!["https://10.0.0.9:2380".into()],
-        client_urls: Vec::new(),
-        role: Role::Voter,
-    };
-    world.listed().push(stranger);
+    world.listed().push(stranger(Role::Voter));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::foreign_member"]);
     assert_eq!(plan.blocked[0].help.as_deref(), Some("`etcdctl-stack apply FILE --remove bad` removes it"));

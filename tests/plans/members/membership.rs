@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{CLUSTER, Change, World, claim, reasons, stops, titles, voter},
+    worlds::{CLUSTER, Change, World, claim, reasons, stops, stranger, titles, voter},
 };
 
 const FIVE: &str = "[cluster]\nmembers = 5\n";
@@ -119,14 +119,7 @@ fn manually_removing_a_middle_member_is_reported_only_as_a_gap_in_the_ordinals()
 #[test]
 fn member_with_an_unknown_peer_url_blocks_the_plan() {
     let mut world = World::founded();
-    let stranger = Member {
-        id: Id(0xbad),
-        name: "backup".into(),
-        peer_urls: vec!["https://10.0.0.9:2380".into()],
-        client_urls: Vec::new(),
-        role: Role::Learner,
-    };
-    world.listed().push(stranger);
+    world.listed().push(Member { name: "backup".into(), ..stranger(Role::Learner) });
     stops(
         &world,
         "plan::foreign_member",

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     clients::etcd,
-    plan::{Action, Restore, Verb, settle},
+    plan::{Action, Verb, settle},
     value::{
         access::Auth,
         member::{Alarm, Id, Role},
@@ -16,6 +16,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    records::snapshot_at,
     warnings::WarningTexts,
     worlds::{World, codes, reasons, stack, titles, uid},
 };
@@ -339,12 +340,7 @@ fn adopting_members_without_volumes_is_blocked_by_existing_pvcs_or_etcd_3_3() {
 fn restore_and_destroy_are_blocked_while_an_adopted_pod_has_no_pvc() {
     let mut world = World::applied(INHERITED);
     world.pods()[2].mounts_no_claim = true;
-    world.intent.restore = Some(Restore::Snapshot {
-        path: "a.db".into(),
-        sha256: "5a".into(),
-        bytes: 1,
-        contents: Default::default(),
-    });
+    world.intent.restore = snapshot_at("a.db", "5a", 1);
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
     (world.intent.restore, world.intent.end) = (None, Some(Ending::Destroy));
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));

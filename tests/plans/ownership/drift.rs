@@ -2,16 +2,13 @@
 
 use etcdctl_stack::{
     plan::{Drift, SetBy, drift},
-    value::{
-        member::{Id, Member, Role},
-        object::Object,
-    },
+    value::{member::Role, object::Object},
     world::observed::{Conflict, Lookup, Members, Proposal},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::harness::worlds::World;
+use crate::harness::worlds::{World, stranger};
 
 /// 2026-09-21T14:13:20Z and a half.
 const SINCE: Timestamp = Timestamp::constant(1_790_000_000, 500_000_000);
@@ -106,13 +103,7 @@ fn drift_reports_deleted_objects_and_added_or_removed_members() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);
-    let stranger = Member {
-        id: Id(0xbad),
-        name: String::new(),
-        peer_urls: vec!["https://10.0.0.9:2380".into()],
-        client_urls: Vec::new(),
-        role: Role::Learner,
-    };
+    let stranger = stranger(Role::Learner);
     world.listed().push(stranger.clone());
     world.listed().retain(|member| member.name != "orders-1");
     let drift = told(&world);

@@ -14,7 +14,7 @@ use etcdctl_stack::{
 use crate::{
     harness::{
         warnings::{WarningTexts, warns_of},
-        worlds::{World, codes, days, stack, titles},
+        worlds::{self, World, codes, days, stack, titles},
     },
     trust::certificates::ending,
 };
@@ -26,13 +26,7 @@ fn key(name: &str) -> ObjectKey {
 }
 
 fn authority(name: &str) -> Authority {
-    Authority {
-        name: name.to_owned(),
-        sha256: format!("sha256 of {name}"),
-        key_sha256: format!("key of {name}"),
-        not_before: days(-100),
-        not_after: days(1000),
-    }
+    Authority { not_after: days(1000), ..worlds::authority(name) }
 }
 
 fn provided(world: &World, authorities: &[&str]) -> SecretFacts {

@@ -12,23 +12,13 @@ use etcdctl_stack::{
 
 use crate::harness::{
     warnings::{WarningTexts, warns_of},
-    worlds::{World, codes, days, stack, titles},
+    worlds::{World, authority, codes, days, stack, titles},
 };
 
 /// The authorities of a side: the old one and the next one.
 fn old(world: &World, side: Side) -> Authority {
     let key = world.desired.names.authority(side);
     authority(&key.to_string())
-}
-
-fn authority(name: &str) -> Authority {
-    Authority {
-        name: name.to_owned(),
-        sha256: format!("sha256 of {name}"),
-        key_sha256: format!("key of {name}"),
-        not_before: days(-100),
-        not_after: days(3550),
-    }
 }
 
 fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
