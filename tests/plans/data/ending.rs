@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
     value::object::{Kind, Named, ObjectKey},
     world::observed::{
-        Inventory, Journal, Lookup, Members, Neighbours,
+        Claim, Inventory, Journal, Lookup, Members, Neighbours,
         journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
     },
 };
@@ -118,12 +118,8 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
 #[test]
 fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
-    world.claims().push(etcdctl_stack::world::observed::Claim {
-        name: "data-orders-7".into(),
-        uid: "other".into(),
-        ..other
-    });
+    let other = Claim { cluster_id: None, ..world.claims()[0].clone() };
+    world.claims().push(Claim { name: "data-orders-7".into(), uid: "other".into(), ..other });
     let plan = world.plan();
     assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
     let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member::{Member, Role},
     },
     world::observed::{
-        Intended, Members, Trouble,
+        Intended, Members,
         journal::{Restored, Run, Snapshot, Source},
     },
 };
@@ -17,7 +17,7 @@ use etcdctl_stack::{
 use crate::{
     data::restoring::{needs, restored},
     harness::{
-        faults::losing,
+        faults::{losing, waiting},
         records::{run, snapshot},
         warnings::{WarningTexts, warns_of},
         worlds::{NOW, World, codes, titles, voter},
@@ -168,12 +168,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
         .enumerate()
         {
             let pod = &mut world.pods()[ordinal];
-            pod.trouble = Some(Trouble {
-                reason: "Unschedulable".into(),
-                message: message.into(),
-                last_words: None,
-                exit_code: None,
-            });
+            pod.trouble = waiting("Unschedulable", message);
             let name = pod.name.clone();
             world.reading().statuses.insert(name, Err("no pod".into()));
         }

@@ -9,11 +9,12 @@ pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     let name = world.desired.names.member(ordinal);
     world.reading().statuses.insert(name, Err("connection refused".into()));
     let pod = &mut world.pods()[ordinal];
-    let mut trouble: Trouble = serde_json::from_value(serde_json::json!({
-        "reason": "CrashLoopBackOff", "message": "back-off 20s", "last_words": null, "exit_code": 1,
-    }))
-    .expect("a trouble");
-    trouble.last_words = Some(words.to_owned());
+    let trouble = Trouble {
+        reason: "CrashLoopBackOff".into(),
+        message: "back-off 20s".into(),
+        last_words: Some(words.to_owned()),
+        exit_code: Some(1),
+    };
     (pod.ready, pod.trouble) = (false, Some(trouble));
 }
 
@@ -26,4 +27,9 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
         world.reading().statuses.insert(member, Err("connection refused".into()));
     }
     world.reading().linearizable = false;
+}
+
+/// The trouble of a pod whose process has never run.
+pub fn waiting(reason: &str, message: &str) -> Option<Trouble> {
+    Some(Trouble { reason: reason.into(), message: message.into(), last_words: None, exit_code: None })
 }

@@ -15,6 +15,7 @@ use jiff::SignedDuration;
 use serde_json::json;
 
 use crate::harness::{
+    faults::waiting,
     records::run,
     warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, reasons, titles},
@@ -275,8 +276,7 @@ fn unschedulable() -> World {
         silent(&mut world, ordinal, 600);
         let message = "2 node(s) didn't match PersistentVolume's node affinity".to_owned();
         let pod = &mut world.pods()[ordinal];
-        pod.trouble =
-            Some(Trouble { reason: "Unschedulable".into(), message, last_words: None, exit_code: None });
+        pod.trouble = waiting("Unschedulable", &message);
         pod.phase = "Pending".into();
         pod.node = None;
     }

@@ -7,7 +7,7 @@ use etcdctl_stack::{
         certificate::Side,
         member::{Alarm, Id, Role},
     },
-    world::observed::{Lookup, Members},
+    world::observed::{Lookup, Members, Trouble},
 };
 
 use crate::harness::{
@@ -164,13 +164,9 @@ fn dead_member_is_removed_before_the_other_members_are_defragmented() {
     let mut world = World::founded();
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
-    let (reason, message) = ("Error".into(), String::new());
-    world.pods()[1].trouble = Some(etcdctl_stack::world::observed::Trouble {
-        reason,
-        message,
-        last_words: None,
-        exit_code: Some(1),
-    });
+    let trouble =
+        Trouble { reason: "Error".into(), message: String::new(), last_words: None, exit_code: Some(1) };
+    world.pods()[1].trouble = Some(trouble);
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);
     let at = |word: &str| titles(&plan).iter().position(|title| title.contains(word)).expect(word);

@@ -4,11 +4,12 @@
 use etcdctl_stack::{
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
     value::member::{Alarm, Role::Learner},
-    world::observed::{Lookup, Members, Trouble},
+    world::observed::{Lookup, Members},
 };
 use serde_json::json;
 
 use crate::harness::{
+    faults::waiting,
     warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
@@ -296,12 +297,7 @@ fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     let mut world = World::founded();
     world.intent.restart = true;
     world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
-    world.pods()[2].trouble = Some(Trouble {
-        reason: "ImagePullBackOff".into(),
-        message: "no such image".into(),
-        last_words: None,
-        exit_code: None,
-    });
+    world.pods()[2].trouble = waiting("ImagePullBackOff", "no such image");
     let help = world.plan().blocked[0].help.clone().expect("a way out");
     assert!(help.contains("orders-2: its image cannot be pulled") && !help.contains("--replace"), "{help}");
     assert!(help.contains("correct or revert it"), "{help}");

@@ -2,13 +2,14 @@
 
 use etcdctl_stack::{
     plan::{Outcome, Remedy, remedy},
-    world::observed::{Lookup, Trouble},
+    world::observed::{Lookup, Volume},
 };
 use serde_json::json;
 
 use super::room::{label, volume};
 use crate::harness::{
     edits::{edits_pod, sets},
+    faults::waiting,
     worlds::{NOW, World, node, reasons, stack},
 };
 
@@ -26,10 +27,7 @@ fn spreading_out() -> World {
 #[test]
 fn new_anti_affinity_blocks_a_restart_if_the_volumes_share_a_node() {
     let mut world = spreading_out();
-    let on_first_node = |number| etcdctl_stack::world::observed::Volume {
-        nodes: volume(1, false).nodes,
-        ..volume(number, false)
-    };
+    let on_first_node = |number| Volume { nodes: volume(1, false).nodes, ..volume(number, false) };
     world.live.volumes = Lookup::Found((1..=3).map(on_first_node).collect());
     let reason =
         "no node could run orders-2 again: 1 ruled out by pod anti-affinity; 2 without access to its volume";
@@ -82,9 +80,8 @@ fn member_that_a_foreign_node_selector_keeps_pending_gets_the_flag_as_advice() {
     let mut world = with_foreign_selector();
     world.reading().statuses.insert("orders-2".into(), Err("its pod is Pending".into()));
     let pod = &mut world.pods()[2];
-    let message = "3 node(s) didn't match Pod's node affinity/selector".into();
-    pod.trouble =
-        Some(Trouble { reason: "Unschedulable".into(), message, last_words: None, exit_code: None });
+    let message = "3 node(s) didn't match Pod's node affinity/selector";
+    pod.trouble = waiting("Unschedulable", message);
     pod.ready = false;
     pod.node = None;
     pod.revision = Some("orders-7d".into());
