@@ -49,6 +49,11 @@ impl Fleet {
         self.write(&format!("stacks/{path}.toml"), &text);
     }
 
+    /// Writes a valid saved plan to this file.
+    fn saved_plan(&self, file: &str) {
+        self.write(file, include_str!("../fixtures/saved/1.4.json"));
+    }
+
     fn git(&self, arguments: &[&str]) {
         let mut git = Command::new("git");
         git.args(["-c", "user.name=test", "-c", "user.email=test@example.com"]).args(arguments);
@@ -321,8 +326,7 @@ fn missing_recordings_folder_is_not_treated_as_a_recording_file() {
 fn invalid_canary_stack_file_holds_back_the_other_stacks() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\nmistake = true\n");
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json");
-    fs::copy(recording, fleet.path().join("other.json")).expect("copied");
+    fleet.saved_plan("other.json");
     let line = "apply stacks/eu other.json --auto-approve";
     fleet.says(line, 1, "Held back 1 stack, because `orders` could not be planned.");
     assert!(!fleet.run(&format!("{line} --keep-going")).1.contains("Held back"));
@@ -334,11 +338,7 @@ fn invalid_file_holds_back_other_stacks_only_if_it_may_set_a_wave() {
     fleet.says("plan stacks -R --out plans", 1, "2 with errors");
     let (_, said) = fleet.run("apply plans -R");
     assert_eq!(said.matches("contains no plan").count(), 2, "{said}");
-    fs::copy(
-        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
-        fleet.path().join("other.json"),
-    )
-    .expect("copied");
+    fleet.saved_plan("other.json");
     for (rest, holds) in
         [("annotations = { sync-wave = 1 }\n", false), ("wav = 1\n", true), ("[x\nwave = 1\n", true)]
     {
@@ -354,11 +354,7 @@ fn invalid_file_holds_back_other_stacks_only_if_it_may_set_a_wave() {
 #[test]
 fn empty_or_unreadable_file_holds_back_other_stacks_because_it_may_be_a_canary() {
     let fleet = Fleet::new();
-    fs::copy(
-        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
-        fleet.path().join("other.json"),
-    )
-    .expect("copied");
+    fleet.saved_plan("other.json");
     for (file, bytes) in [("a.toml", &b"\xff\xfe\xfd"[..]), ("a.toml", b""), ("a.json", b"{ \"format_ver")] {
         fs::write(fleet.path().join(file), bytes).expect("written");
         fleet.says(&format!("apply {file} other.json --auto-approve"), 1, "Held back 1 stack");
@@ -370,11 +366,7 @@ fn empty_or_unreadable_file_holds_back_other_stacks_because_it_may_be_a_canary()
 fn keep_going_flag_is_suggested_when_stacks_are_held_back() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\n");
-    fs::copy(
-        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
-        fleet.path().join("other.json"),
-    )
-    .expect("copied");
+    fleet.saved_plan("other.json");
     let line = "apply stacks/eu other.json --auto-approve --soak 1m";
     fleet.says(line, 1, "an outage), pass --keep-going instead of --soak");
 }
