@@ -18,6 +18,7 @@ use proptest::{
 
 use crate::{
     drive::{Goal, founded, stack, stride},
+    operations::replacing,
     simulator::{Fault, Simulator},
 };
 
@@ -146,10 +147,6 @@ fn votes(world: &Simulator, ordinal: usize) -> bool {
     let log = state.furthest().unwrap_or_default();
     log.voters()
         .any(|voter| voter.ordinal == Some(ordinal) && state.is_up(voter) && !state.cut.contains(&ordinal))
-}
-
-fn replacing(ordinal: usize) -> Intent {
-    Intent { replace: BTreeSet::from([format!("orders-{ordinal}")]), ..Intent::default() }
 }
 
 fn die_at(world: &Simulator, intent: &Intent, call: usize) {

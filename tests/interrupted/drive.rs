@@ -18,12 +18,16 @@ pub fn stack(members: usize, more: &str) -> Desired {
     desired(&parse_and_check("orders.toml", &text).expect("a good file").stack)
 }
 
+/// The goal of running this many members, and nothing else.
+pub fn goal(members: usize) -> Goal {
+    Goal { members, ..Goal::default() }
+}
+
 /// A cluster with this many members, bootstrapped and idle.
 #[track_caller]
 pub fn founded(members: usize) -> Simulator {
     let world = Simulator::new(stack(members, ""));
-    let goal = Goal { members, ..Goal::default() };
-    goal.reached_from(&world).unwrap_or_else(|why| panic!("founding {members}: {why}"));
+    goal(members).reached_from(&world).unwrap_or_else(|why| panic!("founding {members}: {why}"));
     world
 }
 

@@ -1,13 +1,9 @@
 //! Tests bootstrapping a new cluster, with faults injected at one or two of the calls.
 
 use crate::{
-    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, stride},
+    drive::{fault_stride, goal, interrupted, nothing_wrong, stack, stride},
     simulator::{Ended, Fault, Simulator},
 };
-
-fn goal(members: usize) -> Goal {
-    Goal { members, ..Goal::default() }
-}
 
 fn simulator(members: usize) -> Simulator {
     Simulator::new(stack(members, ""))

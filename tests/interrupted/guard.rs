@@ -22,7 +22,7 @@ use futures::FutureExt;
 use jiff::SignedDuration;
 use serde_json::json;
 
-use crate::{drive::Goal, simulator::Simulator};
+use crate::{drive::goal, simulator::Simulator};
 
 mod all_pods;
 mod chaos;
@@ -54,10 +54,6 @@ fn guarded(sections: &str, guard: &str) -> Simulator {
     goal(world.desired.stack.members.into()).reached_from(&world).expect("a cluster");
     world.begin();
     world
-}
-
-fn goal(members: usize) -> Goal {
-    Goal { members, ..Goal::default() }
 }
 
 fn journal(world: &Simulator) -> Journal {
@@ -181,6 +177,12 @@ impl Guard {
         assert_eq!(world.calls(), 0, "{}", self.story(world));
         self.says(reason, words);
     }
+}
+
+/// Checks that a guard that watches for so many minutes changes nothing, and gives this reason for not repairing.
+#[track_caller]
+fn repair_stays_blocked(world: &Simulator, minutes: i64, words: &str) {
+    Guard::default().watches(world, minutes).has_only_reported(world, Reason::RepairBlocked, words);
 }
 
 /// For each moment of the guard's work on this world: the world and the guard after the round in which

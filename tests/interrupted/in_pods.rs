@@ -4,15 +4,11 @@
 use etcdctl_stack::plan::Intent;
 
 use crate::{
-    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, titles},
+    drive::{Goal, fault_stride, goal, interrupted, nothing_wrong, stack, titles},
     simulator::{Fault, Simulator},
 };
 
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
-
-fn goal(members: usize) -> Goal {
-    Goal { members, ..Goal::default() }
-}
 
 pub fn founded(members: usize) -> Simulator {
     let world = Simulator::new(stack(members, MEMORY));

@@ -1,10 +1,10 @@
 //! Tests the guard when all pods of an in-memory stack are deleted at once. The data is lost, and the guard
 //! must not hide the loss by letting an empty cluster form.
 
-use etcdctl_stack::{engine::guard::Ended, plan::guard::Reason};
+use etcdctl_stack::engine::guard::Ended;
 use jiff::SignedDuration;
 
-use super::{Guard, MEMORY, at_every_moment, guarded, journal};
+use super::{MEMORY, at_every_moment, guarded, journal, repair_stays_blocked};
 use crate::{
     drive::nothing_wrong,
     in_pods::{is_over, lose_all_pods},
@@ -16,11 +16,7 @@ const ALL: &str = "sizes = [3, 5]\nrepairs = [\"lost-pod\"]";
 fn guard_only_reports_the_loss_of_all_in_memory_pods() {
     let world = guarded(MEMORY, ALL);
     lose_all_pods(&world);
-    Guard::default().watches(&world, 20).has_only_reported(
-        &world,
-        Reason::RepairBlocked,
-        "no member answers",
-    );
+    repair_stays_blocked(&world, 20, "no member answers");
     is_over(&world).unwrap();
 }
 

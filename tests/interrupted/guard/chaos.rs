@@ -9,7 +9,9 @@ use etcdctl_stack::{
 use jiff::SignedDuration;
 use serde_json::json;
 
-use super::{FIVE, Guard, MEMORY, delete_node, goal, guarded, journal, later, proofs, stack};
+use super::{
+    FIVE, Guard, MEMORY, delete_node, goal, guarded, journal, later, proofs, repair_stays_blocked, stack,
+};
 use crate::{
     ailments::Damage,
     incidents::{Incident, Part},
@@ -88,7 +90,7 @@ fn guard_only_reports_an_unresponsive_member_without_proof_of_data_loss() {
         for harm in harms {
             let world = healthy.clone();
             harm(&world);
-            Guard::default().watches(&world, 20).has_only_reported(&world, Reason::RepairBlocked, UNPROVEN);
+            repair_stays_blocked(&world, 20, UNPROVEN);
         }
     }
 }
@@ -97,11 +99,7 @@ fn guard_only_reports_an_unresponsive_member_without_proof_of_data_loss() {
 fn guard_does_not_re_add_a_manually_removed_member() {
     let world = guarded("", ALL);
     Incident::Removed(1).befalls(&world);
-    Guard::default().watches(&world, 20).has_only_reported(
-        &world,
-        Reason::RepairBlocked,
-        "not in etcd's member list",
-    );
+    repair_stays_blocked(&world, 20, "not in etcd's member list");
 }
 
 #[test]
@@ -118,11 +116,7 @@ fn guard_lets_a_killed_process_restart_without_intervening() {
 fn guard_only_reports_a_corrupt_member() {
     let world = guarded("", ALL);
     Incident::Corrupt(1).befalls(&world);
-    Guard::default().watches(&world, 10).has_only_reported(
-        &world,
-        Reason::RepairBlocked,
-        "resolved manually",
-    );
+    repair_stays_blocked(&world, 10, "resolved manually");
 }
 
 #[test]
@@ -217,11 +211,7 @@ fn guard_replaces_no_member_without_a_quorum() {
         volumes.wipe(ordinal);
     }
     for world in [pods, volumes] {
-        Guard::default().watches(&world, 15).has_only_reported(
-            &world,
-            Reason::RepairBlocked,
-            "there is no quorum",
-        );
+        repair_stays_blocked(&world, 15, "there is no quorum");
     }
 }
 
@@ -230,11 +220,7 @@ fn guard_deletes_no_pvc_while_another_voter_is_down() {
     let world = guarded(FIVE, ALL);
     world.wipe(1);
     world.hold(3);
-    Guard::default().watches(&world, 15).has_only_reported(
-        &world,
-        Reason::RepairBlocked,
-        "orders-3 is not healthy",
-    );
+    repair_stays_blocked(&world, 15, "orders-3 is not healthy");
 }
 
 #[test]
@@ -398,11 +384,7 @@ fn guard_only_reports_a_full_database_while_a_member_is_down() {
     let world = guarded("", ALL);
     Incident::Bloated.befalls(&world);
     world.hold(1);
-    Guard::default().watches(&world, 15).has_only_reported(
-        &world,
-        Reason::RepairBlocked,
-        "orders-1 is not healthy",
-    );
+    repair_stays_blocked(&world, 15, "orders-1 is not healthy");
 }
 
 #[test]
