@@ -17,91 +17,65 @@ use serde_json::{Value, json};
 
 use crate::harness::kubernetes::{Ended, Place};
 
-/// A field that somebody may set, and values for it.
-struct Field {
+/// An object of the stack.
+struct Subject {
     kind: &'static str,
     api: &'static str,
     /// What follows the stack's name.
     suffix: &'static str,
+}
+
+const SERVICE: Subject = Subject { kind: "Service", api: "v1", suffix: "" };
+const PEER_SERVICE: Subject = Subject { kind: "Service", api: "v1", suffix: "-peer" };
+const BUDGET: Subject = Subject { kind: "PodDisruptionBudget", api: "policy/v1", suffix: "" };
+const STATEFUL_SET: Subject = Subject { kind: "StatefulSet", api: "apps/v1", suffix: "" };
+const BOOTSTRAP: Subject = Subject { kind: "ConfigMap", api: "v1", suffix: "-bootstrap" };
+const SERVER_SECRET: Subject = Subject { kind: "Secret", api: "v1", suffix: "-server" };
+
+/// A field that somebody may set, and values for it.
+struct Field {
+    of: Subject,
     path: &'static [&'static str],
     values: [fn() -> Value; 2],
 }
 
 const FIELDS: [Field; 11] = [
+    Field { of: SERVICE, path: &["metadata", "labels", "team"], values: [|| json!("db"), || json!("web")] },
     Field {
-        kind: "Service",
-        api: "v1",
-        suffix: "",
-        path: &["metadata", "labels", "team"],
-        values: [|| json!("db"), || json!("web")],
-    },
-    Field {
-        kind: "Service",
-        api: "v1",
-        suffix: "",
+        of: SERVICE,
         path: &["metadata", "labels", "app.kubernetes.io/name"],
         values: [|| json!("etcd"), || json!("database")],
     },
     Field {
-        kind: "Service",
-        api: "v1",
-        suffix: "",
+        of: SERVICE,
         path: &["spec", "sessionAffinity"],
         values: [|| json!("ClientIP"), || json!("None")],
     },
     Field {
-        kind: "Service",
-        api: "v1",
-        suffix: "-peer",
+        of: PEER_SERVICE,
         path: &["metadata", "annotations", "example.test/note"],
         values: [|| json!("a"), || json!("b")],
     },
+    Field { of: BUDGET, path: &["spec", "minAvailable"], values: [|| json!(0), || json!(1)] },
     Field {
-        kind: "PodDisruptionBudget",
-        api: "policy/v1",
-        suffix: "",
-        path: &["spec", "minAvailable"],
-        values: [|| json!(0), || json!(1)],
-    },
-    Field {
-        kind: "PodDisruptionBudget",
-        api: "policy/v1",
-        suffix: "",
+        of: BUDGET,
         path: &["spec", "unhealthyPodEvictionPolicy"],
         values: [|| json!("AlwaysAllow"), || json!("IfHealthyBudget")],
     },
     Field {
-        kind: "StatefulSet",
-        api: "apps/v1",
-        suffix: "",
+        of: STATEFUL_SET,
         path: &["metadata", "labels", "team"],
         values: [|| json!("db"), || json!("web")],
     },
+    Field { of: STATEFUL_SET, path: &["spec", "minReadySeconds"], values: [|| json!(0), || json!(1)] },
     Field {
-        kind: "StatefulSet",
-        api: "apps/v1",
-        suffix: "",
-        path: &["spec", "minReadySeconds"],
-        values: [|| json!(0), || json!(1)],
-    },
-    Field {
-        kind: "ConfigMap",
-        api: "v1",
-        suffix: "-bootstrap",
+        of: BOOTSTRAP,
         path: &["data", "initial-cluster-state"],
         values: [|| json!("existing"), || json!("new")],
     },
+    Field { of: BOOTSTRAP, path: &["data", "note"], values: [|| json!("a"), || json!("b")] },
     Field {
-        kind: "ConfigMap",
-        api: "v1",
-        suffix: "-bootstrap",
-        path: &["data", "note"],
-        values: [|| json!("a"), || json!("b")],
-    },
-    Field {
-        kind: "Secret",
-        api: "v1",
-        suffix: "-server",
+        of: SERVER_SECRET,
         path: &["metadata", "labels", "team"],
         values: [|| json!("db"), || json!("web")],
     },
@@ -140,7 +114,7 @@ impl File {
     fn write(&self, place: &Place) {
         let team = self.team.map(|team| format!("labels = {{ team = \"{team}\" }}\n")).unwrap_or_default();
         let left = self.left.iter().map(|(manager, field)| {
-            let Field { kind, suffix, path, .. } = &FIELDS[*field];
+            let Field { of: Subject { kind, suffix, .. }, path, .. } = &FIELDS[*field];
             let (name, manager, path) = (&place.name, MANAGERS[*manager], path.join("."));
             format!(
                 "[[ownership.tolerate]]\nobject = \"{kind}/{name}{suffix}\"\nfield = \"{path}\"\n\
@@ -163,7 +137,7 @@ fn happens(place: &Place, file: &mut File, act: &Act) {
         }
         Act::Leaves { .. } => {}
         Act::Sets { manager, field, value, applies } => {
-            let Field { kind, api, suffix, path, values } = &FIELDS[*field];
+            let Field { of: Subject { kind, api, suffix }, path, values } = &FIELDS[*field];
             let name = format!("{}{suffix}", place.name);
             let set = path.iter().rev().fold(values[*value](), |below, key| json!({ *key: below }));
             let manager = format!("--field-manager={}", MANAGERS[*manager]);
