@@ -102,31 +102,32 @@ pub fn killed_after_each_step(place: &Place, once: &[&str], always: &[&str], lim
     }
 }
 
+/// Runs `apply` with these further flags to its end, and calls `act` as the first step whose title has these words
+/// begins.
+fn disturbed_in(place: &Place, flags: &[&str], words: &str, act: impl FnOnce(&Child)) -> Ended {
+    let mut child = place.apply_command().args(flags).arg("--json").spawn().expect("the tool starts");
+    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
+    if events.any(|event| event.contains("\"step_start\"") && event.contains(words)) {
+        act(&child);
+    }
+    let stdout = events.collect::<Vec<_>>().join("\n");
+    Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }
+}
+
 /// Starts `apply` with these further flags, and asks it to stop during the first step whose title has these words.
 /// That step still ends.
 #[track_caller]
 pub fn interrupted_in(place: &Place, flags: &[&str], words: &str) -> Ended {
-    let mut child = place.apply_command().args(flags).arg("--json").spawn().expect("the tool starts");
-    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
-    if events.any(|event| event.contains("\"step_start\"") && event.contains(words)) {
-        signal(&child, "-TERM");
-    }
-    let stdout = events.collect::<Vec<_>>().join("\n");
-    Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }.expect(143)
+    disturbed_in(place, flags, words, |child| signal(child, "-TERM")).expect(143)
 }
 
 /// Runs `apply`, and freezes it for `meanwhile` as the first step whose title has these words begins.
-#[track_caller]
 pub fn frozen_in(place: &Place, words: &str, meanwhile: impl FnOnce()) -> Ended {
-    let mut child = place.apply_command().arg("--json").spawn().expect("the tool starts");
-    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
-    if events.any(|event| event.contains("\"step_start\"") && event.contains(words)) {
-        signal(&child, "-STOP");
+    disturbed_in(place, &[], words, |child| {
+        signal(child, "-STOP");
         meanwhile();
-        signal(&child, "-CONT");
-    }
-    let stdout = events.collect::<Vec<_>>().join("\n");
-    Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }
+        signal(child, "-CONT");
+    })
 }
 
 /// Starts `apply` with these further flags, and kills it as the first step whose title has these words begins.

@@ -54,8 +54,11 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
             // The bootstrap list is open during this step. Waiting for the pods to go could outlast the lock.
             let delete =
                 ["delete", "pod", "--ignore-not-found", "--wait=false", "cache-0", "cache-1", "cache-2"];
-            let stopped = frozen_in(&place, "start cache-0", || drop(place.kubectl(&delete))).expect(5);
-            says(&stopped, &["was lost with the pods"]);
+            // Checked afterwards, because a panic during the freeze would leave `apply` frozen.
+            let mut deleted = None;
+            let stopped = frozen_in(&place, "start cache-0", || deleted = Some(place.kubectl(&delete)));
+            deleted.unwrap_or_else(|| panic!("the step never began: {}", stopped.stderr)).expect(0);
+            says(&stopped.expect(5), &["was lost with the pods"]);
         } else {
             place.loses_all_pods();
         }
