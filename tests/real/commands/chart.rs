@@ -9,7 +9,7 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    kubernetes::{Ended, Place, kubectl, may_break, run, says, wait_until},
+    kubernetes::{Ended, Place, kubectl, run, says, skip_unless_may_break, wait_until},
     load::Load,
     s3::{SECRET, server, store_keys},
     typing::{after, quoted},
@@ -298,9 +298,7 @@ fn soak_helm_uninstall_stops_only_the_stack_of_its_own_release() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_chart_job_uploads_the_snapshot_when_the_backup_image_is_missing() {
-    if !may_break("a bucket") {
-        return;
-    }
+    skip_unless_may_break!("a bucket");
     let (server, place) = (server(), place("round"));
     store_keys(&place, SECRET);
     let backup = format!(

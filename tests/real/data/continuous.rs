@@ -10,7 +10,7 @@ use crate::{
     harness::{
         changing::members,
         identities::Identity,
-        kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
+        kubernetes::{Place, fault, kubectl, may_break, run, says, skip_unless_may_break, wait_until},
         link::Link,
         load::Load,
         s3::{IMAGE, KEYS, SECRET, Server, server},
@@ -209,9 +209,7 @@ fn soak_continuous_backup_loses_at_most_five_seconds_after_a_long_bucket_outage(
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_streamer_picks_up_rotated_bucket_credentials_without_losing_writes() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let mut streamed = Streamed::new("refused", 1, "");
     let (place, changed) = (&mut streamed.place, format!("not-{SECRET}"));
     streamed.server.restart_with(&changed);
@@ -226,9 +224,7 @@ fn soak_streamer_picks_up_rotated_bucket_credentials_without_losing_writes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn point_in_time_restore_works_and_a_damaged_change_log_is_detected() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let streamed = Streamed::new("moments", 1, "");
     let place = &streamed.place;
     let first = place.put(&["/app/key", "a-known-value"]);
@@ -334,9 +330,7 @@ fn point_in_time_restore_works_and_a_damaged_change_log_is_detected() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_streamer_is_scraped_and_leaves_no_gap_across_hibernation_and_destroy() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     kinds(&Place::new("kinds", ""));
     let streamed = Streamed::new("orders", 1, MONITORING);
     let place = &streamed.place;

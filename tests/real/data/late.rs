@@ -7,7 +7,7 @@ use std::{
 };
 
 use crate::harness::{
-    kubernetes::{Ended, Place, fault, may_break, run, says, wait_until},
+    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, wait_until},
     s3::{IMAGE, KEYS, SECRET, Server, server, store_keys, with_keys},
     snapshots::{ALLOWED, has, saved},
 };
@@ -45,9 +45,7 @@ fn restore(place: &Place, snapshot: &str, secret: &str, flags: &[&str]) -> Ended
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn backup_pod_retries_rejected_connections_and_stores_the_snapshot() {
-    if !may_break("a packet filter") {
-        return;
-    }
+    skip_unless_may_break!("a packet filter");
     let server = server();
     let place = backed_up("late", &server);
     fault(&["reject", &place.namespace, "late-0"]);
@@ -64,9 +62,7 @@ fn backup_pod_retries_rejected_connections_and_stores_the_snapshot() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
-    if !may_break("a packet filter") {
-        return;
-    }
+    skip_unless_may_break!("a packet filter");
     let server = server();
     let place = backed_up("never", &server);
     let first = place.tool("backup", &["--snapshot-dir", "kept"]).expect(0).stdout.trim().to_owned();
@@ -85,9 +81,7 @@ fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_failed_snapshot_upload_is_an_error_with_strict_snapshot_and_a_warning_without() {
-    if !may_break("a bucket") {
-        return;
-    }
+    skip_unless_may_break!("a bucket");
     let server = server();
     let place = Place::new("stays", "[cluster]\nmembers = 1\n");
     place.apply(&[]);
@@ -126,9 +120,7 @@ fn soak_failed_snapshot_upload_is_an_error_with_strict_snapshot_and_a_warning_wi
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_refused_bucket_connection_is_reported_with_the_egress_network_policy() {
-    if !may_break("a bucket") {
-        return;
-    }
+    skip_unless_may_break!("a bucket");
     let server = server();
     let place = Place::new("egress", &file(&server, IMAGE, ""));
     let address = server.address.clone();

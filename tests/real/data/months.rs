@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::scheduled::job;
 use crate::harness::{
-    kubernetes::{Place, may_break, says},
+    kubernetes::{Place, says, skip_unless_may_break},
     s3::{IMAGE, SECRET, Server, server, store_keys, with_keys},
     snapshots::{ALLOWED, has},
 };
@@ -43,9 +43,7 @@ pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_daily_retention_keeps_an_old_snapshot_restorable_after_compression_is_enabled() {
-    if !may_break("scheduled backups") {
-        return;
-    }
+    skip_unless_may_break!("scheduled backups");
     let server = server();
     let place = with_an_old_snapshot("months", &server);
     let member = place.uid("pod", "months-0");

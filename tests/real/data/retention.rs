@@ -16,7 +16,7 @@ use super::{
 };
 use crate::harness::{
     cleaning::Finally,
-    kubernetes::{Ended, Place, fault, may_break, run, says, try_fault},
+    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault},
     s3::{IMAGE, KEYS, Server, server, with_keys},
     snapshots::{ALLOWED, has},
 };
@@ -63,9 +63,7 @@ fn volume(place: &Place) -> PathBuf {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_removing_keep_daily_is_announced_before_the_history_is_deleted() {
-    if !may_break("scheduled backups") {
-        return;
-    }
+    skip_unless_may_break!("scheduled backups");
     let server = server();
     let place = months::with_an_old_snapshot("shorter", &server);
     place.write(&months::file(&server, IMAGE, "keep_daily = 30"));
@@ -89,9 +87,7 @@ fn soak_removing_keep_daily_is_announced_before_the_history_is_deleted() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id() {
-    if !may_break("scheduled backups") {
-        return;
-    }
+    skip_unless_may_break!("scheduled backups");
     let server = server();
     let with_token = scheduled_file("token = 'fixed'", &bucket(&server), "");
     let place = Place::new("twins", &with_token);
@@ -142,9 +138,7 @@ fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id(
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
-    if !may_break("a full PVC") {
-        return;
-    }
+    skip_unless_may_break!("a full PVC");
     let file = |keep: u8| scheduled_file("", "claim = 'backups'", &format!("keep = {keep}"));
     let place = Place::new("refill", &file(2));
     begin(&place, "");
@@ -218,9 +212,7 @@ fn listing_and_latest(place: &Place, folder: Option<&Path>) -> (Value, String) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest() {
-    if !may_break("copying to a PVC") {
-        return;
-    }
+    skip_unless_may_break!("copying to a PVC");
     let server = server();
     let (private, public) = private_key();
     let place = Place::new("copies", &scheduled_file("", &bucket(&server), ""));

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::{
     data::transfers::{Watched, filled},
     harness::{
-        kubernetes::{Place, may_break, says, wait_until},
+        kubernetes::{Place, says, skip_unless_may_break, wait_until},
         link::Link,
         s3::{IMAGE, KEYS, SECRET, server, store_keys, with_keys},
         snapshots::{ALLOWED, has},
@@ -30,9 +30,7 @@ pub fn job(place: &Place, name: &str) -> (bool, String) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn scheduled_snapshots_are_verified_and_can_be_restored() {
-    if !may_break("scheduled backups") {
-        return;
-    }
+    skip_unless_may_break!("scheduled backups");
     let server = server();
     let backup = format!(
         "[cluster]\nmembers = 1\n[backup]\nbucket = \"s3://backups/nightly\"\nendpoint = \"http://{}\"\n",
@@ -82,9 +80,7 @@ fn scheduled_snapshots_are_verified_and_can_be_restored() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_set() {
-    if !may_break("pods that move snapshots") {
-        return;
-    }
+    skip_unless_may_break!("pods that move snapshots");
     let server = server();
     let address: std::net::SocketAddr = server.address.parse().expect("an address");
     let to_bucket = Link::to(address, address.ip(), 0);

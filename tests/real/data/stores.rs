@@ -8,7 +8,7 @@ use super::{continuous::private_key, scheduled::job};
 use crate::harness::{
     changing::founded,
     cleaning::Finally,
-    kubernetes::{Place, fault, kubectl, may_break, run, says, try_fault, wait_until},
+    kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, try_fault, wait_until},
     s3::{IMAGE, SECRET, with_keys},
     snapshots::{ALLOWED, has, saved},
 };
@@ -128,9 +128,7 @@ fn soak_lost_stack_is_restored_from_scheduled_snapshots_on_a_pvc() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
-    if !may_break("a full claim") {
-        return;
-    }
+    skip_unless_may_break!("a full claim");
     let (private, public) = private_key();
     let place = Place::new("brim", &file("claim = 'backups'\nkeep = 1", &public));
     begin(&place, &private);

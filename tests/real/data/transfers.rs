@@ -11,7 +11,7 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    kubernetes::{Place, kubectl, may_break, says, wait_until},
+    kubernetes::{Place, kubectl, may_break, says, skip_unless_may_break, wait_until},
     link::Link,
     snapshots::{ALLOWED, has},
 };
@@ -135,9 +135,7 @@ fn soak_long_snapshot_transfers_survive_one_minute_stalls() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
-    if !may_break("a link that breaks") {
-        return;
-    }
+    skip_unless_may_break!("a link that breaks");
     let place = Place::new("cut", ONE);
     let file = with_snapshot(&place, 15);
     let (link, config) = Link::to_api_server(&place, 3 << 20);
@@ -215,9 +213,7 @@ impl Drop for Exclusive {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_member() {
-    if !may_break("a volume for one pod") {
-        return;
-    }
+    skip_unless_may_break!("a volume for one pod");
     let place = Place::new("lone", &format!("{ONE}[storage]\naccess_mode = \"ReadWriteOncePod\"\n"));
     let _volume = Exclusive::of(&place);
     let file = with_snapshot(&place, 15);
@@ -243,9 +239,7 @@ fn restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_m
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn restore_is_blocked_if_namespace_limits_allow_too_little_ephemeral_storage() {
-    if !may_break("limits on disk") {
-        return;
-    }
+    skip_unless_may_break!("limits on disk");
     let place = Place::new("disk", ONE);
     let file = with_snapshot(&place, 15);
     let limit = |kind: &str| {

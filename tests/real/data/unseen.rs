@@ -10,7 +10,7 @@ use super::{
     stores::{begin, create_claim, leaves_no_pod},
 };
 use crate::harness::{
-    kubernetes::{Ended, Place, fault, kubectl, may_break, says, try_fault, wait_until},
+    kubernetes::{Ended, Place, fault, kubectl, says, skip_unless_may_break, try_fault, wait_until},
     s3::{IMAGE, SECRET, Server, server, store_keys, with_keys},
 };
 
@@ -51,9 +51,7 @@ fn status_with(place: &Place, words: &str) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
-    if !may_break("deleting files from a PVC") {
-        return;
-    }
+    skip_unless_may_break!("deleting files from a PVC");
     let schedule = format!("schedule = '{NEVER}'\nkeep = 3");
     let place = Place::new("unseen", &on_pvc("", &schedule));
     begin(&place, "");
@@ -97,9 +95,7 @@ fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_destroy_is_blocked_while_the_bucket_with_its_snapshot_cannot_be_read() {
-    if !may_break("a bucket") {
-        return;
-    }
+    skip_unless_may_break!("a bucket");
     let server = server();
     let mut place = with_bucket_secret("refusing", &in_bucket(&server, "", ""));
     place.tool("destroy", &["--auto-approve", "--strict-snapshot"]).expect(0);
@@ -117,9 +113,7 @@ fn soak_destroy_is_blocked_while_the_bucket_with_its_snapshot_cannot_be_read() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_reports_a_stuck_job_and_a_failed_one_while_the_next_runs() {
-    if !may_break("scheduled backups") {
-        return;
-    }
+    skip_unless_may_break!("scheduled backups");
     let server = server();
     let place = with_bucket_secret("jobs", &in_bucket(&server, "", &format!("schedule = '{NEVER}'")));
     let patch = |patch: Value| {
@@ -154,9 +148,7 @@ fn soak_status_reports_a_stuck_job_and_a_failed_one_while_the_next_runs() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_dates_a_stopped_streamer_truly_and_notes_the_gap() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let mut streamed = Streamed::new("gap", 1, "");
     streamed.place.kubectl(&["scale", "deployment/gap-streamer", "--replicas=0"]).expect(0);
     let pods = ["get", "pods", "--selector=app.kubernetes.io/name=etcdctl-stack-streamer", "-o", "name"];
@@ -178,9 +170,7 @@ fn soak_status_dates_a_stopped_streamer_truly_and_notes_the_gap() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_latest_names_both_installations_after_a_namespace_is_restored() {
-    if !may_break("restoring a namespace") {
-        return;
-    }
+    skip_unless_may_break!("restoring a namespace");
     let server = server();
     let place = with_bucket_secret("revived", &in_bucket(&server, "token = 'fixed'", ""));
     place.put(&["key", "first"]);

@@ -10,7 +10,7 @@ use std::{
 use super::continuous::Streamed;
 use crate::{
     harness::{
-        kubernetes::{Ended, Place, fault, may_break, run, says, try_fault, wait_until},
+        kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault, wait_until},
         snapshots::has,
         typing::quoted,
     },
@@ -58,9 +58,7 @@ fn copied(name: &str) -> (Streamed, tempfile::TempDir, i64) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_restore_asks_which_timeline_to_use_once_a_clone_has_diverged_from_production() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let (streamed, copy, last) = copied("beside");
     let place = &streamed.place;
     let [url, peers] = [(); 2].map(|()| format!("http://{}", port::reserved(Ipv4Addr::LOCALHOST)));
@@ -99,9 +97,7 @@ fn soak_restore_asks_which_timeline_to_use_once_a_clone_has_diverged_from_produc
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let streamed = Streamed::new("replaced", 1, "");
     let place = &streamed.place;
     let lost = place.put(&["key", "precious"]);
@@ -152,9 +148,7 @@ fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_stops_offering_the_newer_change_log_once_older_volumes_are_adopted() {
-    if !may_break("copies of volumes") {
-        return;
-    }
+    skip_unless_may_break!("copies of volumes");
     let (streamed, copy, last) = copied("adopted");
     let place = &streamed.place;
     fault(&["freeze", &place.namespace]);
@@ -175,9 +169,7 @@ const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_lagging_survivor_is_snapshotted_before_the_newer_change_log_is_restored() {
-    if !may_break("a member that is cut off") {
-        return;
-    }
+    skip_unless_may_break!("a member that is cut off");
     let streamed = Streamed::new("lag", 3, MEMORY);
     let place = &streamed.place;
     place.put(&["key", "old"]);
@@ -205,9 +197,7 @@ fn soak_lagging_survivor_is_snapshotted_before_the_newer_change_log_is_restored(
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_keeps_the_surviving_pod_if_its_snapshot_cannot_be_decrypted() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let mut streamed = Streamed::new("key", 3, MEMORY);
     streamed.place.put(&["key", "kept"]);
     streamed.is_up_to_date();
@@ -234,9 +224,7 @@ fn soak_recovery_keeps_the_surviving_pod_if_its_snapshot_cannot_be_decrypted() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_invalid_bucket_is_reported_and_session_token_is_not_sent_to_a_stored_endpoint() {
-    if !may_break("a streamer") {
-        return;
-    }
+    skip_unless_may_break!("a streamer");
     let streamed = Streamed::new("tested", 1, "");
     let place = &streamed.place;
     streamed.edit("s3://backups", "s3://b/p");

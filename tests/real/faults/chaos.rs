@@ -12,7 +12,7 @@ mod volumes;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, may_break, try_fault, wait_until},
+    kubernetes::{Place, skip_unless_may_break, try_fault, wait_until},
     load::Load,
 };
 
@@ -65,9 +65,7 @@ fn soak_deleting_a_follower_pod_during_each_operation_loses_no_writes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn killing_the_leader_during_each_operation_loses_no_writes() {
-    if !may_break("a killed process") {
-        return;
-    }
+    skip_unless_may_break!("a killed process");
     let place = Place::new("killed", &members(3));
     amid_operations(&place, || {
         // One that is leaving may be gone before it is killed.

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     killing::{Chance, When, apply_killed, kill, kills_wanted},
-    kubernetes::{Place, may_break, wait_until},
+    kubernetes::{Place, skip_unless_may_break, wait_until},
 };
 
 /// What founding twice would change: the claim, and an index that only grows.
@@ -114,9 +114,7 @@ fn approved_plan_digest_covers_the_resumed_run_but_no_later_change() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn member_wiped_during_bootstrap_of_the_cluster_does_not_rejoin() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = Place::new("wiped", "[cluster]\nmembers = 3\n");
     let bootstrap = |key: &str| {
         let path = format!("jsonpath={{.data.{key}}}");

@@ -3,7 +3,7 @@
 
 use super::{MEMORY, bucket, guarded};
 use crate::harness::{
-    kubernetes::{Place, kubectl, may_break, says},
+    kubernetes::{Place, kubectl, says, skip_unless_may_break},
     s3::{SECRET, server, store_keys},
     typing::quoted,
 };
@@ -11,9 +11,7 @@ use crate::harness::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repairs() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let server = server();
     let keys =
         "repairs = ['lost-pod', 'history']\nservice_account_annotations.'example.test/role' = 'backups'";
@@ -46,9 +44,7 @@ fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repair
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_namespace() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let shop = Place::new("shop", "");
     kubectl(&["create", "namespace", &shop.namespace]).expect(0);
     let user = format!("[[tls.users]]\nname = 'shop'\nsecret = 'etcd'\nnamespace = '{}'\n", shop.namespace);

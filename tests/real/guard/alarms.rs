@@ -4,7 +4,7 @@ use super::prometheus::{MONITORING, Prometheus};
 use crate::{
     harness::{
         changing::steady,
-        kubernetes::{Place, fault, may_break, says, wait_until},
+        kubernetes::{Place, fault, says, skip_unless_may_break, wait_until},
     },
     objects::monitoring::kinds,
 };
@@ -42,9 +42,7 @@ fn restart_member(place: &Place, prometheus: &Prometheus) {
 }
 
 fn alerts_follow_the_alarms(guard: &str, monitors: &[&str]) {
-    if !may_break("a full database") {
-        return;
-    }
+    skip_unless_may_break!("a full database");
     let place = Place::new("orders", &format!("{}quota = \"64Mi\"\n{MONITORING}{guard}", steady(1)));
     kinds(&place);
     place.apply(&[]);

@@ -6,7 +6,7 @@ use std::{thread, time::Duration};
 use super::{Log, MEMORY, bucket, file, guarded};
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, kubectl, may_break},
+    kubernetes::{Place, kubectl, may_break, skip_unless_may_break},
     load::Load,
     nodes::{Cut, Registered},
     s3::server,
@@ -71,9 +71,7 @@ fn alone_guard_repairs_in_memory_members_as_each_node_is_drained() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_guard_handles_repeated_drains_with_five_members_or_no_spare_node() {
-    if !may_break("drained nodes") {
-        return;
-    }
+    skip_unless_may_break!("drained nodes");
     let usual = file(MEMORY, PODS);
     for (text, members) in
         [(usual.replace("members = 3", "members = 5"), 5), (usual.replace("preferred", "required"), 3)]
@@ -88,9 +86,7 @@ fn soak_alone_guard_handles_repeated_drains_with_five_members_or_no_spare_node()
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted() {
-    if !may_break("a node that is deleted") {
-        return;
-    }
+    skip_unless_may_break!("a node that is deleted");
     let server = server();
     let place = guarded(&bucket(&server), "repairs = [\"lost-node\", \"lost-volume\"]\nwait = \"10s\"");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);

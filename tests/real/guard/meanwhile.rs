@@ -5,7 +5,7 @@ use std::{fs, path::Path, time::Duration};
 use super::{MEMORY, guarded};
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, fault, may_break, try_fault},
+    kubernetes::{Place, fault, skip_unless_may_break, try_fault},
     load::Load,
 };
 
@@ -18,9 +18,7 @@ impl Place {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     for moment in ["start orders-4 and wait", "waits for orders-4 to restart"] {
         let place = guarded("", "sizes = [3, 5]\nskip_snapshot = true");
         let load = Load::start(&place);
@@ -43,9 +41,7 @@ fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
-    if !may_break("a volume that is not mounted") {
-        return;
-    }
+    skip_unless_may_break!("a volume that is not mounted");
     let place = guarded("", "repairs = [\"lost-volume\"]\nwait = \"60s\"\nskip_snapshot = true");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
@@ -72,9 +68,7 @@ fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_does_not_bootstrap_an_empty_cluster_after_all_pods_are_lost() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     for is_repairing in [false, true] {
         let place = guarded(MEMORY, "repairs = [\"lost-pod\"]\nwait = \"3s\"");
         let mut load = Load::start(&place);

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::{MEMORY, file, guarded};
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, kubectl, may_break, says},
+    kubernetes::{Place, kubectl, says, skip_unless_may_break},
     load::Load,
     typing::quoted,
 };
@@ -19,9 +19,7 @@ fn lose(place: &Place, member: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let place = Place::new("orders", &file(MEMORY, &format!("{PODS}\nmode = \"report\"")));
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
     let apply = || deployer.tool("apply", &["--auto-approve"]).expect(0);
@@ -61,9 +59,7 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_with_invalid_configuration_or_a_missing_permission_writes_only_events() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let place = guarded(MEMORY, PODS);
     let load = Load::start(&place);
     let patch = |kind: &str, name: &str, body: serde_json::Value| {
@@ -115,9 +111,7 @@ impl Drop for Granted<'_> {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_missing_permission_to_list_nodes_is_reported_by_plan_and_status_and_guard() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let lines = "repairs = [\"lost-volume\", \"lost-node\"]\nskip_snapshot = true";
     let place = Place::new("orders", &file("", lines));
     let lacks =

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::file;
 use crate::{
-    harness::kubernetes::{Place, may_break, run, wait_until},
+    harness::kubernetes::{Place, run, skip_unless_may_break, wait_until},
     objects::monitoring::kinds,
     port,
 };
@@ -91,9 +91,7 @@ fn job(place: &Place, name: &str) -> Value {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn scraped_guard_metrics_match_status_and_the_dashboard_queries() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let place = Place::new("orders", &file(MONITORING, "").replace("members = 3", "members = 1"));
     kinds(&place);
     place.apply(&[]);
@@ -238,9 +236,7 @@ fn rule_test(sick: Option<(&str, &str, &str)>) -> Value {
 #[test]
 #[ignore = "needs promtool: make test-all"]
 fn each_alert_fires_only_for_its_own_cause_in_promtool() {
-    if !may_break("promtool") {
-        return;
-    }
+    skip_unless_may_break!("promtool");
     let rest = "[backup]\nbucket = 's3://b'\nimage = 'i'\nschedule = '@daily'\ncontinuous = '1h'\n\
                 [tls]\nusers = [{ name = 'a', namespace = 'db' }]\nexisting.peer_secret = 'peers'\n";
     let rules = rules_of(&file(&format!("{MONITORING}{rest}"), ""));

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::harness::{
     identities::Identity,
-    kubernetes::{Place, may_break, run, try_fault},
+    kubernetes::{Place, run, skip_unless_may_break, try_fault},
     load::Load,
     s3::server,
 };
@@ -134,9 +134,7 @@ fn harm_volumes(place: &Place, seed: &mut u64) -> &'static str {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_guarded_stacks_keep_quorum_and_all_writes_under_random_faults() {
-    if !may_break("random faults") {
-        return;
-    }
+    skip_unless_may_break!("random faults");
     let (mut seed, time) = (number("SEED", 1), Duration::from_secs(60 * number("MINUTES", 30)));
     let server = server();
     let pods =

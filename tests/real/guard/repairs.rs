@@ -11,7 +11,7 @@ use super::{bucket, guarded};
 use crate::{
     harness::{
         identities::Identity,
-        kubernetes::{Place, may_break, run, says},
+        kubernetes::{Place, run, says, skip_unless_may_break},
         load::Load,
         s3::{server, store_keys, with_keys},
     },
@@ -25,9 +25,7 @@ fn snapshots(place: &Place) -> usize {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let server = server();
     let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
@@ -58,9 +56,7 @@ fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let server = server();
     let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     store_keys(&place, "another");
@@ -82,9 +78,7 @@ fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let place = guarded("", "sizes = [3, 5]\nskip_snapshot = true\nwait = \"3s\"");
     let load = Load::start(&place);
     let scale = |replicas: usize| {
@@ -148,9 +142,7 @@ fn expire_leaves(place: &Place) -> impl Fn() -> Vec<String> {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let shop = crate::applications::shop();
     let users = ["open", "shut"].map(|name| {
         format!("[[tls.users]]\nname = '{name}'\nsecret = '{name}'\nnamespace = '{}'\n", shop.namespace)
@@ -193,9 +185,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_frees_space_so_that_a_full_database_accepts_writes() {
-    if !may_break("a guard") {
-        return;
-    }
+    skip_unless_may_break!("a guard");
     let server = server();
     let sections = format!("[etcd]\nquota = \"32Mi\"\n{}", bucket(&server));
     for (repair, saved) in [("space", 0), ("history", 1)] {

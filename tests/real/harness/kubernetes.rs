@@ -238,6 +238,16 @@ pub fn may_break(what: &str) -> bool {
     super::own_cluster::own("CLUSTER_FAULT", what).is_some()
 }
 
+/// Returns from the test unless [`may_break`] allows it to go on.
+macro_rules! skip_unless_may_break {
+    ($what:literal) => {
+        if !$crate::harness::kubernetes::may_break($what) {
+            return;
+        }
+    };
+}
+pub(crate) use skip_unless_may_break;
+
 /// Runs kubectl to its end.
 pub fn kubectl(arguments: &[&str]) -> Ended {
     run(Command::new("kubectl").args(arguments).stdin(Stdio::null()))

@@ -10,7 +10,7 @@ use crate::{
         changing::steady,
         cleaning::Finally,
         identities::Identity,
-        kubernetes::{Ended, Place, fault, may_break, run, says, signal, wait_until},
+        kubernetes::{Ended, Place, fault, may_break, run, says, signal, skip_unless_may_break, wait_until},
         typing::{last_resort, quoted},
     },
 };
@@ -192,9 +192,7 @@ fn soak_status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_z
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
-    if !may_break("a packet filter") {
-        return;
-    }
+    skip_unless_may_break!("a packet filter");
     let shop = shop();
     let (place, _) = serving(&shop, 3, "", "[guard]\nimage = \"etcdctl-stack\"\nwait = \"10s\"\n");
     place.kubectl(&["rollout", "status", "deployment/s-guard", "--timeout=120s"]).expect(0);
@@ -218,9 +216,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_full_uri_works_without_a_dns_search_list_and_the_probe_reports_a_dns_outage() {
-    if !may_break("the cluster's DNS") {
-        return;
-    }
+    skip_unless_may_break!("the cluster's DNS");
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
     let container = json!({
@@ -280,9 +276,7 @@ fn soak_status_reports_a_server_certificate_that_breaks_the_http_api() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_probe_pod_waits_five_seconds_before_connecting() {
-    if !may_break("a packet filter") {
-        return;
-    }
+    skip_unless_may_break!("a packet filter");
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
     // The filter keeps the pod running for long enough to read the times that the kubelet has recorded.

@@ -6,7 +6,7 @@ use super::on_call::OnCall;
 use crate::{
     harness::{
         changing::{members, steady},
-        kubernetes::{Place, fault, may_break, says, try_fault},
+        kubernetes::{Place, fault, says, skip_unless_may_break, try_fault},
     },
     objects::root_volumes::host_volume,
 };
@@ -40,9 +40,7 @@ fn damage_log(place: &Place, member: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn recovery_loses_no_writes_after_a_power_cut_damages_every_wal() {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let place = Place::new("power", &steady(3));
     let mut person = OnCall::of(&place);
     place.tool("backup", &["--no-drill"]).expect(0);
@@ -56,9 +54,7 @@ fn recovery_loses_no_writes_after_a_power_cut_damages_every_wal() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_loses_no_writes_with_two_missing_wals_and_one_damaged_database() {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let place = Place::new("logless", &steady(3));
     let mut person = OnCall::of(&place);
     power_cut(&place, |all| {
@@ -72,9 +68,7 @@ fn soak_recovery_loses_no_writes_with_two_missing_wals_and_one_damaged_database(
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_offers_a_restore_after_recovery_finds_the_only_volume_empty() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = Place::new("empty", &members(1));
     let mut person = OnCall::of(&place);
     place.tool("backup", &["--no-drill"]).expect(0);
@@ -97,9 +91,7 @@ fn damage_database(place: &Place, member: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_damaged_database_is_reported_and_its_member_is_replaced() {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let place = Place::new("pages", &members(3));
     let mut person = OnCall::of(&place);
     power_cut(&place, |_| damage_database(&place, "pages-1"));
@@ -110,9 +102,7 @@ fn soak_damaged_database_is_reported_and_its_member_is_replaced() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_plan_and_status_report_a_volume_that_only_root_can_write() {
-    if !may_break("hostPath volumes") {
-        return;
-    }
+    skip_unless_may_break!("hostPath volumes");
     let place = Place::new("owned", &format!("{}[storage]\nclass = \"\"\n", members(1)));
     let _volume = host_volume(&place, 0);
     place.tool("apply", &["--auto-approve", "--step-timeout", "15s"]).expect(5);

@@ -6,7 +6,7 @@ use crate::harness::{
     changing::members,
     ext4::Disks,
     identities::Identity,
-    kubernetes::{Place, fault, may_break, run, says, wait_until},
+    kubernetes::{Place, fault, run, says, skip_unless_may_break, wait_until},
     snapshots::{ALLOWED, saved},
     typing::after,
 };
@@ -30,9 +30,7 @@ fn free(disks: &Disks, place: &Place, all: &[&str]) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
-    if !may_break("loop devices") {
-        return;
-    }
+    skip_unless_may_break!("loop devices");
     let disks = Disks::new();
     let file = |size: &str| members(3) + &disks.storage(size);
     let place = Place::new("full", &file("1Gi"));
@@ -59,9 +57,7 @@ fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
-    if !may_break("loop devices") {
-        return;
-    }
+    skip_unless_may_break!("loop devices");
     let disks = Disks::new();
     let guard =
         "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['lost-volume']\nwait = '3s'\nskip_snapshot = true\n";
@@ -96,9 +92,7 @@ fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_restore_without_disk_space_is_blocked_or_reports_the_full_volume() {
-    if !may_break("loop devices") {
-        return;
-    }
+    skip_unless_may_break!("loop devices");
     let disks = Disks::new();
     let place = Place::new("tight", &(members(3) + &disks.storage("1Gi")));
     let mut person = OnCall::of(&place);

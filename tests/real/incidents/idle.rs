@@ -4,7 +4,7 @@
 use crate::harness::{
     changing::members,
     cleaning::Finally,
-    kubernetes::{Place, fault, may_break, run, wait_until},
+    kubernetes::{Place, fault, run, skip_unless_may_break, wait_until},
 };
 
 /// A member hangs if the snapshot that it gets already has its own request to publish its name. That
@@ -21,9 +21,7 @@ fn delay_a_new_member(place: &Place) {
 }
 
 fn a_delayed_member_joins(version: &str) {
-    if !may_break("a pod that cannot connect") {
-        return;
-    }
+    skip_unless_may_break!("a pod that cannot connect");
     let file =
         |count| members(count).replace("[cluster]\n", &format!("[cluster]\nversion = \"{version}\"\n"));
     let place = Place::new("idle", &file(1));

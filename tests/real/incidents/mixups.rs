@@ -5,7 +5,7 @@ use std::{fs, process::Command};
 use super::{damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{founded, steady},
-    kubernetes::{Place, fault, may_break, run, says},
+    kubernetes::{Place, fault, run, says, skip_unless_may_break},
     snapshots::has,
     typing::quoted,
 };
@@ -36,9 +36,7 @@ fn with_foreign_data(name: &str, members: &[&str]) -> Place {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_reports_swapped_volumes_and_guides_swapping_them_back() {
-    if !may_break("swapped volumes") {
-        return;
-    }
+    skip_unless_may_break!("swapped volumes");
     let place = Place::new("swap", &steady(3));
     let mut person = OnCall::of(&place);
     let swap = || {
@@ -73,9 +71,7 @@ fn soak_status_reports_swapped_volumes_and_guides_swapping_them_back() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
-    if !may_break("a foreign volume") {
-        return;
-    }
+    skip_unless_may_break!("a foreign volume");
     let place = with_foreign_data("one", &["one-0"]);
     let status = place.sees(&["quorum 2", "one-0 lets clients read and write the data of another cluster"]);
     says(&place.tool("plan", &["--restart"]).expect(3), &["plan::other_cluster"]);
@@ -94,9 +90,7 @@ fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluster() {
-    if !may_break("foreign volumes") {
-        return;
-    }
+    skip_unless_may_break!("foreign volumes");
     let place = with_foreign_data("two", &["two-1", "two-2"]);
     place.follows(&place.sees(&["no quorum", "set image pod two-1 two-2"]), "Next:").expect(0);
     place
@@ -112,9 +106,7 @@ fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluste
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() {
-    if !may_break("swapped and foreign volumes") {
-        return;
-    }
+    skip_unless_may_break!("swapped and foreign volumes");
     let (place, other) = (Place::new("own", "[cluster]\ndata_folder = 'ours'\n"), founded("other", 1));
     place.apply(&[]);
     place.put(&["key", "ours"]);

@@ -14,7 +14,7 @@ use super::on_call::OnCall;
 use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
+    kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, wait_until},
 };
 
 const HOLD: &str = r#"{"metadata":{"finalizers":["example.com/hold"]}}"#;
@@ -64,9 +64,7 @@ fn is_refused(place: &Place, flags: &[&str], words: &[&str]) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn no_member_is_stopped_while_a_webhook_or_finalizer_or_partition_makes_it_unsafe() {
-    if !may_break("a cut between two pods") {
-        return;
-    }
+    skip_unless_may_break!("a cut between two pods");
     let place = Place::new("stays", &steady(3));
     let person = OnCall::of(&place);
     let (pods, leader) = (place.pods(), place.leader());
@@ -100,9 +98,7 @@ fn no_member_is_stopped_while_a_webhook_or_finalizer_or_partition_makes_it_unsaf
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended() {
-    if !may_break("a cut between two pods") {
-        return;
-    }
+    skip_unless_may_break!("a cut between two pods");
     let place = Place::new("logs", &steady(3));
     let person = OnCall::of(&place);
     let shows_no_cut = || {
@@ -142,9 +138,7 @@ fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_leader_is_not_replaced_just_after_its_followers_are_partitioned() {
-    if !may_break("a cut between two pods") {
-        return;
-    }
+    skip_unless_may_break!("a cut between two pods");
     let place = Place::new("fresh", &steady(3));
     let mut person = OnCall::of(&place);
     let (pods, leader) = (place.pods(), place.leader());

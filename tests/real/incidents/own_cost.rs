@@ -9,7 +9,7 @@ use super::{
 use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, may_break, says, signal, wait_until},
+    kubernetes::{Place, fault, says, signal, skip_unless_may_break, wait_until},
     link::Link,
     snapshots::saved,
 };
@@ -24,9 +24,7 @@ fn write(place: &Place, keys: usize) -> bool {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() {
-    if !may_break("a full database") {
-        return;
-    }
+    skip_unless_may_break!("a full database");
     let place = Place::new("lid", &format!("{}quota = \"128Mi\"\n", steady(3)));
     place.apply(&[]);
     assert!(write(&place, 40));
@@ -53,9 +51,7 @@ fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_maintenance_does_not_compact_without_disk_space_to_defragment() {
-    if !may_break("a full volume") {
-        return;
-    }
+    skip_unless_may_break!("a full volume");
     let place = Place::new("room", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     place.apply(&[]);
     assert!(write(&place, 40));
@@ -93,9 +89,7 @@ fn soak_maintenance_does_not_compact_without_disk_space_to_defragment() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_from_outdated_databases_reports_the_lost_raft_entries() {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let place = Place::new("old", &format!("{}snapshot_count = 50\n", steady(3)));
     let mut person = OnCall::of(&place);
     let (snapshot, then) = (fs::read(saved(&place)).expect("a snapshot"), person.load.newest());

@@ -9,7 +9,7 @@ use super::{damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{founded, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, kubectl, may_break, says},
+    kubernetes::{Place, fault, kubectl, says, skip_unless_may_break},
     policies::ClusterWide,
     snapshots::has,
     typing::last_resort,
@@ -22,9 +22,7 @@ fn node_of(place: &Place, pod: &str) -> String {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_suggests_an_mtu_problem_when_large_packets_are_dropped() {
-    if !may_break("a narrow path") {
-        return;
-    }
+    skip_unless_may_break!("a narrow path");
     let place = Place::new("mtu", &steady(3));
     let (person, member) = (OnCall::of(&place), place.follower());
     fault(&["narrow", &place.namespace, &member]);
@@ -39,9 +37,7 @@ fn soak_status_suggests_an_mtu_problem_when_large_packets_are_dropped() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_status_reports_stalled_log_output_when_the_container_runtime_is_frozen() {
-    if !may_break("a frozen runtime") {
-        return;
-    }
+    skip_unless_may_break!("a frozen runtime");
     let place = Place::new("shim", &format!("{}snapshot_count = 50\n", steady(3)));
     let (person, leader) = (OnCall::of(&place), place.leader());
     let address =
@@ -62,9 +58,7 @@ fn soak_alone_status_reports_stalled_log_output_when_the_container_runtime_is_fr
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_status_advises_freeing_node_capacity_for_preempted_members() {
-    if !may_break("full nodes") {
-        return;
-    }
+    skip_unless_may_break!("full nodes");
     let place = Place::new("low", "[cluster]\nmembers = 3\n");
     let person = OnCall::of(&place);
     let class = json!({ "apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": { "name": place.namespace }, "value": 1000 });
@@ -92,9 +86,7 @@ fn soak_alone_status_advises_freeing_node_capacity_for_preempted_members() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
-    if !may_break("a proxy variable") {
-        return;
-    }
+    skip_unless_may_break!("a proxy variable");
     let place = Place::new("proxy", &steady(3));
     let mut person = OnCall::of(&place);
     let before = place.pods();
@@ -110,9 +102,7 @@ fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_status_suggests_a_kubelet_restart_if_a_not_ready_node_has_a_working_voter() {
-    if !may_break("frozen kubelets") {
-        return;
-    }
+    skip_unless_may_break!("frozen kubelets");
     let place = Place::new("kube", "[cluster]\nmembers = 3\n");
     let (person, members) = (OnCall::of(&place), [place.leader(), place.follower()]);
     let nodes = members.each_ref().map(|member| node_of(&place, member));
@@ -129,9 +119,7 @@ fn soak_alone_status_suggests_a_kubelet_restart_if_a_not_ready_node_has_a_workin
 
 /// A power cut zeroes the end of every write-ahead log, and the databases stay.
 fn recovered_from_zeroed_logs(count: usize) {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let place = founded("zero", count);
     place.put(&["from-here-on", "lost"]);
     let script = "for i in $(seq 90); do etcdctl put key $i; done";

@@ -8,7 +8,7 @@ use crate::{
     harness::{
         changing::steady,
         cleaning::Finally,
-        kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
+        kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, wait_until},
     },
 };
 
@@ -117,9 +117,7 @@ fn soak_expired_external_peer_certificate_is_named_with_a_warning_against_restar
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_probe_says_that_only_the_member_on_its_own_node_answers() {
-    if !may_break("a packet filter") {
-        return;
-    }
+    skip_unless_may_break!("a packet filter");
     let place = Place::new("s", &steady(3).replace("preferred", "required"));
     place.apply(&[]);
     for member in ["s-0", "s-1", "s-2"] {

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Ended, Place, fault, may_break, says, wait_until},
+    kubernetes::{Ended, Place, fault, says, skip_unless_may_break, wait_until},
 };
 
 /// Founds a stack with a key, and lets a disaster and a backup tool take their course.
@@ -38,9 +38,7 @@ fn comes_back(place: &Place, count: usize, flag: &str) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
-    if !may_break("copies of volumes") {
-        return;
-    }
+    skip_unless_may_break!("copies of volumes");
     let place = restored("velero", 1, false, &[]);
     comes_back(&place, 1, "--adopt-restored");
     let pods = place.pods();
@@ -66,9 +64,7 @@ fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_namespace_restored_with_a_new_name_or_new_field_managers_can_be_recovered() {
-    if !may_break("copies of volumes") {
-        return;
-    }
+    skip_unless_may_break!("copies of volumes");
     comes_back(&restored("same", 3, false, &["managers"]), 3, "--adopt-restored");
     for (managers, has_journal) in [(&[][..], true), (&["managers"], false)] {
         let place = restored("moved", 3, true, managers);

@@ -6,7 +6,7 @@ use crate::{
     applications::shop,
     harness::{
         changing::steady,
-        kubernetes::{Place, fault, may_break, says, wait_until},
+        kubernetes::{Place, fault, may_break, says, skip_unless_may_break, wait_until},
         typing::after,
     },
 };
@@ -56,9 +56,7 @@ fn soak_own_defragmentation_restart_and_new_pod_leave_no_note() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_advice_gives_a_new_pod_to_a_member_without_routes() {
-    if !may_break("a pod's routes") {
-        return;
-    }
+    skip_unless_may_break!("a pod's routes");
     let place = Place::new("s", &steady(3));
     place.apply(&[]);
     fault(&["unroute", &place.namespace, "s-2"]);

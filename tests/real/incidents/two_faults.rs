@@ -8,16 +8,14 @@ use super::{
 };
 use crate::harness::{
     changing::{members, steady},
-    kubernetes::{Place, fault, may_break, run, try_fault, wait_until},
+    kubernetes::{Place, fault, run, skip_unless_may_break, try_fault, wait_until},
     nodes::{Cut, Registered},
 };
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_raising_the_quota_and_replacing_a_wiped_member_repairs_a_full_cluster() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let file = |quota: &str| format!("{}[etcd]\nquota = \"{quota}\"\n", members(3));
     let place = Place::new("full", &file("32Mi"));
     let mut person = OnCall::of(&place);
@@ -33,9 +31,7 @@ fn soak_raising_the_quota_and_replacing_a_wiped_member_repairs_a_full_cluster() 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_memory_limit_can_be_raised_while_members_are_being_oom_killed() {
-    if !may_break("a killed process") {
-        return;
-    }
+    skip_unless_may_break!("a killed process");
     let file = |limit: &str| {
         let resources = format!("[resources]\nrequests.memory = \"64Mi\"\nlimits.memory = \"{limit}\"\n");
         format!("{}[etcd]\nquota = \"1Gi\"\n", members(3).replace("[resources]\n", &resources))
@@ -67,9 +63,7 @@ fn soak_alone_memory_limit_can_be_raised_while_members_are_being_oom_killed() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
-    if !may_break("damaged volumes") {
-        return;
-    }
+    skip_unless_may_break!("damaged volumes");
     let checks = "extra_args.corrupt-check-time = \"5s\"";
     let place = Place::new("both", &format!("{}{checks}\n", steady(3)));
     let mut person = OnCall::of(&place);
@@ -94,9 +88,7 @@ fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_cluster_scales_down_after_losing_a_node() {
-    if !may_break("a node that is deleted") {
-        return;
-    }
+    skip_unless_may_break!("a node that is deleted");
     let place = Place::new("less", "[cluster]\nmembers = 3\n");
     let mut person = OnCall::of(&place);
     let node = place.get("pod", "less-1")["spec"]["nodeName"].as_str().expect("a node").to_owned();

@@ -8,7 +8,7 @@ use super::{damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
-    kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
+    kubernetes::{Place, fault, run, says, skip_unless_may_break, try_fault, wait_until},
     typing::{after, last_resort, quoted},
 };
 
@@ -29,9 +29,7 @@ fn volume(place: &Place, member: &str) -> PathBuf {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() {
-    if !may_break("a lock on a database") {
-        return;
-    }
+    skip_unless_may_break!("a lock on a database");
     let place = Place::new("locked", &steady(1));
     let person = OnCall::of(&place);
     let lock = locked(&place, "locked-0");
@@ -61,9 +59,7 @@ fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_from_two_locked_databases_loses_no_writes() {
-    if !may_break("a lock on a database") {
-        return;
-    }
+    skip_unless_may_break!("a lock on a database");
     let place = Place::new("stuck", &steady(3));
     let mut person = OnCall::of(&place);
     let _first = locked(&place, "stuck-1");
@@ -79,9 +75,7 @@ fn soak_recovery_from_two_locked_databases_loses_no_writes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
-    if !may_break("the cluster's DNS") {
-        return;
-    }
+    skip_unless_may_break!("the cluster's DNS");
     let place = Place::new("names", &steady(3));
     let mut person = OnCall::of(&place);
     fault(&["dns", "STOP"]);
@@ -104,9 +98,7 @@ fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
-    if !may_break("a missing disk") {
-        return;
-    }
+    skip_unless_may_break!("a missing disk");
     let place = Place::new("folder", &steady(3));
     let mut person = OnCall::of(&place);
     let folder = volume(&place, "folder-1");
@@ -127,9 +119,7 @@ fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
-    if !may_break("full disks") {
-        return;
-    }
+    skip_unless_may_break!("full disks");
     let file = |size: &str| format!("{}[storage]\nsize = \"{size}\"\n", members(3));
     let place = Place::new("brim", &file("256Mi"));
     let mut person = OnCall::of(&place);

@@ -12,7 +12,7 @@ use crate::data::{
 use crate::harness::{
     changing::members,
     killing::{When, apply_killed},
-    kubernetes::{Place, may_break, run, says},
+    kubernetes::{Place, run, says, skip_unless_may_break},
     s3::{IMAGE, SECRET, server, store_keys, with_keys},
     snapshots::{ALLOWED, has},
 };
@@ -117,9 +117,7 @@ fn soak_data_from_a_restore_that_an_earlier_release_undid_needs_approval_to_be_s
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
-    if !may_break("an earlier image") {
-        return;
-    }
+    skip_unless_may_break!("an earlier image");
     let earlier = &load_image("fb603f9");
     let server = server();
     let place = months::with_an_old_snapshot("outdated", &server);
@@ -146,9 +144,7 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_backups_from_before_install_marks_are_still_pruned_and_restored() {
-    if !may_break("an earlier image") {
-        return;
-    }
+    skip_unless_may_break!("an earlier image");
     let image = load_image("530aeec");
     let earlier = image.as_str();
     let server = server();

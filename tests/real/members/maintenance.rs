@@ -5,7 +5,7 @@ use std::fs;
 
 use crate::harness::{
     killing::{When, apply_killed},
-    kubernetes::{Place, kubectl, may_break, says, wait_until},
+    kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
     load::Load,
     nodes::{Cut, is_ready},
     snapshots::{ALLOWED, lose_volumes, saved},
@@ -16,9 +16,7 @@ const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
-    if !may_break("reading volumes") {
-        return;
-    }
+    skip_unless_may_break!("reading volumes");
     let place = Place::new("nights", "[cluster]\nversion = \"3.5.35\"\n");
     place.apply(&[]);
     let mut load = Load::start(&place);

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::harness::{
     changing::{founded, members, names, only_these_changed, steady},
-    kubernetes::{Place, may_break, says, wait_until},
+    kubernetes::{Place, says, skip_unless_may_break, wait_until},
     load::Load,
 };
 
@@ -172,9 +172,7 @@ fn loses_its_volume(place: &Place, member: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = founded("replace", 3);
     let load = Load::start(&place);
     let follower = place.follower();

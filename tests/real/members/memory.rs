@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use crate::harness::{
-    kubernetes::{Ended, Place, may_break, run, says, wait_until},
+    kubernetes::{Ended, Place, run, says, skip_unless_may_break, wait_until},
     load::Load,
 };
 
@@ -65,9 +65,7 @@ fn acknowledged(filled: &Ended) -> u64 {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
-    if !may_break("2 GB of data") {
-        return;
-    }
+    skip_unless_may_break!("2 GB of data");
     let place = Place::new("filled", "[cluster]\nmembers = 1\n[storage]\nsize = \"4Gi\"\n");
     place.apply(&[]);
     let filled = place.fill(&["-size", "1000000"]);
@@ -78,9 +76,7 @@ fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn status_reports_an_oom_kill_after_the_member_has_restarted() {
-    if !may_break("a member that runs out of memory") {
-        return;
-    }
+    skip_unless_may_break!("a member that runs out of memory");
     let place =
         Place::new("killed", "[cluster]\nmembers = 1\n[resources]\nlimits = { memory = \"160Mi\" }\n");
     says(&place.apply(&[]), &["too little for the quota"]);

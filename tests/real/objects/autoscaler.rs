@@ -8,7 +8,7 @@ use std::{
 
 use crate::{
     harness::{
-        kubernetes::{Ended, Place, kubectl, may_break, says, wait_until},
+        kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break, wait_until},
         s3::{IMAGE, SECRET, server, store_keys},
     },
     objects::root_volumes::{host_volume, spare_host_volume},
@@ -67,9 +67,7 @@ fn nodes() -> Vec<String> {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_apply_waits_for_the_autoscaler_when_a_member_needs_a_new_node() {
-    if !may_break("labels on nodes") {
-        return;
-    }
+    skip_unless_may_break!("labels on nodes");
     let place = Place::new("scaled", "");
     let pools = Pools(format!("example.test/{}", place.namespace));
     nodes().iter().for_each(|node| pools.put(node, "old"));
@@ -96,9 +94,7 @@ fn soak_apply_waits_for_the_autoscaler_when_a_member_needs_a_new_node() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
-    if !may_break("local volumes") {
-        return;
-    }
+    skip_unless_may_break!("local volumes");
     let file = |more: &str| format!("[placement]\nautoscaler = true\n[cluster]\nmembers = 1\n{more}");
     let place = Place::new("emptied", &file(""));
     place.apply(&[]);
@@ -126,9 +122,7 @@ fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_backup_test_waits_for_a_node_and_records_no_failure_if_none_comes() {
-    if !may_break("labels on nodes") {
-        return;
-    }
+    skip_unless_may_break!("labels on nodes");
     let place = Place::new("late", "");
     let server = server();
     let pools = Pools(format!("example.test/{}", place.namespace));

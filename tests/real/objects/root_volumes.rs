@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, kubectl, may_break, says, wait_until},
+    kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
     policies::ClusterWide,
 };
 
@@ -58,9 +58,7 @@ const ROOT: &str = "run_as_user = 0";
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn running_as_root_fixes_bootstrap_on_a_root_owned_volume() {
-    if !may_break("hostPath volumes") {
-        return;
-    }
+    skip_unless_may_break!("hostPath volumes");
     let place = Place::new("rooted", &file(1, ""));
     let _volume = host_volume(&place, 0);
     // Between its third start and its fourth: while it runs, the timeout has no last words to show.
@@ -76,9 +74,7 @@ fn running_as_root_fixes_bootstrap_on_a_root_owned_volume() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_running_as_root_allows_scale_up_and_restore_on_volumes_with_mixed_owners() {
-    if !may_break("hostPath volumes") {
-        return;
-    }
+    skip_unless_may_break!("hostPath volumes");
     let place = Place::new("mixed", &file(1, ""));
     let _volumes = [0, 1, 2].map(|ordinal| host_volume(&place, ordinal));
     chown(folder(&place, 0), Some(65532), Some(65532)).expect("the tests run as root");

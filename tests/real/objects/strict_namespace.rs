@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::{
     data::scheduled::job,
     harness::{
-        kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
+        kubernetes::{Place, fault, run, says, skip_unless_may_break, try_fault, wait_until},
         s3::{IMAGE, SECRET, server, store_keys},
         snapshots::{ALLOWED, has},
     },
@@ -40,9 +40,7 @@ fn events(place: &Place, reason: &str) -> String {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_all_helper_pods_run_in_a_namespace_with_strict_admission_rules() {
-    if !may_break("pods with this tool") {
-        return;
-    }
+    skip_unless_may_break!("pods with this tool");
     let server = server();
     let shop = Place::new("shop", "");
     let file = format!(

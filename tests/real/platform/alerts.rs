@@ -7,7 +7,7 @@ use crate::{
     guard::prometheus::Prometheus,
     harness::{
         cleaning::Finally,
-        kubernetes::{Place, kubectl, may_break, says, wait_until},
+        kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
         production::{edited, filled_in},
         s3::{self, KEYS, SECRET, store_keys},
     },
@@ -19,9 +19,7 @@ const OF_THE_MIXIN: &str = r#"up{job=~".*etcd.*"}"#;
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
-    if !may_break("the Prometheus operator") {
-        return;
-    }
+    skip_unless_may_break!("the Prometheus operator");
     let _kinds = Finally(remove_kinds);
     install_kinds();
     let (mut place, mut bucket) = (Place::new("orders", ""), s3::server());

@@ -8,7 +8,7 @@ use crate::{
     github::{GitHub, HEAD, Review},
     harness::{
         identities::Identity,
-        kubernetes::{Place, may_break, says, wait_until},
+        kubernetes::{Place, says, skip_unless_may_break, wait_until},
         production::{edited, filled_in},
         s3::{self, KEYS, SECRET, store_keys},
     },
@@ -19,9 +19,7 @@ use crate::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_shipped_workflows_comment_on_a_pull_request_and_apply_the_approved_plan() {
-    if !may_break("act") {
-        return;
-    }
+    skip_unless_may_break!("act");
     let (mut place, bucket) = (Place::new("orders", ""), s3::server());
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
     let mut planner = Identity::new(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);

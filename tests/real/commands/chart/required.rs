@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{CHART, IMAGE, place, safety::under};
 use crate::{
     harness::{
-        kubernetes::{Ended, Place, may_break, run, says, wait_until},
+        kubernetes::{Ended, Place, run, says, skip_unless_may_break, wait_until},
         typing::after,
     },
     members::earlier::load_image,
@@ -158,9 +158,7 @@ fn soak_guard_and_command_line_and_uninstall_need_no_digest_and_keep_the_require
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_rollback_to_an_earlier_chart_and_image_changes_nothing() {
-    if !may_break("an earlier image") {
-        return;
-    }
+    skip_unless_may_break!("an earlier image");
     let image = load_image("530aeec");
     let place = place("shop");
     let folder = place.file.with_file_name("");

@@ -3,7 +3,7 @@
 use super::{CHART, place};
 use crate::harness::{
     cleaning::Finally,
-    kubernetes::{Ended, Place, fault, may_break, run, says, try_fault},
+    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault},
     s3::IMAGE,
 };
 
@@ -19,9 +19,7 @@ fn set_hibernate(place: &Place, value: bool) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_full_snapshot_pvc_is_named_listed_and_freed() {
-    if !may_break("a full PVC") {
-        return;
-    }
+    skip_unless_may_break!("a full PVC");
     let place = place("shop");
     install(&place, "");
     place.gets_the_applied_file();
@@ -46,9 +44,7 @@ fn soak_full_snapshot_pvc_is_named_listed_and_freed() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_release_under_an_autoscaler_only_stops_members_on_cloud_disks_without_consent() {
-    if !may_break("local volumes") {
-        return;
-    }
+    skip_unless_may_break!("local volumes");
     let place = place("shop");
     says(&install(&place, ",placement.autoscaler=true"), &["`helm uninstall` will leave etcd running"]);
     let pod = place.uid("pod", "shop-etcd-0");

@@ -5,7 +5,7 @@ use std::{thread, time::Duration};
 use crate::harness::{
     amid::names_one_of,
     changing::{members, only_these_changed},
-    kubernetes::{Place, fault, kubectl, may_break, wait_until},
+    kubernetes::{Place, fault, kubectl, skip_unless_may_break, wait_until},
     load::Load,
     nodes::{Cut, is_ready},
 };
@@ -13,9 +13,7 @@ use crate::harness::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() {
-    if !may_break("a node that is cut off") {
-        return;
-    }
+    skip_unless_may_break!("a node that is cut off");
     let place = Place::new("cut", &members(3));
     place.apply(&[]);
     let load = Load::start(&place);
@@ -47,9 +45,7 @@ fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_long_node_partition_blocks_restart_and_replace_until_it_heals() {
-    if !may_break("a node that is cut off") {
-        return;
-    }
+    skip_unless_may_break!("a node that is cut off");
     // With one member a node, nothing could take the place of one.
     let place = Place::new("evicted", "[cluster]\nmembers = 3\n");
     place.apply(&[]);
@@ -84,9 +80,7 @@ fn other(place: &Place, pod: &str) -> usize {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_no_writes_are_lost_if_the_api_server_restarts_during_a_scale_up_or_rollout() {
-    if !may_break("an API server that starts again") {
-        return;
-    }
+    skip_unless_may_break!("an API server that starts again");
     let place = Place::new("server", &members(1));
     place.apply(&[]);
     let load = Load::start(&place);

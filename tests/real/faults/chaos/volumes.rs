@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, fault, may_break, says, wait_until},
+    kubernetes::{Place, fault, says, skip_unless_may_break, wait_until},
     load::Load,
 };
 
@@ -25,9 +25,7 @@ fn holds(place: &Place, ordinal: usize) -> Value {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = Place::new("majority", &members(3));
     place.apply(&[]);
     let mut load = Load::start(&place);
@@ -66,9 +64,7 @@ fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = Place::new("window", &members(3));
     place.apply(&[]);
     let load = Load::start(&place);

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::Load;
-use crate::harness::kubernetes::{Place, may_break, wait_until};
+use crate::harness::kubernetes::{Place, skip_unless_may_break, wait_until};
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
@@ -59,9 +59,7 @@ fn sees_an_old_value(place: &Place) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn load_generator_detects_a_cluster_that_was_bootstrapped_again() {
-    if !may_break("a wiped volume") {
-        return;
-    }
+    skip_unless_may_break!("a wiped volume");
     let place = Place::new("forgot", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let mut load = Load::start(&place);
