@@ -147,7 +147,6 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "snapshot",
             "store",
             "keys",
-            "backup",
         ],
     ),
     (
@@ -226,16 +225,15 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "bucket",
             "log",
             "store",
-            "this_install",
             "input",
             "new_pod",
             "progress",
         ],
     ),
-    ("plan_file", &["plan", "report", "observed"]),
+    ("plan_file", &["plan", "report"]),
     ("recording", &["observed"]),
     ("render", &["plan", "report", "plan_file"]),
-    ("comment", &["plan", "report", "plan_file", "render"]),
+    ("comment", &["report", "plan_file", "render"]),
     ("forge", &["comment", "input"]),
 ];
 
@@ -243,9 +241,9 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
 const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
     ("access", &[]),
     ("backup_trouble", &["shell"]),
-    ("object", &["quantity", "shell", "version"]),
+    ("object", &["shell"]),
     ("options", &["object", "shell", "version"]),
-    ("member", &["quantity", "version"]),
+    ("member", &[]),
     ("quantity", &[]),
     ("source", &["access", "certificate", "member", "version"]),
     ("certificate", &[]),
@@ -280,7 +278,6 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
         "stack",
         &[
             "access",
-            "binding",
             "canonical",
             "claim_metadata",
             "cron",
