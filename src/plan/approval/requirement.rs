@@ -17,7 +17,7 @@ impl Draft {
             return;
         }
         match (require_expect, live.journal.found().and_then(|journal| journal.expect_required_since)) {
-            (true, Some(_)) | (false, None) => return,
+            (true, Some(_)) | (false, None) => {}
             (true, None) => {
                 let title = "require a reviewed plan for every Helm upgrade and rollback";
                 // The journal needs its namespace.
