@@ -1,5 +1,6 @@
 //! Tests of plans that restore, recover, move or delete a stack's data.
 
+mod destination;
 pub mod ending;
 pub mod kept;
 pub mod keys;

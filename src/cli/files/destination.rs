@@ -42,18 +42,36 @@ pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
 fn unchecked(snapshot_dir: Option<&Path>) -> Destination {
     let folder = folder(snapshot_dir);
     let from = folder_origin(snapshot_dir);
-    let lifetime = if folder.as_ref().is_some_and(|folder| folder.starts_with(env::temp_dir())) {
+    let is_on_ci_runner = crate::cli::is_automated() && from == FolderFrom::Default;
+    let lifetime = folder.as_deref().map(|folder| lifetime_of(folder, is_on_ci_runner)).unwrap_or_default();
+    Destination { folder, from, lifetime, is_strict: false, obstacles: None }
+}
+
+fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {
+    if folder.starts_with(env::temp_dir()) {
         Lifetime::Temporary
-    } else if crate::cli::is_automated() && from == FolderFrom::Default {
+    } else if is_on_ci_runner {
         Lifetime::CiRunner
     } else {
         Lifetime::Persistent
-    };
-    Destination { folder, from, lifetime, is_strict: false, obstacles: None }
+    }
 }
 
 /// Fails unless a folder can be written, or created.
 fn require_writable(folder: &Path) -> io::Result<()> {
     let nearest_existing = folder.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
     Ok(access(nearest_existing.join("."), Access::WRITE_OK)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Lifetime::*, *};
+
+    #[test]
+    fn temporary_and_ci_runner_folders_do_not_last() {
+        let on_runner_and_elsewhere =
+            |folder: &Path| [true, false].map(|is_on_ci_runner| lifetime_of(folder, is_on_ci_runner));
+        assert_eq!(on_runner_and_elsewhere(Path::new("/backups")), [CiRunner, Persistent]);
+        assert_eq!(on_runner_and_elsewhere(&env::temp_dir().join("x")), [Temporary; 2]);
+    }
 }
