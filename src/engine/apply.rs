@@ -22,10 +22,9 @@ use crate::{
         rollback,
     },
     plan::{
-        Action, Allowances, Intent, Plan,
+        Action, Allowances, Caller, Intent, Plan,
         after_restore::{client_restart_warning, only_sets_users},
         backup_test,
-        destination::Destination,
         way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
@@ -59,8 +58,8 @@ pub(super) struct Runner<'a, P> {
     pub lock_timeout: Duration,
     /// Whether the stack file was read from the journal.
     pub is_file_from_journal: bool,
-    /// Where snapshots are saved.
-    pub destination: Destination,
+    /// The caller of the approved plan, which also says where snapshots are saved.
+    pub caller: &'a Caller,
     /// Returns the local time.
     pub clock: fn() -> Timestamp,
     /// Returns true if the lock holder with the given identity is known to have exited.
@@ -104,7 +103,7 @@ pub enum Refused {
 
 impl<'a, P> Runner<'a, P>
 where
-    P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+    P: AsyncFn(&Intent, &Caller) -> Result<Planned, kubernetes::Error>,
 {
     /// Creates the namespace if that is the plan's first step, then acquires the lock.
     ///
@@ -126,7 +125,7 @@ where
         let writer = cluster.writer();
         let lock = async || {
             let reader = cluster.reader();
-            let folder = self.destination.folder.clone();
+            let folder = self.caller.destination.as_ref().and_then(|destination| destination.folder.clone());
             LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
         };
         let guard_timeout = lock_timeout.max(step_timeout);
@@ -151,7 +150,7 @@ where
 
 impl<P> Locked<'_, P>
 where
-    P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+    P: AsyncFn(&Intent, &Caller) -> Result<Planned, kubernetes::Error>,
 {
     /// Returns the number of steps that were completed before the lock was acquired.
     pub fn steps_before(&self) -> usize {
@@ -172,7 +171,9 @@ where
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
 
         self.report_steps_before_lock(&first.plan, events);
-        self.world.set_snapshot_route(self.runner.destination.route(&planned.desired.stack, plan)).await;
+        if let Some(destination) = &self.runner.caller.destination {
+            self.world.set_snapshot_route(destination.route(&planned.desired.stack, plan)).await;
+        }
         let reader = self.runner.cluster.reader();
         let replan = async |desired: &Desired| {
             observe_settled(&reader, desired, self.runner.clock).await.map_err(|error| error.to_string())
@@ -322,7 +323,9 @@ where
         let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
         let began = tokio::time::Instant::now();
         let planned = loop {
-            let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
+            let planned = (self.runner.plan)(&self.runner.intent, self.runner.caller)
+                .await
+                .map_err(Refused::Cluster)?;
             let timeout = match planned.plan.is_applicable() {
                 false if resumes => TRANSIENT_TIMEOUT,
                 _ if planned.plan.lacks_service_account(&planned.observed) => TRANSIENT_TIMEOUT,
@@ -382,12 +385,12 @@ where
     }
 
     /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
-    /// done, so they are not requested again.
+    /// done, so they are not requested again. This run saves no further snapshot, so its destination is not checked.
     async fn plan_remaining(&self) -> Result<Plan, String> {
         let intent = Intent { end: self.runner.intent.end, ..Intent::default() };
         let began = tokio::time::Instant::now();
         loop {
-            let planned = (self.runner.plan)(&intent).await;
+            let planned = (self.runner.plan)(&intent, &Caller::default()).await;
             let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
             let timeout = match &plan {
                 Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,

@@ -48,7 +48,7 @@ pub struct Proposal<'a> {
     pub planned: Planned,
     file: &'a StackFile,
     intent: Intent,
-    caller: &'a Caller,
+    caller: Caller,
     approval: Option<&'a Approval>,
 }
 
@@ -185,23 +185,23 @@ impl Handle {
         &self,
         file: &'a StackFile,
         mut intent: Intent,
-        caller: &'a Caller,
+        caller: Caller,
         approval: Option<&'a Approval>,
     ) -> Result<Proposal<'a>, NotReady> {
-        let mut planned = self.plan(file, &intent, caller).await?;
+        let mut planned = self.plan(file, &intent, &caller).await?;
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }
         // If the caller passed an approval, do not interrupt the guard's repair yet, because the approval could be
         // stale. If it is valid, the run asks the guard to yield later, when acquiring the lock.
         if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
-            planned = self.plan(file, &intent, caller).await?;
+            planned = self.plan(file, &intent, &caller).await?;
         }
         let resumed =
             approval.and_then(|approval| approval.intent_to_resume(&planned.observed.live, &intent));
         if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {
             intent = resumed;
-            planned = self.plan(file, &intent, caller).await?;
+            planned = self.plan(file, &intent, &caller).await?;
         }
         intent.pin_key_revision(&planned.plan.intended);
         Ok(Proposal { planned, file, intent, caller, approval })
@@ -262,7 +262,7 @@ impl<'a> Ready<'a> {
     /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
     fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
         let Proposal { file, intent, caller, .. } = &self.proposal;
-        Proposal { planned, file, intent: intent.clone(), caller, approval: None }
+        Proposal { planned, file, intent: intent.clone(), caller: caller.clone(), approval: None }
     }
 }
 

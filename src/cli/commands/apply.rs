@@ -131,16 +131,17 @@ async fn plan_and_apply(
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.report_cluster_error(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
-    let caller = Caller {
+    // The loop below calls this each time, because another run may fill the chart's PVC in the meantime.
+    let caller = || Caller {
         destination: Some(destination::for_run(&loaded.checked.stack, folder, how.strict_snapshot)),
         chart_pvc: destination::chart_pvc(Database::Smallest),
         commands: Some(commands::for_stack(&loaded, global)),
         helm_allowances: None,
-        warnings: notes,
+        warnings: notes.clone(),
     };
     let started = Instant::now();
     let proposal = loop {
-        let proposal = cluster.propose(&loaded, intent.clone(), &caller, approval.as_ref()).await;
+        let proposal = cluster.propose(&loaded, intent.clone(), caller(), approval.as_ref()).await;
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.

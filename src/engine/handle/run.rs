@@ -11,7 +11,7 @@ use crate::{
         identity,
         observe::Planned,
     },
-    plan::{Allowances, Intent, Plan},
+    plan::{Allowances, Caller, Intent, Plan},
     report::{Event, Report},
 };
 
@@ -75,7 +75,7 @@ impl Handle {
         let Proposal { planned, file, intent, caller, .. } = &ready.proposal;
         let runner = Runner {
             cluster: &self.cluster,
-            plan: async move |intent: &Intent| self.plan(file, intent, caller).await,
+            plan: async move |intent: &Intent, caller: &Caller| self.plan(file, intent, caller).await,
             intent: intent.clone(),
             permissions: &settings.allowances,
             options: Options {
@@ -89,7 +89,7 @@ impl Handle {
             },
             lock_timeout: settings.lock_timeout,
             is_file_from_journal: settings.is_file_from_journal,
-            destination: caller.destination.clone().unwrap_or_default(),
+            caller,
             clock: self.clock.local_clock(),
             is_dead: identity::is_dead,
         };
@@ -110,7 +110,7 @@ impl Handle {
 
 /// Plans again, and executes the new plan if it is approved.
 async fn run_under_lock<S: Supervisor>(
-    locked: &Locked<'_, impl AsyncFn(&Intent) -> Result<Planned, Error>>,
+    locked: &Locked<'_, impl AsyncFn(&Intent, &Caller) -> Result<Planned, Error>>,
     ready: &Ready<'_>,
     stop: &Stop,
     supervisor: &S,

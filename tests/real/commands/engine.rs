@@ -68,11 +68,12 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
     let plan = handle.plan(&file, &intent, &caller).await.expect("a plan").plan;
 
     let other = Approval { digest: "0".repeat(16), saved: None };
-    let proposal = handle.propose(&file, intent.clone(), &caller, Some(&other)).await.expect("a plan");
+    let proposal = handle.propose(&file, intent.clone(), caller.clone(), Some(&other)).await.expect("a plan");
     assert!(matches!(proposal.ready(), Err(NotReady::NotApproved(_))));
 
     let approval = Approval { digest: plan.into_draft().digest.expect("a digest").0, saved: None };
-    let proposal = handle.propose(&file, intent.clone(), &caller, Some(&approval)).await.expect("a plan");
+    let proposal =
+        handle.propose(&file, intent.clone(), caller.clone(), Some(&approval)).await.expect("a plan");
     let ready = proposal.ready().expect("an approved plan").expect("something to do");
     let settings = Settings {
         allowances: Allowances::default(),
