@@ -16,35 +16,31 @@ use crate::{
 const CHART_PVC_VARIABLE: &str = "ESTACK_SNAPSHOT_PVC";
 
 /// Returns the destination for a plan that is only shown. Nothing is checked, because another machine may apply the
-/// plan.
-pub fn for_preview() -> Destination {
-    unchecked(None)
+/// plan. `snapshot_dir` and `is_strict` are the values of `--snapshot-dir` and `--strict-snapshot`.
+pub fn for_preview(snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
+    let folder = folder(snapshot_dir);
+    let from = folder_origin(snapshot_dir);
+    let is_on_ci_runner = crate::cli::is_automated() && from == FolderFrom::Default;
+    let lifetime = folder.as_deref().map(|folder| lifetime_of(folder, is_on_ci_runner)).unwrap_or_default();
+    Destination { folder, from, lifetime, is_strict, obstacles: None }
 }
 
-/// Returns the destination for a run on this machine. `snapshot_dir` is the value of `--snapshot-dir`.
+/// Returns the destination for a run on this machine.
 pub fn for_run(stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
-    let destination = unchecked(snapshot_dir);
+    let destination = for_preview(snapshot_dir, is_strict);
     let folder_error = destination.folder.as_deref().and_then(|folder| require_writable(folder).err());
     let bucket_error = stack.backup.as_ref().and_then(|backup| require_safe_for_snapshots(backup).err());
     let obstacles = Obstacles {
         folder: folder_error.map(|error| error.to_string()),
         bucket: bucket_error.map(|error| error.to_string()),
     };
-    Destination { is_strict, obstacles: Some(obstacles), ..destination }
+    Destination { obstacles: Some(obstacles), ..destination }
 }
 
 /// Returns the PVC for snapshots, or `None` outside the Helm chart's Jobs or if its free space is unknown.
 pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
     let name = env::var(CHART_PVC_VARIABLE).ok()?;
     Some(ChartPvc { name, free: partial::room_in(&folder(None)?)?, must_fit })
-}
-
-fn unchecked(snapshot_dir: Option<&Path>) -> Destination {
-    let folder = folder(snapshot_dir);
-    let from = folder_origin(snapshot_dir);
-    let is_on_ci_runner = crate::cli::is_automated() && from == FolderFrom::Default;
-    let lifetime = folder.as_deref().map(|folder| lifetime_of(folder, is_on_ci_runner)).unwrap_or_default();
-    Destination { folder, from, lifetime, is_strict: false, obstacles: None }
 }
 
 fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {

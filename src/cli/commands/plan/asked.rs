@@ -29,7 +29,7 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, Warning, helm},
+    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, Warning, destination::Destination, helm},
     report::{Unfinished, unfinished},
     value::url::without_logins,
 };
@@ -44,6 +44,8 @@ pub struct PlanOptions<'a> {
     pub detailed_exitcode: bool,
     pub intents: Intents,
     pub allowances: Allowances,
+    /// Where a run would save its snapshot.
+    pub destination: Destination,
     /// Where plans are saved.
     pub out: Option<Out>,
     /// Whether to suggest the next command.
@@ -140,6 +142,7 @@ impl<'a> PlanOptions<'a> {
             detailed_exitcode: false,
             intents: intents.clone(),
             allowances: intents.allowances(),
+            destination: destination::for_preview(None, false),
             out: None,
             hints: false,
         }
@@ -175,7 +178,7 @@ impl<'a> PlanOptions<'a> {
         })?;
         let commands = commands::for_stack(loaded, self.global);
         let caller = Caller {
-            destination: Some(destination::for_preview()),
+            destination: Some(self.destination.clone()),
             chart_pvc: None,
             commands: Some(commands.clone()),
             helm_allowances: loaded.is_from_helm_template().then(|| self.allowances.clone()),

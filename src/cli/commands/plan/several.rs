@@ -10,7 +10,7 @@ use crate::{
         arguments::{Applies, Format, Global, Plan as Arguments},
         document,
         exit::Exit,
-        files::folders::Found,
+        files::{destination, folders::Found},
         fleet::{self, Entry, Refusal, changed::Changes, clashes, contexts},
         terminal::output::Output,
     },
@@ -135,7 +135,13 @@ pub async fn plan_together<'e>(
     global: &Global,
     output: &Output,
 ) -> Result<Vec<Result<PlanOfFile<'e>, PlanError>>, Exit> {
-    let options = PlanOptions::for_live_cluster(&arguments.intents, arguments.parallelism, global);
+    let options = PlanOptions {
+        destination: destination::for_preview(
+            arguments.how.snapshot_dir.as_deref(),
+            arguments.how.strict_snapshot,
+        ),
+        ..PlanOptions::for_live_cluster(&arguments.intents, arguments.parallelism, global)
+    };
     let planned = plan_each(entries, &options, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Stdout is reserved for JSON, and each child process emits its own plan there.
