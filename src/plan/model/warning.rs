@@ -89,6 +89,7 @@ warning_codes! {
         AutoscalerMayDeleteVolumes,
         /// Retention deletes backups that it would have kept without this plan.
         BackupsDeleted,
+        ChangeLogHasNewerWrites,
         /// The members already serve data that lacks writes, and nobody has approved that.
         ContinuesWithOlderData,
         /// The stack file gives members without PVCs a disk limit at which they are all evicted.
@@ -114,10 +115,14 @@ warning_codes! {
         /// A recovery without volumes loses leases and unmanaged users.
         OnlyKeysRecovered,
         RecoveryLosesWrites,
+        /// Without the journal, `--restore previous` stops working.
+        ReleaseForgetsPreviousData,
         /// The members may have newer data than the snapshot, and the restore cannot be undone.
         RestoreDiscardsNewerData,
         /// The members have served data that the restore leaves out.
         RestoreOmitsData,
+        /// The restore changes the etcd version, so `--restore previous` cannot undo it.
+        RestoreUndoImpossible,
         /// A member's PVC is being deleted, so its data cannot be kept during the restore.
         RestoreWithTerminatingPvc,
         /// Watchers silently miss changes after a switch back to earlier data.
@@ -164,9 +169,11 @@ warning_codes! {
         NewClientCa,
         /// A user of the move's source gets the password in the stack's Secret.
         PasswordReplaced,
+        ReviewNoLongerRequired,
         RoleLosesPermission,
         /// The stack refuses clients that the move's source accepts.
         SourceClientsRefused,
+        SourceLimitHigher,
         UnlistedClientsBlocked,
         UserLosesRole,
     }
@@ -209,7 +216,6 @@ warning_codes! {
         /// The members cannot be checked until certificates are issued.
         CertificatesNeeded,
         ChangeLogFailedVerification,
-        ChangeLogHasNewerWrites,
         ClockSkew,
         /// A CronJob's pods are rejected, and the LimitRanges that they must fit could not be read.
         CronJobLimitRangesUnread,
@@ -246,6 +252,8 @@ warning_codes! {
         InternalMemberAddresses,
         JobsOutsideMesh,
         JournalEntriesIgnored,
+        /// How many keys a full restore changes.
+        KeyComparison,
         KeyRestoreNotAtomic,
         LearnerUnresponsive,
         LeasedKeysSkipped,
@@ -289,17 +297,12 @@ warning_codes! {
         PvcPending,
         ReleaseDuringDowngrade,
         ReleaseDuringJoin,
-        /// Without the journal, `--restore previous` stops working.
-        ReleaseForgetsPreviousData,
         RestoreChangesVersion,
         RestoredDatabaseFull,
         /// The free space that a restore needs, and whether the volumes have it.
         RestoreSpace,
-        /// The restore changes the etcd version, so `--restore previous` cannot undo it.
-        RestoreUndoImpossible,
         /// Not every member still has the data that `--restore previous` needs.
         RestoreUndoUncertain,
-        ReviewNoLongerRequired,
         /// Clients and members share a CA, so a client can bypass auth.
         SharedCa,
         SidecarInjection,
@@ -313,7 +316,6 @@ warning_codes! {
         /// The move's source may have been written to since its data was copied.
         SourceChangesUnchecked,
         SourceClientsMayDistrustCa,
-        SourceLimitHigher,
         SourceLimitUnchecked,
         SourceSettingsNotCopied,
         SourceTlsUnverified,
@@ -354,8 +356,6 @@ warning_codes! {
         /// The previous Helm release can no longer be upgraded with etcd.
         HelmUpgradeRefused,
         JoinsPostponed,
-        /// How many keys a full restore changes.
-        KeyComparison,
         KeysNotCompared,
         MemoryLimitAdvice,
         /// How `--move-in` gets the source stopped.
