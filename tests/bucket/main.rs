@@ -13,6 +13,7 @@ mod clouds;
 mod compressed;
 mod failing;
 mod port;
+mod process;
 mod rig;
 mod s3;
 mod streaming;
@@ -21,7 +22,7 @@ use std::{
     fs,
     net::Ipv4Addr,
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     time::{Duration, Instant},
 };
 
@@ -31,6 +32,8 @@ use sha2::{Digest as _, Sha256};
 use tempfile::TempDir;
 use tokio::net::TcpStream;
 
+use crate::process::Process;
+
 /// Pages of a database, and its hash.
 const SIZE: usize = 60_000 * 512 + 32;
 
@@ -38,16 +41,9 @@ const SECRET: &str = "a-secret-of-the-test";
 
 /// A server with one bucket, `backups`.
 struct Server {
-    process: Child,
+    process: Process,
     port: u16,
     folder: TempDir,
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _gone = self.process.kill();
-        let _gone = self.process.wait();
-    }
 }
 
 fn free_port() -> u16 {
@@ -88,7 +84,7 @@ async fn started(variable: &str, folder: TempDir, arguments: impl Fn(u16) -> Str
         .stderr(Stdio::null())
         .spawn()
         .expect("the server starts");
-    let server = Server { process, port, folder };
+    let server = Server { process: Process(process), port, folder };
     // Azurite takes over a minute on a busy machine.
     let deadline = Instant::now() + Duration::from_secs(180);
     while Instant::now() < deadline {
@@ -220,7 +216,7 @@ fn scheduled_test_command_waits_for_its_delay_before_connecting() {
     tool.envs([("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)]);
     tool.env("AWS_ENDPOINT_URL", format!("http://{}", listener.local_addr().expect("an address")));
     let began = std::time::Instant::now();
-    let _process = rig::Process(tool.spawn().expect("it starts"));
+    let _process = Process(tool.spawn().expect("it starts"));
     rig::eventually(|| "no connection".to_owned(), || listener.accept().is_ok());
     assert!(began.elapsed() >= Duration::from_secs(2));
 }

@@ -12,16 +12,7 @@ use std::{
 
 use serde_json::Value;
 
-use crate::{SECRET, Server, free_port, server};
-
-/// A process that ends when it is dropped.
-pub struct Process(pub Child);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        let _gone = self.0.kill().and_then(|()| self.0.wait());
-    }
-}
+use crate::{SECRET, Server, free_port, process::Process, server};
 
 pub fn signal(child: &Child, which: &str) {
     succeeds(Command::new("kill").args([which, &child.id().to_string()]));

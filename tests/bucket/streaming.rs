@@ -90,7 +90,7 @@ async fn segments_and_lease_ttls_survive_a_bucket_outage_and_a_streamer_crash() 
     let mut rig = Rig::new(&versions()[0], 1).await;
     let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
     rig.has_stored(1, 1);
-    signal(&rig.server.process, "-STOP");
+    signal(&rig.server.process.0, "-STOP");
     let lease = format!("{:x}", member.ask(&["lease", "grant", "900"])["ID"].as_i64().expect("an ID"));
     member.write(&["put", "leased", "1", "--lease", &lease]);
     let last = member.write(&["put", "key", "2"]);
@@ -101,7 +101,7 @@ async fn segments_and_lease_ttls_survive_a_bucket_outage_and_a_streamer_crash() 
     // Now only the disk has them.
     let state = rig.members[0].compact(last);
     drop(streamer);
-    signal(&rig.server.process, "-CONT");
+    signal(&rig.server.process.0, "-CONT");
     let _streamer = rig.streamer("spool");
     rig.has_stored(1, rig.members[0].write(&["put", "key", "3"]));
     let copy = rig.restore(&format!("@{last}"));

@@ -13,7 +13,7 @@ use std::{
     io::Write,
     net::Ipv4Addr,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -31,6 +31,8 @@ use etcdctl_stack::{
 use futures::FutureExt;
 use tokio::net::TcpStream;
 
+use crate::process::Process;
+
 mod auth;
 mod authority;
 mod hello;
@@ -38,6 +40,8 @@ mod lagging;
 mod metrics;
 #[path = "../bucket/port.rs"]
 mod port;
+#[path = "../bucket/process.rs"]
+mod process;
 mod receiver;
 mod sidecar;
 mod snapshot;
@@ -337,7 +341,7 @@ struct Etcd {
     list: String,
     state: &'static str,
     tls: Tls,
-    process: Process,
+    process: Option<Process>,
 }
 
 /// What a member requires from its clients.
@@ -346,18 +350,6 @@ enum Tls {
     Mutual,
     ServerOnly,
     Off,
-}
-
-/// Kills and reaps the process that it started, and nothing else.
-struct Process(Option<Child>);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        if let Some(mut child) = self.0.take() {
-            child.kill().expect("a process of ours");
-            child.wait().expect("a process of ours");
-        }
-    }
 }
 
 impl Etcd {
@@ -376,7 +368,7 @@ impl Etcd {
             list: String::new(),
             state: "",
             tls: Tls::Mutual,
-            process: Process(None),
+            process: None,
         }
     }
 
@@ -395,7 +387,7 @@ impl Etcd {
     }
 
     fn stop(&mut self) {
-        self.process = Process(None);
+        self.process = None;
     }
 
     fn run(&mut self) {
@@ -417,7 +409,7 @@ impl Etcd {
             .stderr(log.expect("a log file"))
             .spawn()
             .expect("ETCD_BIN starts");
-        self.process = Process(Some(child));
+        self.process = Some(Process(child));
     }
 
     fn tls_flags(&self) -> Vec<String> {

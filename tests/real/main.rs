@@ -21,6 +21,8 @@ mod permissions;
 mod platform;
 #[path = "../bucket/port.rs"]
 mod port;
+#[path = "../bucket/process.rs"]
+mod process;
 mod provisioner;
 #[path = "../forge/server.rs"]
 #[expect(dead_code, reason = "the tests of comments use the rest")]

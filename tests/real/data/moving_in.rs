@@ -6,7 +6,7 @@ use std::{
     env, fs, io,
     net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream},
     path::PathBuf,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
     sync::atomic::{AtomicBool, Ordering},
     thread,
     time::Duration,
@@ -19,6 +19,7 @@ use crate::{
         second::Second,
     },
     port,
+    process::Process,
 };
 
 mod giving_up;
@@ -27,14 +28,6 @@ mod surprises;
 
 const TRUSTED: &str = "[tls.ca]\nsecret = 'company'\n";
 const MOVE: [&str; 4] = ["--move-in", "--allow-downtime", "--auto-approve", "--stop-source"];
-
-struct Process(Child);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        drop(self.0.kill().and_then(|()| self.0.wait()));
-    }
-}
 
 fn start(command: &mut Command) -> Process {
     Process(command.stderr(Stdio::null()).spawn().expect("it starts"))

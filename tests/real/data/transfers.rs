@@ -5,22 +5,25 @@ use std::{
     fs,
     io::{BufRead as _, BufReader},
     os::unix::fs::PermissionsExt as _,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
 };
 
 use serde_json::{Value, json};
 
-use crate::harness::{
-    kubernetes::{Place, kubectl, may_break, says, skip_unless_may_break, wait_until},
-    link::Link,
-    snapshots::{ALLOWED, has},
+use crate::{
+    harness::{
+        kubernetes::{Place, kubectl, may_break, says, skip_unless_may_break, wait_until},
+        link::Link,
+        snapshots::{ALLOWED, has},
+    },
+    process::Process,
 };
 
 const ONE: &str = "[cluster]\nmembers = 1\n";
 
 /// A run whose events are read as they come. Dropped, it is killed.
 pub struct Watched {
-    child: Child,
+    process: Process,
     lines: Box<dyn Iterator<Item = String>>,
     pub seen: Vec<Value>,
 }
@@ -30,7 +33,7 @@ impl Watched {
         let mut child = command.arg("--json").stderr(Stdio::null()).spawn().expect("the tool starts");
         let lines =
             Box::new(BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok));
-        Watched { child, lines, seen: Vec::new() }
+        Watched { process: Process(child), lines, seen: Vec::new() }
     }
 
     #[track_caller]
@@ -55,19 +58,13 @@ impl Watched {
     #[track_caller]
     pub fn ends_with(&mut self, code: i32) -> String {
         self.until(|event| event["type"] == "apply_summary");
-        assert_eq!(self.child.wait().expect("our own child").code(), Some(code), "{:#?}", self.messages());
+        let status = self.process.0.wait().expect("our own child");
+        assert_eq!(status.code(), Some(code), "{:#?}", self.messages());
         self.messages().join("\n")
     }
 
     fn messages(&self) -> Vec<&str> {
         self.seen.iter().filter_map(|event| event["@message"].as_str()).collect()
-    }
-}
-
-impl Drop for Watched {
-    fn drop(&mut self) {
-        let _gone = self.child.kill();
-        let _gone = self.child.wait();
     }
 }
 

@@ -4,7 +4,7 @@
 use std::{
     env,
     net::Ipv4Addr,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
 };
 
 use super::continuous::Streamed;
@@ -15,16 +15,8 @@ use crate::{
         typing::quoted,
     },
     port,
+    process::Process,
 };
-
-/// A process that ends when it is dropped.
-struct Process(Child);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        drop(self.0.kill().and_then(|()| self.0.wait()));
-    }
-}
 
 /// Types the choice that `status` describes with these words.
 #[track_caller]

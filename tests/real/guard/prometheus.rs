@@ -6,7 +6,7 @@ use std::{
     fs,
     net::Ipv4Addr,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
 };
 
 use etcdctl_stack::{desired::desired, stack::parse_and_check, value::object::Kind};
@@ -17,6 +17,7 @@ use crate::{
     harness::kubernetes::{Place, run, skip_unless_may_break, wait_until},
     objects::monitoring::kinds,
     port,
+    process::Process,
 };
 
 pub const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";
@@ -33,13 +34,9 @@ fn write(folder: &Path, name: &str, content: &Value) -> PathBuf {
     folder.join(name)
 }
 
-pub struct Prometheus(Child, String);
-
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        let _gone = self.0.kill();
-        let _gone = self.0.wait();
-    }
+pub struct Prometheus {
+    _process: Process,
+    address: String,
 }
 
 impl Prometheus {
@@ -58,12 +55,13 @@ impl Prometheus {
         let address = port::reserved(Ipv4Addr::LOCALHOST).to_string();
         server.arg("--config.file").arg(write(folder, "prometheus.json", config));
         server.arg("--storage.tsdb.path").arg(folder.join("series")).args(["--web.listen-address", &address]);
-        Prometheus(server.stderr(Stdio::null()).spawn().expect("the server starts"), address)
+        let child = server.stderr(Stdio::null()).spawn().expect("the server starts");
+        Prometheus { _process: Process(child), address }
     }
 
     /// The values of a query; `None` if it fails.
     pub fn values(&self, query: &str) -> Option<Vec<String>> {
-        let url = format!("http://{}", self.1);
+        let url = format!("http://{}", self.address);
         let answer = run(program("promtool").args(["query", "instant", "-o", "json", &url, query]));
         let all: Vec<Value> = serde_json::from_str(&answer.stdout).ok()?;
         all.iter().map(|one| one["value"][1].as_str().map(str::to_owned)).collect()

@@ -4,12 +4,16 @@ use std::{
     fs,
     net::{Ipv4Addr, TcpStream},
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
 };
 
 use crate::{
-    harness::kubernetes::{Ended, Place, run, wait_until},
+    harness::{
+        killing::kill,
+        kubernetes::{Ended, Place, run, wait_until},
+    },
     port,
+    process::Process,
 };
 
 pub const SECRET: &str = "a-secret-of-the-test";
@@ -22,16 +26,9 @@ pub const IMAGE: &str = match option_env!("TOOL_IMAGE") {
 
 /// The server, at an address that pods and this process reach, with a bucket `backups`.
 pub struct Server {
-    process: Child,
+    process: Process,
     pub address: String,
     pub folder: tempfile::TempDir,
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _gone = self.process.kill();
-        let _gone = self.process.wait();
-    }
 }
 
 pub fn server() -> Server {
@@ -48,7 +45,7 @@ pub fn server() -> Server {
 impl Server {
     /// The same bucket, which now takes another secret.
     pub fn restart_with(&mut self, secret: &str) {
-        self.process.kill().and_then(|()| self.process.wait()).expect("our own child");
+        kill(&mut self.process.0);
         self.process = started(&self.address, self.folder.path(), secret);
         self.listens();
     }
@@ -58,14 +55,14 @@ impl Server {
     }
 }
 
-fn started(address: &str, folder: &Path, secret: &str) -> Child {
-    Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
+fn started(address: &str, folder: &Path, secret: &str) -> Process {
+    let child = Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
         .args(["--port", address, "--access", "test", "--secret", secret, "posix"])
         .arg(folder)
         .stdout(Stdio::null())
         .stderr(Stdio::null())
-        .spawn()
-        .expect("the server starts")
+        .spawn();
+    Process(child.expect("the server starts"))
 }
 
 /// The tool with the keys to the bucket.

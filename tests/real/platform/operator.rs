@@ -7,7 +7,7 @@ use std::{
     io::Read as _,
     net::{Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
-    process::{Child, Command},
+    process::Command,
 };
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -17,6 +17,7 @@ use crate::{
     guard::prometheus::Prometheus,
     harness::kubernetes::{Place, kubectl, wait_until},
     port,
+    process::Process,
 };
 
 /// The resources that only the operator needs. Other tests also use PodMonitors and PrometheusRules, so those stay.
@@ -28,7 +29,7 @@ const VERSION: &str = "v2.34.0";
 /// What kube-prometheus-stack sets up as the Helm release `prometheus`, until it is dropped.
 pub struct Monitoring {
     home: Place,
-    processes: Vec<Child>,
+    processes: Vec<Process>,
     state_metrics: SocketAddr,
 }
 
@@ -92,7 +93,7 @@ impl Monitoring {
     fn start(&mut self, program: &Path, arguments: &[&str]) {
         let mut command = Command::new(program);
         command.args(arguments).env("TMPDIR", self.home.file.with_file_name(""));
-        self.processes.push(command.spawn().expect("tests/cluster/build platform builds it"));
+        self.processes.push(Process(command.spawn().expect("tests/cluster/build platform builds it")));
     }
 
     /// Waits until the operator has written something that is as expected.
@@ -150,10 +151,7 @@ impl Monitoring {
 
 impl Drop for Monitoring {
     fn drop(&mut self) {
-        for process in &mut self.processes {
-            let _gone = process.kill();
-            let _gone = process.wait();
-        }
+        self.processes.clear();
         // The operator is no longer there to remove its finalizer.
         self.home.kubectl(&[
             "patch",
