@@ -18,6 +18,7 @@ pub mod own_cluster;
 pub mod policies;
 pub mod production;
 pub mod s3;
+pub mod script;
 pub mod second;
 pub mod snapshots;
 pub mod terminal;

@@ -1,10 +1,7 @@
 //! Tests stacks whose volumes come from Rancher's local-path-provisioner, as in kind and k3s. Each test installs the
 //! provisioner, so these tests run one at a time.
 
-use std::{
-    io::{BufRead, BufReader},
-    process::{Child, Command, Stdio},
-};
+use std::process::Command;
 
 use serde_json::json;
 
@@ -17,32 +14,21 @@ use crate::{
         load::Load,
         own_cluster::own,
         s3::IMAGE,
+        script::Script,
         snapshots::{ALLOWED, has},
     },
 };
 
 const STORAGE: &str = "[storage]\nclass = \"local-path\"\n";
 
-/// The running provisioner. Create it before any `Place`, so that it is still there to delete the volumes.
-struct Provisioner(Child);
-
-impl Provisioner {
-    /// Returns `None` on a cluster that is not the tests' own.
-    fn install() -> Option<Self> {
-        let script = own("CLUSTER_LOCAL_PATH", "a provisioner")?;
-        let child = Command::new(script).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
-        let mut provisioner = Provisioner(child.expect("it starts"));
-        let first = BufReader::new(provisioner.0.stdout.take().expect("piped")).lines().next();
-        assert_eq!(first.and_then(Result::ok).as_deref(), Some("ready"));
-        Some(provisioner)
-    }
-}
-
-impl Drop for Provisioner {
-    fn drop(&mut self) {
-        // Waiting closes the script's input, which ends the script.
-        drop(self.0.wait());
-    }
+/// Runs the provisioner. Call this before creating any `Place`, so that it is still there to delete the volumes.
+///
+/// Returns `None` on a cluster that is not the tests' own.
+fn install_provisioner() -> Option<Script> {
+    let program = own("CLUSTER_LOCAL_PATH", "a provisioner")?;
+    let (script, first_line) = Script::start(&mut Command::new(program));
+    assert_eq!(first_line, "ready");
+    Some(script)
 }
 
 fn volume_of(place: &Place, claim: &str) -> String {
@@ -60,14 +46,14 @@ fn wait_until_deleted(volume: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_tutorial_works_with_provisioned_volumes() {
-    let Some(_provisioner) = Provisioner::install() else { return };
+    let Some(_provisioner) = install_provisioner() else { return };
     follow_the_tutorial(STORAGE);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
-    let Some(_provisioner) = Provisioner::install() else { return };
+    let Some(_provisioner) = install_provisioner() else { return };
     let file = |count: usize| format!("{}{STORAGE}on_scale_down = 'delete'\n", members(count));
     let place = Place::new("orders", &file(3));
     place.apply(&[]);
@@ -91,7 +77,7 @@ fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
-    let Some(_provisioner) = Provisioner::install() else { return };
+    let Some(_provisioner) = install_provisioner() else { return };
     let backup = format!("[backup]\nclaim = 'backups'\nimage = '{IMAGE}'\ncompress = true\n");
     let place = Place::new("orders", &format!("{}{STORAGE}{backup}", members(3)));
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
@@ -116,7 +102,7 @@ fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_replaces_a_provisioned_volume_that_was_wiped() {
-    let Some(_provisioner) = Provisioner::install() else { return };
+    let Some(_provisioner) = install_provisioner() else { return };
     let guard =
         format!("[guard]\nimage = '{IMAGE}'\nrepairs = ['lost-volume']\nskip_snapshot = true\nwait = '3s'\n");
     let place = Place::new("orders", &format!("{}{STORAGE}{guard}", members(3)));

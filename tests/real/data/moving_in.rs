@@ -288,7 +288,7 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
     says(&place.tool("plan", &["--move-in"]).expect(3), &["source's member `old2`", &endpoints[2]]);
     place.variables = company.variables(&endpoints.join(","));
     says(
-        &place.tool("plan", &["--move-in", "--kubeconfig", &server.1]).expect(3),
+        &place.tool("plan", &["--move-in", "--kubeconfig", &server.kubeconfig]).expect(3),
         &["blocking its writes would freeze Kubernetes"],
     );
     company.clients_miss_nothing(|| {

@@ -1,17 +1,18 @@
 //! Runs a real Argo CD for the duration of one test.
 
-use std::{
-    io::{BufRead, BufReader},
-    path::Path,
-    process::{Child, Command, Stdio},
-};
+use std::{path::Path, process::Command};
 
 use serde_json::Value;
 
-use crate::harness::kubernetes::{Place, wait_until};
+use crate::harness::{
+    kubernetes::{Place, wait_until},
+    script::Script,
+};
 
 /// Argo CD, until it is dropped.
-pub struct ArgoCd(Child);
+pub struct ArgoCd {
+    _script: Script,
+}
 
 impl ArgoCd {
     pub fn beside(place: &Place) -> ArgoCd {
@@ -24,12 +25,11 @@ impl ArgoCd {
     }
 
     fn start(arguments: &[&str]) -> ArgoCd {
-        let mut script = Command::new(std::env::var("CLUSTER_ARGO_CD").expect("tests/cluster/enter sets it"));
-        script.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut argo = ArgoCd(script.spawn().expect("the script starts"));
-        let first = BufReader::new(argo.0.stdout.take().expect("piped")).lines().next();
-        assert_eq!(first.and_then(Result::ok).as_deref(), Some("synced"));
-        argo
+        let mut command =
+            Command::new(std::env::var("CLUSTER_ARGO_CD").expect("tests/cluster/enter sets it"));
+        let (script, first_line) = Script::start(command.args(arguments));
+        assert_eq!(first_line, "synced");
+        ArgoCd { _script: script }
     }
 
     /// Waits until Argo CD has pruned a decoy with the stack's label, and checks that it has never
@@ -58,12 +58,5 @@ impl ArgoCd {
         let mut deleted: Vec<Value> = deletions.map(|one| one["objectRef"]["name"].clone()).collect();
         deleted.dedup();
         assert_eq!(deleted, ["decoy"]);
-    }
-}
-
-impl Drop for ArgoCd {
-    fn drop(&mut self) {
-        // Waiting closes its input, which ends it.
-        self.0.wait().expect("our own child");
     }
 }

@@ -1,36 +1,35 @@
 //! Runs real Flux controllers for one test. The test stands in for the source controller.
 
-use std::{
-    fs,
-    io::{BufRead, BufReader},
-    path::Path,
-    process::{Child, Command, Stdio},
-};
+use std::{fs, path::Path, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::harness::kubernetes::{Place, run};
+use crate::harness::{
+    kubernetes::{Place, run},
+    script::Script,
+};
 
 /// The controllers, until this is dropped.
-pub struct Flux<'a>(&'a Place, Child);
+pub struct Flux<'a> {
+    place: &'a Place,
+    _script: Script,
+}
 
 impl<'a> Flux<'a> {
     pub fn watching(place: &'a Place) -> Self {
-        let mut script = Command::new(std::env::var("CLUSTER_FLUX").expect("tests/cluster/enter sets it"));
-        script.arg(&place.namespace).arg(place.file.with_file_name(""));
-        let mut flux =
-            Flux(place, script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts"));
-        let first = BufReader::new(flux.1.stdout.take().expect("piped")).lines().next();
-        assert_eq!(first.and_then(Result::ok).as_deref(), Some("ready"));
-        flux
+        let mut command = Command::new(std::env::var("CLUSTER_FLUX").expect("tests/cluster/enter sets it"));
+        command.arg(&place.namespace).arg(place.file.with_file_name(""));
+        let (script, first_line) = Script::start(&mut command);
+        assert_eq!(first_line, "ready");
+        Flux { place, _script: script }
     }
 
     pub fn apply(&self, version: &str, kind: &str, spec: &Value) {
         let object =
             json!({ "apiVersion": version, "kind": kind, "metadata": { "name": "shop" }, "spec": spec });
-        let file = self.0.file.with_file_name("object.json");
+        let file = self.place.file.with_file_name("object.json");
         fs::write(&file, object.to_string()).expect("a writable folder");
-        self.0.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
+        self.place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
     }
 
     /// Makes a folder the artifact of the source `shop`.
@@ -52,7 +51,7 @@ impl<'a> Flux<'a> {
         });
         let status =
             json!({ "status": { "observedGeneration": 1, "conditions": [ready], "artifact": artifact } });
-        self.0
+        self.place
             .kubectl(&[
                 "patch",
                 kind,
@@ -69,12 +68,5 @@ impl<'a> Flux<'a> {
         let chart = json!({ "kind": "HelmChart", "name": "shop" });
         let spec = json!({ "interval": "5s", "chartRef": chart, "driftDetection": { "mode": "enabled" }, "values": values });
         self.apply("helm.toolkit.fluxcd.io/v2", "HelmRelease", &spec);
-    }
-}
-
-impl Drop for Flux<'_> {
-    fn drop(&mut self) {
-        // Waiting closes its input, which ends it.
-        self.1.wait().expect("our own child");
     }
 }

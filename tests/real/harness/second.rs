@@ -1,15 +1,17 @@
 //! Runs a second Kubernetes API server for one test.
 
-use std::{
-    env,
-    io::{BufRead as _, BufReader},
-    process::{Child, Command, Stdio},
+use std::{env, process::Command};
+
+use crate::harness::{
+    kubernetes::{Ended, Place, kubectl},
+    script::Script,
 };
 
-use crate::harness::kubernetes::{Ended, Place, kubectl};
-
 /// `tests/cluster/second` and its kubeconfig, until it is dropped.
-pub struct Second(Child, pub String);
+pub struct Second {
+    _script: Script,
+    pub kubeconfig: String,
+}
 
 impl Second {
     /// With a store of its own.
@@ -27,23 +29,13 @@ impl Second {
         Second::of(Command::new(script()).env("PORT", "26445").envs(variables))
     }
 
-    fn of(script: &mut Command) -> Self {
-        let child = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the script starts");
-        let mut second = Second(child, String::new());
-        let first = BufReader::new(second.0.stdout.take().expect("piped")).lines().next();
-        second.1 = first.and_then(Result::ok).expect("its kubeconfig");
-        second
+    fn of(command: &mut Command) -> Self {
+        let (script, kubeconfig) = Script::start(command);
+        Second { _script: script, kubeconfig }
     }
 
     pub fn kubectl(&self, arguments: &[&str]) -> Ended {
-        kubectl(&[&["--kubeconfig", &self.1], arguments].concat())
-    }
-}
-
-impl Drop for Second {
-    fn drop(&mut self) {
-        // Waiting closes its input, which ends it.
-        self.0.wait().expect("our own child");
+        kubectl(&[&["--kubeconfig", &self.kubeconfig], arguments].concat())
     }
 }
 

@@ -108,8 +108,11 @@ fn soak_kubeconfig_with_an_x509_v1_certificate_works_as_with_kubectl() {
         let files = ["--client-certificate", &certificate, "--client-key", &key];
         server.kubectl(&[&["config", "set-credentials", "v1", embedded], &files[..]].concat()).expect(0);
         server.kubectl(&["get", "namespace", "default"]).expect(0);
-        says(&place.tool("plan", &["--kubeconfig", &server.1]), &["permissions ok"]);
+        says(&place.tool("plan", &["--kubeconfig", &server.kubeconfig]), &["permissions ok"]);
     }
     server.kubectl(&["config", "set-credentials", "v1", "--client-key", &company.file("tls.key")]).expect(0);
-    says(&place.tool("plan", &["--kubeconfig", &server.1]).expect(1), &["belongs to another certificate"]);
+    says(
+        &place.tool("plan", &["--kubeconfig", &server.kubeconfig]).expect(1),
+        &["belongs to another certificate"],
+    );
 }
