@@ -39,8 +39,7 @@ fn installed(name: &str) -> String {
 
 impl Place {
     pub fn gets(&self, manifests: &str) {
-        let file = self.file.with_file_name("manifests.yaml");
-        fs::write(&file, manifests).expect("a writable folder");
+        let file = self.write_file("manifests.yaml", manifests);
         self.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
     }
 

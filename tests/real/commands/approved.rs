@@ -148,11 +148,7 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     place.kubectl(&["delete", "pdb", "approved"]).expect(0);
     budget["metadata"] = json!({ "name": "approved", "labels": budget["metadata"]["labels"], "annotations": budget["metadata"]["annotations"] });
     budget.as_object_mut().expect("an object").remove("status");
-    let file = place.file.with_file_name("budget.json");
-    fs::write(&file, budget.to_string()).expect("a writable folder");
-    place
-        .kubectl(&["apply", "--server-side", "--field-manager=etcdctl-stack", "-f", &file.to_string_lossy()])
-        .expect(0);
+    place.kubectl_with(&budget, &["apply", "--server-side", "--field-manager=etcdctl-stack"]);
     place.is_refused(&approved, &["PodDisruptionBudget/", ", recreated approved uid"], "the objects");
 
     // The stack file is edited: the plan holds what it was made of.

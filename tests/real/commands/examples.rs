@@ -92,9 +92,10 @@ pub fn follow_the_tutorial(settings: &str) {
         case $1 in apply | destroy) set -- "$@" --auto-approve ;; esac
         command etcdctl-stack "$@"
     }"#;
-    let script = place.file.with_file_name("tutorial.sh");
-    fs::write(&script, format!("cd \"$(dirname \"$0\")\"\n{approving}\n{}\n", blocks("sh").join("\n")))
-        .expect("a writable folder");
+    let script = place.write_file(
+        "tutorial.sh",
+        format!("cd \"$(dirname \"$0\")\"\n{approving}\n{}\n", blocks("sh").join("\n")),
+    );
     let ended = place.types(&format!("bash -e {}", script.display())).expect(0);
     for shown in blocks("") {
         assert!(ended.stdout.contains(shown), "{shown}");

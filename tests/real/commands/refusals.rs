@@ -104,8 +104,7 @@ fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
     place.write("[cluster]\nmembers = 1\n");
     let foreign = r#"{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name":"blocked"},"spec":{"serviceName":"x","replicas":0,
         "selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"localhost/pause:1"}]}}}}"#;
-    let file = place.file.with_file_name("foreign.json");
-    fs::write(&file, foreign).expect("a writable folder");
+    let file = place.write_file("foreign.json", foreign);
     place.kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
     let refused = place.tool("apply", &["--auto-approve"]).expect(3);
     says(&refused, &["is a StatefulSet, scaled to 0, that does not belong to this stack"]);

@@ -114,8 +114,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     // One flipped byte is found before anything begins.
     let mut bytes = fs::read(&file).expect("the snapshot");
     bytes[9000] ^= 1;
-    let damaged = place.file.with_file_name("damaged.db");
-    fs::write(&damaged, bytes).expect("a writable folder");
+    let damaged = place.write_file("damaged.db", bytes);
     let damaged = damaged.to_string_lossy();
     says(&place.tool("plan", &["--restore", &damaged]).expect(1), &["the snapshot is damaged"]);
     says(&place.tool("drill", &[&damaged]).expect(1), &["the snapshot is damaged"]);

@@ -137,8 +137,7 @@ fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     let file = with_snapshot(&place, 15);
     let (link, config) = Link::to_api_server(&place, 3 << 20);
 
-    let short = place.file.with_file_name("short.db");
-    fs::write(&short, &fs::read(&file).expect("the snapshot")[..1 << 20]).expect("a writable folder");
+    let short = place.write_file("short.db", &fs::read(&file).expect("the snapshot")[..1 << 20]);
     says(
         &place.tool("apply", &["--auto-approve", "--restore", &short.to_string_lossy()]).expect(1),
         &["is truncated"],
@@ -171,12 +170,6 @@ fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     assert!(!folder.flatten().any(|entry| entry.file_name().to_string_lossy().ends_with(".partial")));
 }
 
-fn create(place: &Place, object: &Value) {
-    let file = place.file.with_file_name("object.json");
-    fs::write(&file, object.to_string()).expect("a writable folder");
-    place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
-}
-
 /// A volume that only one pod can use, for the first member.
 struct Exclusive(String, tempfile::TempDir);
 
@@ -193,10 +186,9 @@ impl Exclusive {
             "nodeAffinity": { "required": { "nodeSelectorTerms": [{ "matchExpressions": [node] }] } },
         });
         let metadata = json!({ "name": volume.0 });
-        create(
-            place,
-            &json!({ "apiVersion": "v1", "kind": "PersistentVolume", "metadata": metadata, "spec": spec }),
-        );
+        let object =
+            json!({ "apiVersion": "v1", "kind": "PersistentVolume", "metadata": metadata, "spec": spec });
+        place.kubectl_with(&object, &["apply"]);
         volume
     }
 }
@@ -241,10 +233,9 @@ fn restore_is_blocked_if_namespace_limits_allow_too_little_ephemeral_storage() {
     let file = with_snapshot(&place, 15);
     let limit = |kind: &str| {
         let spec = json!({ "limits": [{ "type": "Container", kind: { "ephemeral-storage": "10Mi" } }] });
-        create(
-            &place,
-            &json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "disk" }, "spec": spec }),
-        );
+        let range =
+            json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "disk" }, "spec": spec });
+        place.kubectl_with(&range, &["apply"]);
     };
     limit("default");
     let (_link, config) = Link::to_api_server(&place, 2 << 20);

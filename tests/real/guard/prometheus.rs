@@ -100,8 +100,7 @@ fn scraped_guard_metrics_match_status_and_the_dashboard_queries() {
     let (served, printed) =
         (place.metrics(), place.tool("status", &["--format", "prometheus"]).expect(0).stdout);
     for text in [&served, &printed] {
-        let path = place.file.with_file_name("metrics.txt");
-        fs::write(&path, text).expect("a writable folder");
+        let path = place.write_file("metrics.txt", text);
         run(program("promtool").args(["check", "metrics"]).stdin(fs::File::open(path).expect("it is there")))
             .expect(0);
     }

@@ -1,6 +1,6 @@
 //! Runs real Flux controllers for one test. The test stands in for the source controller.
 
-use std::{fs, path::Path, process::Command};
+use std::{path::Path, process::Command};
 
 use serde_json::{Value, json};
 
@@ -27,9 +27,7 @@ impl<'a> Flux<'a> {
     pub fn apply(&self, version: &str, kind: &str, spec: &Value) {
         let object =
             json!({ "apiVersion": version, "kind": kind, "metadata": { "name": "shop" }, "spec": spec });
-        let file = self.place.file.with_file_name("object.json");
-        fs::write(&file, object.to_string()).expect("a writable folder");
-        self.place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
+        self.place.kubectl_with(&object, &["apply"]);
     }
 
     /// Makes a folder the artifact of the source `shop`.

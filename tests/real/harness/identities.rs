@@ -42,8 +42,7 @@ impl<'a> Identity<'a> {
 
     /// Makes what another file has.
     pub fn add(&mut self, file: &str) {
-        let path = self.place.file.with_file_name(file);
-        fs::write(&path, text(self.place, file)).expect("a writable folder");
+        let path = self.place.write_file(file, text(self.place, file));
         let path = path.to_string_lossy().into_owned();
         self.files.push(path.clone());
         kubectl(&["apply", "-f", &path]).expect(0);
@@ -126,8 +125,7 @@ impl Role {
         let mut body = self.body.clone();
         let kept = self.permissions.iter().filter(|one| Some(*one) != without);
         body["rules"] = kept.map(Permission::rule).collect();
-        let path = place.file.with_file_name("role.json");
-        fs::write(&path, body.to_string()).expect("a writable folder");
+        let path = place.write_file("role.json", body.to_string());
         kubectl(&["replace", "-f", &path.to_string_lossy()]).expect(0);
     }
 }

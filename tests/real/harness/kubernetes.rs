@@ -87,6 +87,13 @@ impl Place {
         fs::write(&self.file, format!("{head}{rest}")).expect("a writable folder");
     }
 
+    /// Writes a file next to the stack file, and returns its path.
+    pub fn write_file(&self, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+        let path = self.file.with_file_name(name);
+        fs::write(&path, content).expect("a writable folder");
+        path
+    }
+
     /// The tool, on this stack file: `command FILE rest...`.
     pub fn command(&self, command: &str, rest: &[&str]) -> Command {
         let mut program = Command::new(&self.program);
@@ -118,6 +125,13 @@ impl Place {
     /// Runs kubectl in the namespace.
     pub fn kubectl(&self, arguments: &[&str]) -> Ended {
         kubectl(&[&["-n", &self.namespace], arguments].concat())
+    }
+
+    /// Runs kubectl in the namespace with this object in a file, and expects it to succeed.
+    #[track_caller]
+    pub fn kubectl_with(&self, object: &Value, arguments: &[&str]) {
+        let file = self.write_file("object.json", object.to_string());
+        self.kubectl(&[arguments, &["-f", &file.to_string_lossy()]].concat()).expect(0);
     }
 
     /// An object of the namespace as JSON.
@@ -152,9 +166,7 @@ impl Place {
                 "volumes": [{ "name": "tls", "secret": { "secretName": format!("{}-operator", self.name) } }],
             },
         });
-        let file = self.file.with_file_name("client.json");
-        fs::write(&file, pod.to_string()).expect("a writable folder");
-        self.kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
+        self.kubectl_with(&pod, &["create"]);
         self.kubectl(&["wait", "pod/client", "--for=condition=Ready", "--timeout=60s"]).expect(0);
     }
 
@@ -257,8 +269,7 @@ pub fn kubectl(arguments: &[&str]) -> Ended {
 pub fn kubeconfig(place: &Place, change: impl FnOnce(&mut Value)) -> String {
     let mut config = kubectl(&["config", "view", "--raw", "-o", "json"]).expect(0).json();
     change(&mut config);
-    let path = place.file.with_file_name("kubeconfig.json");
-    fs::write(&path, config.to_string()).expect("a writable folder");
+    let path = place.write_file("kubeconfig.json", config.to_string());
     path.to_string_lossy().into_owned()
 }
 

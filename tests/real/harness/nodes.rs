@@ -1,6 +1,6 @@
 //! Helpers for partitioning or deleting a node. They bring the node back when the test finishes.
 
-use std::{fs, path::PathBuf};
+use std::path::PathBuf;
 
 use serde_json::{Value, json};
 
@@ -43,8 +43,7 @@ impl Registered {
     pub fn as_it_is(place: &Place, node: &str) -> Self {
         let mut saved = kubectl(&["get", "node", node, "-o", "json"]).expect(0).json();
         saved["metadata"] = json!({ "name": node, "labels": saved["metadata"]["labels"] });
-        let file = place.file.with_file_name("node.json");
-        fs::write(&file, saved.to_string()).expect("a writable folder");
+        let file = place.write_file("node.json", saved.to_string());
         Registered(file, node.to_owned())
     }
 }

@@ -1,7 +1,5 @@
 //! Creates admission policies and other cluster-scoped objects for the duration of one test.
 
-use std::fs;
-
 use serde_json::{Value, json};
 
 use crate::harness::kubernetes::{Place, kubectl};
@@ -11,8 +9,7 @@ pub struct ClusterWide(String);
 
 impl ClusterWide {
     pub fn new(place: &Place, file: &str, objects: &Value) -> Self {
-        let path = place.file.with_file_name(file);
-        fs::write(&path, objects.to_string()).expect("a writable folder");
+        let path = place.write_file(file, objects.to_string());
         let path = path.to_string_lossy().into_owned();
         kubectl(&["create", "-f", &path]).expect(0);
         ClusterWide(path)

@@ -36,8 +36,7 @@ fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
     place.etcdctl(&["put", "order", "first"]).expect(0);
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
     let saved = place.kubectl(&["get", "secret", "kept-client-ca", "kept-peer-ca", "-o", "yaml"]).expect(0);
-    let file = place.file.with_file_name("authorities.yaml");
-    std::fs::write(&file, saved.stdout).expect("a writable folder");
+    let file = place.write_file("authorities.yaml", saved.stdout);
     let authority = || place.get("secret", "kept-operator")["data"]["ca.crt"].clone();
     let before = authority();
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);

@@ -2,7 +2,6 @@
 //! The tool must report them without causing downtime.
 
 use std::{
-    fs,
     process::Command,
     thread,
     time::{Duration, Instant},
@@ -45,8 +44,7 @@ fn webhook_that_is_down(place: &Place) -> Finally<impl FnMut() + use<>> {
             "rules": [{ "operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"] }],
         }],
     });
-    let file = place.file.with_file_name("webhook.json");
-    fs::write(&file, webhook.to_string()).expect("a writable folder");
+    let file = place.write_file("webhook.json", webhook.to_string());
     kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
     let afterwards = kubectl_afterwards(&["delete", "validatingwebhookconfiguration", name]);
     let probe = ["run", "probe", "--image=none", "--dry-run=server"];

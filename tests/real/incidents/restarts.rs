@@ -89,8 +89,7 @@ fn soak_routine_restarts_need_no_attention() {
 
     // This is the request that `kubectl drain` sends. Cordoning a node would disturb other tests.
     let eviction = json!({ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "calm-1" } });
-    let file = place.file.with_file_name("eviction.json");
-    std::fs::write(&file, eviction.to_string()).expect("a writable folder");
+    let file = place.write_file("eviction.json", eviction.to_string());
     let path = format!("/api/v1/namespaces/{}/pods/calm-1/eviction", place.namespace);
     wait_until("the budget allows the eviction", 60, || {
         place.kubectl(&["create", "--raw", &path, "-f", &file.to_string_lossy()]).code == 0

@@ -62,9 +62,7 @@ fn limit_range_violation_names_the_setting_to_change() {
         { "type": "PersistentVolumeClaim", "max": { "storage": "1Gi" } },
     ]);
     let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "small" }, "spec": { "limits": limits } });
-    let file = place.file.with_file_name("range.json");
-    fs::write(&file, range.to_string()).expect("a writable folder");
-    place.kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
+    place.kubectl_with(&range, &["create"]);
     let refused = place.tool("plan", &[]).expect(3);
     says(
         &refused,
@@ -212,9 +210,7 @@ fn new_admission_policy_or_recreated_object_invalidates_the_approved_plan() {
     service["spec"]["clusterIPs"] = Value::Null;
     let again = |service: &Value| {
         place.kubectl(&["delete", "service", "meanwhile"]).expect(0);
-        let file = place.file.with_file_name("service.json");
-        fs::write(&file, service.to_string()).expect("a writable folder");
-        place.kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
+        place.kubectl_with(&service, &["create"]);
         place.get("service", "meanwhile")
     };
     let made = again(&service);

@@ -147,7 +147,7 @@ fn services_with_the_wrong_headless_setting_are_recreated_without_a_restart() {
         service["spec"]["clusterIP"] = address;
         service["spec"]["clusterIPs"] = Value::Null;
         place.kubectl(&["delete", "service", name]).expect(0);
-        place.create(&service);
+        place.kubectl_with(&service, &["create"]);
         let plan = place.tool("plan", &["--detailed-exitcode"]).expect(2);
         says(&plan, &["RECREATE", "spec.clusterIP", ": clusterIP"]);
         place.apply(&[]);
@@ -156,13 +156,4 @@ fn services_with_the_wrong_headless_setting_are_recreated_without_a_restart() {
         place.is_settled(1);
     }
     assert_eq!(place.pods(), pods, "a pod was touched");
-}
-
-impl Place {
-    /// Creates an object from JSON.
-    fn create(&self, object: &Value) {
-        let file = self.file.with_file_name("object.json");
-        std::fs::write(&file, object.to_string()).expect("a writable folder");
-        self.kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
-    }
 }

@@ -6,15 +6,6 @@ use serde_json::{Value, json};
 
 use crate::harness::kubernetes::{Place, kubectl, says};
 
-impl Place {
-    /// kubectl with an object in a file.
-    fn kubectl_with(&self, object: &Value, arguments: &[&str]) {
-        let file = self.file.with_file_name("object.json");
-        fs::write(&file, object.to_string()).expect("a writable folder");
-        self.kubectl(&[arguments, &["-f", &file.to_string_lossy()]].concat()).expect(0);
-    }
-}
-
 /// Two Services and a budget of our names, each from another tool.
 fn by_others(place: &Place) {
     let metadata = |name: &str| {

@@ -4,7 +4,7 @@
 //! Each random history consists of a few edits by different managers, a plan, and an apply of that plan.
 //! `HISTORIES` sets the number of histories (default 12).
 
-use std::{collections::BTreeMap, fs};
+use std::collections::BTreeMap;
 
 use etcdctl_stack::plan::differences;
 use proptest::{
@@ -146,8 +146,7 @@ fn happens(place: &Place, file: &mut File, act: &Act) {
                 object["apiVersion"] = json!(api);
                 object["kind"] = json!(kind);
                 object["metadata"]["name"] = json!(name);
-                let path = place.file.with_file_name("theirs.json");
-                fs::write(&path, object.to_string()).expect("a writable folder");
+                let path = place.write_file("theirs.json", object.to_string());
                 let path = path.to_string_lossy();
                 place.kubectl(&["apply", "--server-side", "--force-conflicts", &manager, "-f", &path]);
             } else {

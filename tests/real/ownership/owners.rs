@@ -15,11 +15,8 @@ use crate::harness::{
 /// Somebody sets fields of one object by an apply of their own, with force:
 /// what Helm and Flux do.
 fn applies(place: &Place, manager: &str, object: &Value) {
-    let path = place.file.with_file_name("theirs.json");
-    fs::write(&path, object.to_string()).expect("a writable folder");
     let manager = format!("--field-manager={manager}");
-    let file = path.to_string_lossy();
-    place.kubectl(&["apply", "--server-side", "--force-conflicts", &manager, "-f", &file]).expect(0);
+    place.kubectl_with(object, &["apply", "--server-side", "--force-conflicts", &manager]);
 }
 
 /// Somebody edits one object.

@@ -1,8 +1,6 @@
 //! Checks that the roles in `deploy/` grant no unnecessary permission. The tests remove each permission in
 //! turn and expect a command to fail or to report less.
 
-use std::fs;
-
 use serde_json::json;
 
 use crate::harness::{
@@ -176,9 +174,10 @@ impl<'a> Trial<'a> {
             configuration("ValidatingWebhookConfiguration", "services"),
             configuration("MutatingWebhookConfiguration", "configmaps"),
         ];
-        let file = self.place.file.with_file_name("webhooks.json");
-        fs::write(&file, json!({ "apiVersion": "v1", "kind": "List", "items": both }).to_string())
-            .expect("a writable folder");
+        let file = self.place.write_file(
+            "webhooks.json",
+            json!({ "apiVersion": "v1", "kind": "List", "items": both }).to_string(),
+        );
         let file = file.to_string_lossy().into_owned();
         kubectl(&["create", "-f", &file]).expect(0);
         Webhooks(file)

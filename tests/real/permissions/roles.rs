@@ -129,8 +129,7 @@ fn other_rights_do_not_help(planner: &Identity<'_>, place: &Place) {
     wait_until("the rights are there", 60, || may(planner, &["create", "pods", "--subresource=exec"]));
     let eviction =
         json!({ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "planned-0" } });
-    let file = place.file.with_file_name("eviction.json");
-    fs::write(&file, eviction.to_string()).expect("a writable folder");
+    let file = place.write_file("eviction.json", eviction.to_string());
     let path = format!("/api/v1/namespaces/{}/pods/planned-0/eviction", place.namespace);
     let file = file.to_string_lossy();
     for attempt in [

@@ -1,6 +1,6 @@
 //! Tests etcd users and roles from a client's point of view.
 
-use std::{fs, path::PathBuf};
+use std::path::PathBuf;
 
 use crate::harness::{
     changing::members,
@@ -36,9 +36,7 @@ impl Place {
     pub fn file_of_reader(&self, key: &str) -> PathBuf {
         let template = format!("go-template={{{{index .data \"{key}\" | base64decode}}}}");
         let value = self.kubectl(&["get", "secret", "reader", "-o", &template]).expect(0).stdout;
-        let file = self.file.with_file_name(key);
-        fs::write(&file, value).expect("a writable folder");
-        file
+        self.write_file(key, value)
     }
 
     /// etcdctl with the reader's certificate, and with a name and password if there are any.

@@ -54,8 +54,7 @@ fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
     place.apply(&["--allow-downtime"]);
     place.apply(&["--allow-downtime", "--retire-ca", "client"]);
     place.is_settled(1);
-    let file = place.file.with_file_name("root.crt");
-    std::fs::write(&file, root).expect("a writable folder");
+    let file = place.write_file("root.crt", root);
     let curl = "curl -fsS --cacert \"$0\" --cert $ETCDCTL_CERT --key $ETCDCTL_KEY $ETCDCTL_ENDPOINTS/version";
     run(&mut place.command("connect", &["--", "bash", "-c", curl, &file.to_string_lossy()])).expect(0);
 }

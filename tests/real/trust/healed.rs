@@ -64,10 +64,7 @@ fn age(place: &Place, valid: SignedDuration) -> Timestamp {
 }
 
 pub fn apply(place: &Place, object: &Value) {
-    let file = place.file.with_file_name("object.json");
-    fs::write(&file, object.to_string()).expect("a writable folder");
-    let file = file.to_string_lossy();
-    place.kubectl(&["apply", "--server-side", "--field-manager", OURS, "-f", &file]).expect(0);
+    place.kubectl_with(object, &["apply", "--server-side", "--field-manager", OURS]);
 }
 
 #[test]

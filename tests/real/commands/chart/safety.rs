@@ -69,9 +69,8 @@ fn an_allowance_approves_one_change(major: u8) {
 
     upgrade(&format!("{two} {undoing}")).expect(1);
     let once = place.asks_for().expect("a reason that outlives the rollback");
-    let rendered = place.file.with_file_name("rendered.yaml");
-    fs::write(&rendered, place.helm(&format!("template shop {chart} {two}")).expect(0).stdout)
-        .expect("a writable folder");
+    let rendered = place
+        .write_file("rendered.yaml", place.helm(&format!("template shop {chart} {two}")).expect(0).stdout);
     let plan = run(Command::new(&place.program)
         .args(["plan", "-"])
         .stdin(fs::File::open(rendered).expect("a file")));

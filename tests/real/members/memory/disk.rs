@@ -1,6 +1,6 @@
 //! Tests members whose write-ahead log uses more space than their database.
 
-use std::{fs, thread, time::Duration};
+use std::{thread, time::Duration};
 
 use serde_json::json;
 
@@ -68,9 +68,7 @@ fn a_limit_range_that_would_evict_members_blocks_the_plan() {
     for limit in ["2Gi", "500Mi"] {
         let limits = json!([{ "type": "Container", "default": { "ephemeral-storage": limit } }]);
         let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "disk" }, "spec": { "limits": limits } });
-        let path = place.file.with_file_name("range.json");
-        fs::write(&path, range.to_string()).expect("a writable folder");
-        place.kubectl(&["apply", "-f", &path.to_string_lossy()]).expect(0);
+        place.kubectl_with(&range, &["apply"]);
         place.write(&file(""));
         let advice = "limits.ephemeral-storage = \"10Gi\"";
         wait_until("the limit is in force", 30, || place.tool("plan", &[]).code == 3);

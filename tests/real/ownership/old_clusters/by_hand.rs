@@ -17,9 +17,7 @@ fn manifest(place: &Place, changes: &[(&str, &str)]) -> PathBuf {
         assert!(text.contains(old), "{old}");
         text.replace(old, new)
     });
-    let file = place.file.with_file_name("by-hand.yaml");
-    fs::write(&file, text).expect("a writable folder");
-    file
+    place.write_file("by-hand.yaml", text)
 }
 
 fn running(changes: &[(&str, &str)]) -> Place {

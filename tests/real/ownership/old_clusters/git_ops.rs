@@ -78,9 +78,10 @@ fn soak_printed_adoption_steps_remove_gitops_metadata_if_the_controller_is_unrea
     ] {
         let place = place();
         let marked = format!("metadata: {{ name: kv, {mark} }}");
-        let file = place.file.with_file_name("manifest.yaml");
-        fs::write(&file, plain(&[&ALONE[..], &[("metadata: { name: kv }", &marked)]].concat()))
-            .expect("a writable folder");
+        let file = place.write_file(
+            "manifest.yaml",
+            plain(&[&ALONE[..], &[("metadata: { name: kv }", &marked)]].concat()),
+        );
         place
             .kubectl(&["apply", "--server-side", "--field-manager", manager, "-f", &file.to_string_lossy()])
             .expect(0);

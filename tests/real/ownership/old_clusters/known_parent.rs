@@ -108,8 +108,7 @@ fn soak_suggested_helm_upgrade_keeps_the_application_connected_after_adoption() 
 
     place.types(&quoted(&plan, "helm --namespace")[0].replace("CHART", &chart)).expect(0);
     assert_connected(&place);
-    let values = place.file.with_file_name("values.yaml");
-    fs::write(&values, printed_values(&plan)).expect("a writable folder");
+    let values = place.write_file("values.yaml", printed_values(&plan));
     place.types(&format!("{helm} upgrade shop {chart} -f {} --set color=blue", values.display())).expect(0);
     assert_connected(&place);
 

@@ -1,8 +1,6 @@
 //! Tests adopting clusters from handwritten manifests. If a cluster cannot be adopted as it is, `init` must
 //! explain why.
 
-use std::fs;
-
 use super::printed::{ALONE, Adoption, place, plain, serves};
 use crate::harness::{
     changing::members,
@@ -15,9 +13,7 @@ const DATA: &str = "- --data-dir=/store/db\n";
 
 fn running(manifest: &str, count: usize) -> Place {
     let place = place();
-    let file = place.file.with_file_name("manifest.yaml");
-    fs::write(&file, manifest).expect("a writable folder");
-    place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
+    place.gets(manifest);
     serves(&place, count);
     place
 }

@@ -15,9 +15,7 @@ const ADOPT: &str = "--adopt=StatefulSet/kv";
 
 fn running(change: (&str, &str)) -> Place {
     let place = place();
-    let file = place.file.with_file_name("kv.yaml");
-    fs::write(&file, plain(&[ALONE[0], ALONE[1], change])).expect("a writable folder");
-    place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
+    place.gets(&plain(&[ALONE[0], ALONE[1], change]));
     serves(&place, 1);
     described(&place);
     place
