@@ -10,7 +10,7 @@ use std::{env, fs};
 
 use serde_json::{Value, json};
 
-use crate::harness::kubernetes::{Place, kubectl};
+use crate::harness::kubernetes::Place;
 
 /// The first block of this language below a heading of the manual's page.
 fn recipe(heading: &str, language: &str) -> &'static str {
@@ -27,9 +27,7 @@ fn block<'a>(page: &'a str, heading: &str, language: &str) -> &'a str {
 
 /// The namespace of an application.
 pub fn shop() -> Place {
-    let place = Place::new("app", "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    place
+    Place::with_namespace("app", "")
 }
 
 /// A program of tests/cluster/build.

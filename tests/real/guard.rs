@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Ended, Place, kubectl, run, wait_until},
-    s3::{Server, store_keys},
+    kubernetes::{Ended, Place, run, wait_until},
+    s3::{Server, place_with_keys},
 };
 
 mod access;
@@ -39,9 +39,7 @@ fn bucket(server: &Server) -> String {
 
 /// A stack whose guard runs. It has the name that `deploy/guard.yaml` uses.
 fn guarded(sections: &str, guard: &str) -> Place {
-    let place = Place::new("orders", &file(sections, guard));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, crate::harness::s3::SECRET);
+    let place = place_with_keys("orders", &file(sections, guard));
     run(place.apply_command().envs(crate::harness::s3::KEYS)).expect(0);
     place.guard_runs();
     place

@@ -79,8 +79,7 @@ fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
 fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
     let Some(_provisioner) = install_provisioner() else { return };
     let backup = format!("[backup]\nclaim = 'backups'\nimage = '{IMAGE}'\ncompress = true\n");
-    let place = Place::new("orders", &format!("{}{STORAGE}{backup}", members(3)));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("orders", &format!("{}{STORAGE}{backup}", members(3)));
     let claim = json!({
         "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" },
         "spec": {

@@ -9,7 +9,7 @@ use std::{
 use super::block;
 use crate::harness::{
     cleaning::Finally,
-    kubernetes::{Place, kubectl, run, wait_until},
+    kubernetes::{Place, run, wait_until},
     load::Load,
 };
 
@@ -27,8 +27,7 @@ const ISSUER: &str = "
 fn soak_cert_manager_renews_certificates_without_restarting_members() {
     let part =
         |language| block(include_str!("../../../docs/tls.md"), "Certificates from another program", language);
-    let place = Place::new("orders", part("toml"));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("orders", part("toml"));
     let mut script = Command::new(env::var("CLUSTER_CERT_MANAGER").expect("tests/cluster/enter sets it"));
     let mut child =
         script.arg(&place.namespace).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");

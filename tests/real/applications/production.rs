@@ -5,7 +5,7 @@ use std::fs;
 
 use crate::{
     harness::{
-        kubernetes::{Place, kubectl, says},
+        kubernetes::{Place, says},
         production::{filled_in, starter},
         s3::{KEYS, SECRET, server, store_keys},
     },
@@ -25,7 +25,7 @@ fn soak_production_stack_file_passes_check_and_applies_once_it_is_filled_in() {
     says(&place.tool("check", &["--production"]).expect(2), &["placeholders"]);
     fs::write(&place.file, filled_in(&place, &server)).expect("a writable file");
     assert_eq!(place.tool("check", &["--production"]).expect(0).stdout.lines().count(), 1);
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     kinds(&place);
     store_keys(&place, SECRET);
     place.apply(&[]);

@@ -9,7 +9,7 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    kubernetes::{Ended, Place, kubectl, run, says, skip_unless_may_break, wait_until},
+    kubernetes::{Ended, Place, run, says, skip_unless_may_break, wait_until},
     load::Load,
     s3::{SECRET, server, store_keys},
     typing::{after, quoted},
@@ -59,9 +59,7 @@ spec:
 
 /// The namespace of a release whose stack is `RELEASE-etcd`.
 fn place(release: &str) -> Place {
-    let place = Place::new(&format!("{release}-etcd"), "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    place
+    Place::with_namespace(&format!("{release}-etcd"), "")
 }
 
 impl Place {

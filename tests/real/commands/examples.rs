@@ -4,7 +4,7 @@
 use std::fs;
 
 use crate::{
-    harness::kubernetes::{Place, kubectl, run, says},
+    harness::kubernetes::{Place, run, says},
     valid,
 };
 
@@ -36,8 +36,7 @@ fn example_plan_in_the_docs_matches_the_real_output() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn production_example_passes_the_server_side_dry_run() {
-    let place = Place::new("production", "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("production", "");
     place.kubectl(&["create", "serviceaccount", "etcd"]).expect(0);
     let password = ["create", "secret", "generic", "etcd-reports-password", "--from-literal=password=p"];
     place.kubectl(&password).expect(0);

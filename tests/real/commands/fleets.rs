@@ -226,7 +226,7 @@ fn failed_canary_holds_back_later_waves_on_every_run() {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn combined_plan_comment_stays_unchanged_until_all_approved_stacks_are_applied() {
     let (mut fleet, server) = (Fleet::new("reviewed"), Server::start(GitHub::default()));
-    kubectl(&["create", "namespace", &fleet.place.namespace]).expect(0);
+    fleet.place.create_namespace();
     wait_until("the service account", 60, || {
         fleet.place.kubectl(&["get", "serviceaccount", "default"]).code == 0
     });

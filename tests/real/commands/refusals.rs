@@ -65,8 +65,7 @@ fn plan_lists_all_missing_rbac_permissions() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn plan_is_blocked_while_the_namespace_is_terminating() {
-    let place = Place::new("going", "[cluster]\nmembers = 1\n");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("going", "[cluster]\nmembers = 1\n");
     // A finalizer keeps something in it, and so the namespace itself.
     place.kubectl(&["create", "configmap", "keeper"]).expect(0);
     place
@@ -89,8 +88,8 @@ fn plan_is_blocked_while_the_namespace_is_terminating() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
-    let place = Place::new("blocked", "[cluster]\nmembers = 1\n[storage]\nclass = \"no-such-class\"\n");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place =
+        Place::with_namespace("blocked", "[cluster]\nmembers = 1\n[storage]\nclass = \"no-such-class\"\n");
     says(&place.tool("plan", &[]).expect(3), &["`no-such-class` does not exist", "storage.class"]);
     let told = place.tool("apply", &["--auto-approve", "--json"]).expect(3).stdout;
     let lines: Vec<Value> = told.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();

@@ -59,7 +59,7 @@ impl Streamed {
     }
 
     pub fn namespace_with_keys(&self) {
-        kubectl(&["create", "namespace", &self.place.namespace]).expect(0);
+        self.place.create_namespace();
         let keys = self.place.variables.iter().map(|(name, value)| format!("--from-literal={name}={value}"));
         run(Command::new("kubectl")
             .args(["-n", &self.place.namespace, "create", "secret", "generic", "bucket"])

@@ -8,7 +8,7 @@ use std::{
 
 use crate::harness::{
     kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, wait_until},
-    s3::{IMAGE, KEYS, SECRET, Server, server, store_keys, with_keys},
+    s3::{IMAGE, KEYS, SECRET, Server, place_with_keys, server, store_keys, with_keys},
     snapshots::{ALLOWED, has, saved},
 };
 
@@ -19,9 +19,7 @@ fn file(server: &Server, image: &str, more: &str) -> String {
 }
 
 fn backed_up(name: &str, server: &Server) -> Place {
-    let place = Place::new(name, &file(server, IMAGE, ""));
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, SECRET);
+    let place = place_with_keys(name, &file(server, IMAGE, ""));
     says(&place.apply(&[]), &["the backup has passed its test"]);
     place
 }
@@ -126,7 +124,7 @@ fn soak_refused_bucket_connection_is_reported_with_the_egress_network_policy() {
     let address = server.address.clone();
     // The test cluster enforces no policies, so a closed port does the refusing.
     drop(server);
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     store_keys(&place, SECRET);
     place.gets(
         "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: deny }\n\

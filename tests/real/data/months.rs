@@ -7,7 +7,7 @@ use serde_json::json;
 use super::scheduled::job;
 use crate::harness::{
     kubernetes::{Place, says, skip_unless_may_break},
-    s3::{IMAGE, SECRET, Server, server, store_keys, with_keys},
+    s3::{IMAGE, Server, place_with_keys, server, with_keys},
     snapshots::{ALLOWED, has},
 };
 
@@ -21,9 +21,7 @@ pub fn file(server: &Server, image: &str, keys: &str) -> String {
 
 /// Creates a stack with one uncompressed, proven snapshot, in which `key` is `old`, and renames that to an earlier day.
 pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
-    let place = Place::new(name, &file(server, IMAGE, ""));
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, SECRET);
+    let place = place_with_keys(name, &file(server, IMAGE, ""));
     place.apply(&[]);
     place.put(&["key", "old"]);
     with_keys(&place, "backup", &[]).expect(0);

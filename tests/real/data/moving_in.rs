@@ -82,7 +82,7 @@ impl Company {
     }
 
     fn signs_for(&self, place: &Place) {
-        kubectl(&["create", "namespace", &place.namespace]).expect(0);
+        place.create_namespace();
         place
             .kubectl(&[
                 "create",

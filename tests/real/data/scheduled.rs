@@ -9,7 +9,7 @@ use crate::{
     harness::{
         kubernetes::{Place, says, skip_unless_may_break, wait_until},
         link::Link,
-        s3::{IMAGE, KEYS, SECRET, server, store_keys, with_keys},
+        s3::{IMAGE, KEYS, SECRET, place_with_keys, server, store_keys, with_keys},
         snapshots::{ALLOWED, has},
     },
 };
@@ -88,9 +88,7 @@ fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_
         let bucket = format!("bucket = \"s3://backups\"\nendpoint = \"http://{}\"\n", to_bucket.address);
         format!("[cluster]\nmembers = 1\n[backup]\n{bucket}image = \"{image}\"\nsecret = \"bucket\"\n")
     };
-    let place = Place::new("short", &file(IMAGE));
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, SECRET);
+    let place = place_with_keys("short", &file(IMAGE));
     filled(&place, 25);
     let (link, config) = Link::to_api_server(&place, 0);
     let tool = |command: &str, rest: &[&str]| {

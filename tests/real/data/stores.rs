@@ -22,7 +22,7 @@ fn file(store: &str, public: &str) -> String {
 /// A new namespace with only the Secret.
 pub fn begin(place: &Place, private: &str) {
     kubectl(&["delete", "namespace", &place.namespace, "--ignore-not-found"]).expect(0);
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     let keys =
         json!({ "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": SECRET, "ESTACK_AGE_KEY": private });
     place.gets(

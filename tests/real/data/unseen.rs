@@ -10,8 +10,8 @@ use super::{
     stores::{begin, create_claim, leaves_no_pod},
 };
 use crate::harness::{
-    kubernetes::{Ended, Place, fault, kubectl, says, skip_unless_may_break, try_fault, wait_until},
-    s3::{IMAGE, SECRET, Server, server, store_keys, with_keys},
+    kubernetes::{Ended, Place, fault, says, skip_unless_may_break, try_fault, wait_until},
+    s3::{IMAGE, SECRET, Server, place_with_keys, server, store_keys, with_keys},
 };
 
 const NEVER: &str = "0 0 29 2 *";
@@ -27,9 +27,7 @@ fn in_bucket(server: &Server, cluster: &str, backup: &str) -> String {
 }
 
 fn with_bucket_secret(name: &str, file: &str) -> Place {
-    let place = Place::new(name, file);
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, SECRET);
+    let place = place_with_keys(name, file);
     place.apply(&[]);
     place
 }

@@ -3,7 +3,7 @@
 
 use super::{MEMORY, bucket, guarded};
 use crate::harness::{
-    kubernetes::{Place, kubectl, says, skip_unless_may_break},
+    kubernetes::{Place, says, skip_unless_may_break},
     s3::{SECRET, server, store_keys},
     typing::quoted,
 };
@@ -45,8 +45,7 @@ fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repair
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_namespace() {
     skip_unless_may_break!("a guard");
-    let shop = Place::new("shop", "");
-    kubectl(&["create", "namespace", &shop.namespace]).expect(0);
+    let shop = Place::with_namespace("shop", "");
     let user = format!("[[tls.users]]\nname = 'shop'\nsecret = 'etcd'\nnamespace = '{}'\n", shop.namespace);
     let place = guarded(&user, "repairs = ['certificates']\nwait = '3s'");
     place.tells("RepairBlocked", "create rolebinding etcd");

@@ -20,7 +20,7 @@ pub struct Identity<'a> {
 impl<'a> Identity<'a> {
     /// The account of these files of `deploy/`, in a namespace that it makes.
     pub fn new(place: &'a Place, account: &str, files: &[&str]) -> Self {
-        kubectl(&["create", "namespace", &place.namespace]).expect(0);
+        place.create_namespace();
         Identity::beside(place, account, files)
     }
 

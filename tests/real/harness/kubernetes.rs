@@ -81,6 +81,19 @@ impl Place {
         place
     }
 
+    /// Like [`Place::new`], but the namespace exists before the tool first runs.
+    #[track_caller]
+    pub fn with_namespace(name: &str, rest: &str) -> Self {
+        let place = Place::new(name, rest);
+        place.create_namespace();
+        place
+    }
+
+    #[track_caller]
+    pub fn create_namespace(&self) {
+        kubectl(&["create", "namespace", &self.namespace]).expect(0);
+    }
+
     /// Writes the stack file anew.
     pub fn write(&self, rest: &str) {
         let head = format!("[stack]\nname = \"{}\"\nnamespace = \"{}\"\n", self.name, self.namespace);
@@ -275,7 +288,7 @@ pub fn kubeconfig(place: &Place, change: impl FnOnce(&mut Value)) -> String {
 
 /// A kubeconfig for the service account `deployer` of the namespace, both new.
 pub fn as_service_account(place: &Place) -> String {
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     place.kubectl(&["create", "serviceaccount", "deployer"]).expect(0);
     let token = place.kubectl(&["create", "token", "deployer"]).expect(0).stdout.trim().to_owned();
     kubeconfig(place, |config| {

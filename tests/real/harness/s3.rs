@@ -70,6 +70,13 @@ pub fn with_keys(place: &Place, command: &str, rest: &[&str]) -> Ended {
     run(place.command(command, rest).envs(KEYS))
 }
 
+/// A stack whose namespace exists and holds the keys to the bucket.
+pub fn place_with_keys(name: &str, rest: &str) -> Place {
+    let place = Place::with_namespace(name, rest);
+    store_keys(&place, SECRET);
+    place
+}
+
 pub fn store_keys(place: &Place, secret: &str) {
     place.kubectl(&["delete", "secret", "bucket", "--ignore-not-found"]).expect(0);
     let keys = ["AWS_ACCESS_KEY_ID=test", &format!("AWS_SECRET_ACCESS_KEY={secret}")];

@@ -41,7 +41,7 @@ fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
     let before = authority();
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
 
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
     let restored = place.apply(&["--restore", snapshot.trim()]);
     assert!(!restored.stdout.contains("clients need new certificates"), "{}", restored.stdout);

@@ -207,8 +207,7 @@ done
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_operator_certificate_from_an_untrusted_ca_causes_no_restart() {
     let existing = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
-    let place = Place::new("fit", &format!("{}{existing}", members(3)));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("fit", &format!("{}{existing}", members(3)));
     let issue = |arguments: &[&str]| {
         let mut script = Command::new("bash");
         script.args(["-c", ISSUE]).args(arguments).env("NAMESPACE", &place.namespace);

@@ -8,7 +8,7 @@ use crate::{
     harness::{
         changing::steady,
         cleaning::Finally,
-        kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, wait_until},
+        kubernetes::{Place, fault, run, says, skip_unless_may_break, wait_until},
     },
 };
 
@@ -102,7 +102,7 @@ fn soak_expired_external_peer_certificate_is_named_with_a_warning_against_restar
         let arguments = ["-ec", ISSUE_PEER_CERTIFICATE, "sh", &place.namespace, days];
         run(Command::new("sh").args(arguments).current_dir(place.file.with_file_name(""))).expect(0);
     };
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     issue("60");
     place.apply(&[]);
     issue("0");

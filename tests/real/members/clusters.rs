@@ -2,7 +2,7 @@
 //!
 //! Each test has its own namespace, so the tests can run in parallel.
 
-use crate::harness::kubernetes::{Place, kubectl, says, wait_until};
+use crate::harness::kubernetes::{Place, says, wait_until};
 use serde_json::json;
 
 /// Plan, apply, look, plan and apply again, and read through the Service.
@@ -43,8 +43,7 @@ fn comes_up(place: &Place, members: usize, version: &str, client_port: u16) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn apply_creates_one_member_on_etcd_3_5_in_an_existing_namespace() {
-    let place = Place::new("one", "[cluster]\nmembers = 1\nversion = \"3.5.35\"\n");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("one", "[cluster]\nmembers = 1\nversion = \"3.5.35\"\n");
     wait_until("the service account", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
     comes_up(&place, 1, "3.5.35", 2379);
 }

@@ -151,7 +151,7 @@ fn soak_backups_from_before_install_marks_are_still_pruned_and_restored() {
     let file = |image: &str| months::file(&server, image, "").replace("keep = 1", "keep = 3");
     let mut place = Place::new("unmarked", &file(earlier));
     let current = std::mem::replace(&mut place.program, binary("530aeec"));
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     store_keys(&place, SECRET);
     place.apply(&[]);
     let write_and_back_up = |place: &Place, name: &str| {

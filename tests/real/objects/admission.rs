@@ -11,8 +11,7 @@ use crate::harness::{
 };
 
 pub fn limited(name: &str, rest: &str) -> Place {
-    let place = Place::new(name, rest);
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace(name, rest);
     wait_until("the service account", 30, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
     place
 }

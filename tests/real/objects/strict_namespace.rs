@@ -16,7 +16,7 @@ use crate::{
 };
 
 fn create_strict_namespace(place: &Place) {
-    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     place
         .kubectl(&["label", "namespace", &place.namespace, "pod-security.kubernetes.io/enforce=restricted"])
         .expect(0);

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::harness::kubernetes::{Place, kubectl, says};
+use crate::harness::kubernetes::{Place, says};
 
 /// Two Services and a budget of our names, each from another tool.
 fn by_others(place: &Place) {
@@ -37,8 +37,7 @@ const ADOPT: [&str; 6] = [
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn adopt_flag_adopts_helm_and_kubectl_objects_without_a_forced_apply() {
-    let place = Place::new("adopted", "[cluster]\nmembers = 1\n");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("adopted", "[cluster]\nmembers = 1\n");
     by_others(&place);
     let release = format!("Helm release `{}/etcd`", place.namespace);
     let refused = place.tool("plan", &[]).expect(3);

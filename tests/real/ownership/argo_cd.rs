@@ -6,7 +6,7 @@ use crate::{
     harness::{
         argo_cd::ArgoCd,
         changing::members,
-        kubernetes::{Place, kubectl, says},
+        kubernetes::{Place, says},
         snapshots::{ALLOWED, saved},
     },
     members::earlier::binary,
@@ -37,8 +37,7 @@ impl Place {
 }
 
 fn created_grown_and_restored() {
-    let place = Place::new("shop", &members(1));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("shop", &members(1));
     let argo = ArgoCd::beside(&place);
     place.apply(&[]);
     place.etcdctl(&["put", "key", "old"]).expect(0);

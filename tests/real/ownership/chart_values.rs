@@ -60,7 +60,7 @@ fn label(nodes: &str) {
 fn applied(chart: &str, file: &str) -> Place {
     let place = Place::new("legacy", "");
     fs::remove_file(&place.file).expect("it was just written");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     let environment = [("NAMESPACE", &place.namespace), ("NAME", &place.name)];
     run(Command::new("bash").args(["-c", PREREQUISITES]).envs(environment)).expect(0);
     let values = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/shipped/charts/{file}.yaml"));

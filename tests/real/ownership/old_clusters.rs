@@ -10,7 +10,7 @@ use std::{
 use crate::harness::{
     audit::{lines, writes},
     identities::Identity,
-    kubernetes::{Ended, Place, kubectl, run, says, signal, wait_until},
+    kubernetes::{Ended, Place, run, says, signal, wait_until},
     load::Load,
 };
 
@@ -28,8 +28,7 @@ mod untrusted;
 
 /// A cluster as an older chart makes it, which serves.
 fn made_by(chart: &str, name: &str) -> Place {
-    let place = Place::new(name, "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace(name, "");
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/ownership/old_clusters");
     let file = chart.trim_end_matches("-without-volumes").trim_end_matches("-with-3.3");
     let mut objects = folder.join(format!("{file}.yaml"));

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     identities::{Identity, Permission, Role},
-    kubernetes::{Place, kubectl, says, wait_until},
+    kubernetes::{Place, says, wait_until},
 };
 
 const POLICY: &str = "may plan and not write: only dry-runs are let through";
@@ -227,8 +227,7 @@ fn apply_role_covers_the_whole_lifecycle_of_a_stack() {
 }
 
 fn elsewhere_it_may_do_nothing(deployer: &Identity<'_>) {
-    let elsewhere = Place::new("elsewhere", "[cluster]\nmembers = 1\n");
-    kubectl(&["create", "namespace", &elsewhere.namespace]).expect(0);
+    let elsewhere = Place::with_namespace("elsewhere", "[cluster]\nmembers = 1\n");
     let refused = deployer.tool_on(&elsewhere, "plan", &[]).expect(1);
     says(&refused, &["get, create and patch secrets, services, statefulsets.apps and"]);
     for what in

@@ -7,7 +7,7 @@ use crate::{
     guard::prometheus::Prometheus,
     harness::{
         cleaning::Finally,
-        kubernetes::{Place, kubectl, says, skip_unless_may_break, wait_until},
+        kubernetes::{Place, says, skip_unless_may_break, wait_until},
         production::{edited, filled_in},
         s3::{self, KEYS, SECRET, store_keys},
     },
@@ -25,7 +25,7 @@ fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
     let (mut place, mut bucket) = (Place::new("orders", ""), s3::server());
     place.namespace.push_str("-etcd");
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     store_keys(&place, SECRET);
     let file = edited(&filled_in(&place, &bucket), "cpu = \"500m\"", "cpu = \"50m\"");
     let file = edited(&file, "\"0 */6 * * *\"", "\"* * * * *\"\ncontinuous = \"1h\"");

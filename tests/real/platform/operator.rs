@@ -67,7 +67,7 @@ impl Monitoring {
             processes: Vec::new(),
             state_metrics: address(),
         };
-        kubectl(&["create", "namespace", &made.home.namespace]).expect(0);
+        made.home.create_namespace();
         made.home.gets(&prometheus_object().to_string());
         let namespaces = format!("--namespaces={},{}", place.namespace, made.home.namespace);
         made.start(

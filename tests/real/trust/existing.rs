@@ -4,7 +4,7 @@ use std::process::Command;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, kubectl, run, says, wait_until},
+    kubernetes::{Place, run, says, wait_until},
 };
 
 /// A root, an authority below it, and three Secrets of type `kubernetes.io/tls`: the key as
@@ -75,8 +75,7 @@ fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     let existing = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n\
                     operator_secret = \"root-cert\"\n[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"\n\
                     client-cert-allowed-hostname = \"localhost\"\n";
-    let place = Place::new("existing", &format!("{}{existing}", members(3)));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("existing", &format!("{}{existing}", members(3)));
     says(&place.tool("plan", &[]).expect(3), &["peer-cert` cannot be used: it does not exist"]);
     issue(&place, "1");
     place.apply(&[]);
@@ -129,8 +128,7 @@ kubectl -n "$NAMESPACE" create secret generic peer-cert --dry-run=client -o yaml
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_peers_reject_other_certificates_from_a_shared_ca_but_accept_renewals() {
     let file = "[tls.existing]\npeer_secret = \"peer-cert\"\n[tls.peer]\ncheck_addresses = false\n";
-    let place = Place::new("shared", &format!("{}{file}", members(3)));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("shared", &format!("{}{file}", members(3)));
     let folder = place.file.parent().expect("a folder");
     let issue = || script(&place, &format!("FOLDER={}\n{SHARED}", folder.display()));
     let is_accepted = |holder: &str| {

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Ended, Place, kubectl, says},
+    kubernetes::{Ended, Place, says},
 };
 
 const AUTH: &str = r#"
@@ -36,8 +36,7 @@ fn log_in(place: &Place, password: &str) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn curl_logs_in_with_a_password_over_tls_and_writes_a_key() {
-    let place = Place::new("http", &(members(1) + &AUTH.replace("login = \"password\"", "")));
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("http", &(members(1) + &AUTH.replace("login = \"password\"", "")));
     place.kubectl(&["create", "secret", "generic", "gateway", "--from-literal=password=sesame"]).expect(0);
     place.apply(&[]);
     says(&log_in(&place, "sesame"), &["CommonName of client sending a request against gateway"]);

@@ -6,7 +6,7 @@ use std::{fs, net::Ipv4Addr, process::Command};
 use super::{Company, MOVE, Process, kill, shown};
 use crate::{
     harness::{
-        kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+        kubernetes::{Ended, Place, run, says, wait_until},
         typing::quoted,
     },
     port,
@@ -133,7 +133,7 @@ fn soak_move_in_checks_etcd_users_before_blocking_writes_to_the_source() {
     says(&blocked, &["the user `app` needs a password"]);
     is_not_fenced(&place);
 
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.create_namespace();
     let secret = quoted(&blocked.stdout, "Secret/users-user-").remove(0).replace("Secret/", "");
     place.kubectl(&["create", "secret", "generic", &secret, "--from-literal=password=old"]).expect(0);
     let said = [
@@ -173,7 +173,7 @@ fn soak_move_updates_the_app_secret_only_after_the_source_has_stopped() {
     let shop = Place::new("shop", "");
     let user = format!("[[tls.users]]\nname = 'app'\nnamespace = '{}'\nsecret = 'etcd'\n", shop.namespace);
     let (place, company, source) = before("back", &user, "");
-    kubectl(&["create", "namespace", &shop.namespace]).expect(0);
+    shop.create_namespace();
     shop.kubectl(&["create", "secret", "generic", "etcd", "--from-literal=uri=http://old:2379"]).expect(0);
     let data = || shop.get("secret", "etcd")["data"].take();
     let found = data();

@@ -61,8 +61,7 @@ fn soak_members_on_node_storage_are_not_evicted_for_exceeding_storage_size() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn a_limit_range_that_would_evict_members_blocks_the_plan() {
     let file = |more: &str| format!("[storage]\nkind = \"node\"\nsize = \"1Gi\"\n{SMALL}{more}");
-    let place = Place::new("ranged", "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("ranged", "");
     wait_until("pods can be tried", 30, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
     // One is less than the request, so that the pod is rejected.
     for limit in ["2Gi", "500Mi"] {

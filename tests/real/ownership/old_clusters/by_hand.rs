@@ -21,8 +21,7 @@ fn manifest(place: &Place, changes: &[(&str, &str)]) -> PathBuf {
 }
 
 fn running(changes: &[(&str, &str)]) -> Place {
-    let place = Place::new("locks", "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let place = Place::with_namespace("locks", "");
     place.kubectl(&["apply", "-f", &manifest(&place, changes).to_string_lossy()]).expect(0);
     serves(&place, 1);
     place.etcdctl(&["put", "lock", "mine"]).expect(0);

@@ -3,16 +3,14 @@
 use std::fs;
 
 use crate::harness::{
-    kubernetes::{Ended, Place, kubectl, says, wait_until},
+    kubernetes::{Ended, Place, says, wait_until},
     load::Load,
     typing::after,
 };
 
 /// A namespace for a cluster named `kv`.
 pub fn place() -> Place {
-    let place = Place::new("kv", "");
-    kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    place
+    Place::with_namespace("kv", "")
 }
 
 /// The manifest of three members, with these replacements.
