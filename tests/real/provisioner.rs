@@ -55,8 +55,7 @@ fn soak_tutorial_works_with_provisioned_volumes() {
 fn soak_members_are_added_replaced_and_removed_with_provisioned_volumes() {
     let Some(_provisioner) = install_provisioner() else { return };
     let file = |count: usize| format!("{}{STORAGE}on_scale_down = 'delete'\n", members(count));
-    let place = Place::new("orders", &file(3));
-    place.apply(&[]);
+    let place = Place::applied("orders", &file(3));
     let load = Load::start(&place);
     place.write(&file(5));
     place.apply(&[]);
@@ -104,8 +103,7 @@ fn soak_guard_replaces_a_provisioned_volume_that_was_wiped() {
     let Some(_provisioner) = install_provisioner() else { return };
     let guard =
         format!("[guard]\nimage = '{IMAGE}'\nrepairs = ['lost-volume']\nskip_snapshot = true\nwait = '3s'\n");
-    let place = Place::new("orders", &format!("{}{STORAGE}{guard}", members(3)));
-    place.apply(&[]);
+    let place = Place::applied("orders", &format!("{}{STORAGE}{guard}", members(3)));
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let load = Load::start(&place);
     let wiped = volume_of(&place, "data-orders-1");

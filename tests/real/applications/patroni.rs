@@ -51,8 +51,7 @@ fn soak_patroni_accepts_inserts_without_failover_during_etcd_maintenance() {
             "[cluster]\nmembers = {members}\nversion = '{version}'\n[placement]\nnodes = 'preferred'\n{user}{rest}"
         )
     };
-    let place = Place::new("pg", &file(3, "3.6.16", ""));
-    place.apply(&[]);
+    let place = Place::applied("pg", &file(3, "3.6.16", ""));
     shop.runs("one", node("one"));
     let primary = shop.ip_of("one");
     let sql = |text: &str| {

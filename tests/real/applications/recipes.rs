@@ -85,8 +85,7 @@ fn all_work(place: &Place, shop: &Place, round: u8) {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_application_recipes_work_after_a_restart_and_a_ca_rotation_and_a_restore() {
     let shop = shop();
-    let place = Place::new("orders", &recipe("Applications", "toml").replace("shop", &shop.namespace));
-    place.apply(&[]);
+    let place = Place::applied("orders", &recipe("Applications", "toml").replace("shop", &shop.namespace));
     shop.gets(recipe("etcdctl", "yaml"));
     shop.works("hello", || has(&place, "/app/hello") == "world");
     start(&shop);

@@ -71,8 +71,7 @@ fn codes(plan: &Value) -> Vec<&str> {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
-    let place = Place::new("offline", &steady(3));
-    place.apply(&[]);
+    let place = Place::applied("offline", &steady(3));
     assert_eq!(steps(&agree(&place, "nothing to do", &[])), 0);
 
     // What the file asks for.
@@ -162,8 +161,7 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn recordings_of_an_idle_cluster_are_byte_identical() {
-    let place = Place::new("recorded", &steady(3));
-    place.apply(&[]);
+    let place = Place::applied("recorded", &steady(3));
     let folder = place.file.parent().expect("a folder").to_owned();
     let state = folder.join("state/recorded.json");
     says(&place.tool("record", &[]).expect(0), &["Recorded: state/recorded.json"]);

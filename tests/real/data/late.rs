@@ -81,8 +81,7 @@ fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
 fn soak_failed_snapshot_upload_is_an_error_with_strict_snapshot_and_a_warning_without() {
     skip_unless_may_break!("a bucket");
     let server = server();
-    let place = Place::new("stays", "[cluster]\nmembers = 1\n");
-    place.apply(&[]);
+    let place = Place::applied("stays", "[cluster]\nmembers = 1\n");
     let before = saved(&place);
     place.put(&["key", "new"]);
     store_keys(&place, SECRET);

@@ -36,8 +36,7 @@ fn last_saved(place: &Place) -> Value {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
-    let place = Place::new("restored", "");
-    place.apply(&[]);
+    let place = Place::applied("restored", "");
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let lease = || {
         let granted = place.etcdctl(&["lease", "grant", "3600"]).expect(0).stdout;
@@ -132,8 +131,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
 fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
     for version in ["3.5.35", "3.7.3"] {
         let cluster = format!("[cluster]\nmembers = 1\nversion = \"{version}\"\n");
-        let place = Place::new("source", &cluster);
-        place.apply(&[]);
+        let place = Place::applied("source", &cluster);
         place.etcdctl(&["put", "from", version]).expect(0);
         let is_downgrading = version == "3.7.3";
         if is_downgrading {
@@ -213,8 +211,7 @@ fn fill(place: &Place, keys: std::ops::Range<usize>) -> usize {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn full_database_accepts_writes_after_maintenance_or_restore_to_a_larger_quota() {
-    let place = Place::new("full", &format!("{}[etcd]\nquota = \"16Mi\"\n", members(3)));
-    place.apply(&[]);
+    let place = Place::applied("full", &format!("{}[etcd]\nquota = \"16Mi\"\n", members(3)));
     let written = fill(&place, 0..30);
     // A write copies its neighbours too, so the file may grow much faster than the data.
     assert!((4..20).contains(&written), "{written} megabytes");

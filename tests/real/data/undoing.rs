@@ -123,8 +123,7 @@ fn prefix_restore_returns_config_maps_to_an_api_server_without_a_restart() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn stack_without_pvcs_can_be_restored_and_bootstrapped_from_a_snapshot() {
     let file = format!("{}[storage]\nkind = \"node\"\nsize = \"1Gi\"\n", members(3));
-    let place = Place::new("unsaved", &file);
-    place.apply(&[]);
+    let place = Place::applied("unsaved", &file);
     place.put(&["key", "old"]);
     let snapshot = saved(&place);
     place.put(&["key", "new"]);

@@ -76,8 +76,7 @@ fn soak_alone_guard_handles_repeated_drains_with_five_members_or_no_spare_node()
     for (text, members) in
         [(usual.replace("members = 3", "members = 5"), 5), (usual.replace("preferred", "required"), 3)]
     {
-        let place = Place::new("orders", &text);
-        place.apply(&[]);
+        let place = Place::applied("orders", &text);
         place.guard_runs();
         drain_all(&place, members, 2);
     }

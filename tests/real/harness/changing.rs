@@ -23,15 +23,21 @@ pub fn steady(count: usize) -> String {
 
 /// A stack of so many members that serves.
 pub fn founded(name: &str, count: usize) -> Place {
-    let place = Place::new(name, &members(count));
-    place.apply(&[]);
-    place
+    Place::applied(name, &members(count))
 }
 
 /// A pod: name, uid, restarts.
 type Pod = (String, String, i64);
 
 impl Place {
+    /// A stack that has been applied, and whose file has these further lines.
+    #[track_caller]
+    pub fn applied(name: &str, rest: &str) -> Self {
+        let place = Place::new(name, rest);
+        place.apply(&[]);
+        place
+    }
+
     /// Applies to the end, with these further flags.
     #[track_caller]
     pub fn apply(&self, flags: &[&str]) -> Ended {

@@ -24,8 +24,7 @@ fn a_delayed_member_joins(version: &str) {
     skip_unless_may_break!("a pod that cannot connect");
     let file =
         |count| members(count).replace("[cluster]\n", &format!("[cluster]\nversion = \"{version}\"\n"));
-    let place = Place::new("idle", &file(1));
-    place.apply(&[]);
+    let place = Place::applied("idle", &file(1));
     // More than etcd keeps for a member that lags, so a new one gets a snapshot.
     run(&mut place.filler(&["-keys", "7000", "-size", "1"])).expect(0);
     place.write(&file(3));

@@ -25,8 +25,7 @@ fn write(place: &Place, keys: usize) -> bool {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() {
     skip_unless_may_break!("a full database");
-    let place = Place::new("lid", &format!("{}quota = \"128Mi\"\n", steady(3)));
-    place.apply(&[]);
+    let place = Place::applied("lid", &format!("{}quota = \"128Mi\"\n", steady(3)));
     assert!(write(&place, 40));
     let (_link, slow) = Link::to_api_server(&place, 300_000);
     let backup =
@@ -52,8 +51,7 @@ fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() 
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_maintenance_does_not_compact_without_disk_space_to_defragment() {
     skip_unless_may_break!("a full volume");
-    let place = Place::new("room", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
-    place.apply(&[]);
+    let place = Place::applied("room", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     assert!(write(&place, 40));
     let (before, pod) = (place.pods(), place.get("pod", "room-1"));
     let leave = |megabytes: u64| {

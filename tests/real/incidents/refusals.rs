@@ -16,8 +16,7 @@ use crate::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_disabled_http_gateway_is_mentioned_by_plan_status_and_probe() {
-    let place = Place::new("s", &steady(1));
-    place.apply(&[]);
+    let place = Place::applied("s", &steady(1));
     let read = || place.post("kv/range", r#"{"key":"YQ=="}"#);
     says(&read(), &["cluster_id"]);
     place.write(&format!("{}extra_args.enable-grpc-gateway = \"false\"\n", steady(1)));
@@ -31,8 +30,7 @@ fn soak_disabled_http_gateway_is_mentioned_by_plan_status_and_probe() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_nospace_alarm_on_an_emptied_database_is_not_called_full() {
-    let place = Place::new("s", &format!("{}quota = \"64Mi\"\n", steady(3)));
-    place.apply(&[]);
+    let place = Place::applied("s", &format!("{}quota = \"64Mi\"\n", steady(3)));
     place.fill_database();
     place.sees(&["the database is full, and etcd refuses every write"]);
     place.empty_database(3);
@@ -118,8 +116,7 @@ fn soak_expired_external_peer_certificate_is_named_with_a_warning_against_restar
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_probe_says_that_only_the_member_on_its_own_node_answers() {
     skip_unless_may_break!("a packet filter");
-    let place = Place::new("s", &steady(3).replace("preferred", "required"));
-    place.apply(&[]);
+    let place = Place::applied("s", &steady(3).replace("preferred", "required"));
     for member in ["s-0", "s-1", "s-2"] {
         fault(&["drop-remote", &place.namespace, member]);
     }

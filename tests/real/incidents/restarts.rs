@@ -73,8 +73,7 @@ fn needs_no_attention(place: &Place) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_routine_restarts_need_no_attention() {
-    let place = Place::new("calm", &steady(3).replace("[cluster]", "[cluster]\nversion = \"3.5.35\""));
-    place.apply(&[]);
+    let place = Place::applied("calm", &steady(3).replace("[cluster]", "[cluster]\nversion = \"3.5.35\""));
     let is_calm = || {
         place.is_settled(3);
         needs_no_attention(&place);

@@ -17,8 +17,7 @@ const DEFRAGMENTED: &str = "was defragmented";
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_probe_notes_a_foreign_defragmentation_and_fails_if_large_packets_are_dropped() {
     let shop = shop();
-    let place = Place::new("s", &format!("{}[tls.client]\nmode = \"off\"\n", steady(1)));
-    place.apply(&[]);
+    let place = Place::applied("s", &format!("{}[tls.client]\nmode = \"off\"\n", steady(1)));
     // A defragmentation right after a run is taken for the run's own.
     wait_until("`status` notes the defragmentation", 60, || {
         place.etcdctl(&["defrag"]).expect(0);
@@ -35,8 +34,7 @@ fn soak_probe_notes_a_foreign_defragmentation_and_fails_if_large_packets_are_dro
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_own_defragmentation_restart_and_new_pod_leave_no_note() {
     let file = format!("{}[maintenance]\ndefragment = \"* * * * *\"\n", steady(3));
-    let place = Place::new("s", &file);
-    place.apply(&[]);
+    let place = Place::applied("s", &file);
     let assert_no_note = || {
         let status = place.sees(&["· healthy"]).stdout;
         assert!(!status.contains(DEFRAGMENTED) && !status.contains("stopped together"), "{status}");
@@ -57,8 +55,7 @@ fn soak_own_defragmentation_restart_and_new_pod_leave_no_note() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_advice_gives_a_new_pod_to_a_member_without_routes() {
     skip_unless_may_break!("a pod's routes");
-    let place = Place::new("s", &steady(3));
-    place.apply(&[]);
+    let place = Place::applied("s", &steady(3));
     fault(&["unroute", &place.namespace, "s-2"]);
     fault(&["kill", &place.namespace, "s-2"]);
     let status = place.sees(&["the network of its own pod is broken", "delete pod s-2"]);

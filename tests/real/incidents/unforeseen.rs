@@ -33,8 +33,7 @@ fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() 
     let place = Place::new("locked", &steady(1));
     let person = OnCall::of(&place);
     let lock = locked(&place, "locked-0");
-    let memory = Place::new("left", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
-    memory.apply(&[]);
+    let memory = Place::applied("left", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     let status = person.sees(&[
         "cause: its database file is either locked",
         "db file is flocked",

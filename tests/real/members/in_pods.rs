@@ -71,8 +71,7 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
 #[test]
 #[ignore = "needs a Kubernetes"]
 fn in_memory_cluster_survives_pod_deletion_and_template_changes() {
-    let place = Place::new("cache", MEMORY);
-    place.apply(&[]);
+    let place = Place::applied("cache", MEMORY);
     let pod = place.get("pod", "cache-0");
     let volumes = pod["spec"]["volumes"].as_array().expect("volumes");
     let data = volumes.iter().find(|one| one["name"] == "data").expect("one for the data");

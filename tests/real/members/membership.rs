@@ -107,8 +107,7 @@ fn restarts(place: &Place, load: &Load, what: &str, flags: &[&str]) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn members_restart_in_turn_on_request_or_when_the_quota_or_a_pod_annotation_changes() {
-    let place = Place::new("restart", &steady(3));
-    place.apply(&[]);
+    let place = Place::applied("restart", &steady(3));
     let load = Load::start(&place);
     restarts(&place, &load, "rolling restart", &["--restart"]);
     place.write(&format!("{}quota = \"2Gi\"\n", steady(3)));

@@ -66,8 +66,7 @@ fn acknowledged(filled: &Ended) -> u64 {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
     skip_unless_may_break!("2 GB of data");
-    let place = Place::new("filled", "[cluster]\nmembers = 1\n[storage]\nsize = \"4Gi\"\n");
-    place.apply(&[]);
+    let place = Place::applied("filled", "[cluster]\nmembers = 1\n[storage]\nsize = \"4Gi\"\n");
     let filled = place.fill(&["-size", "1000000"]);
     says(&filled, &["NOSPACE"]);
     assert!(place.keys(0, "fill/") >= acknowledged(&filled));
@@ -102,8 +101,7 @@ fn soak_a_default_stack_that_is_full_survives_a_backup_and_a_restart_and_a_scale
     let file = |members: usize, more: &str| {
         format!("[cluster]\nmembers = {members}\n[placement]\nnodes = \"preferred\"\n{more}")
     };
-    let place = Place::new("full", &file(3, ""));
-    place.apply(&[]);
+    let place = Place::applied("full", &file(3, ""));
     let load = Load::start(&place);
     let small = load.during("small keys", || {
         place.fill(&["-prefix", "fill/small", "-size", "200", "-batch", "128", "-keys", "140000"])

@@ -71,8 +71,7 @@ fn soak_single_member_is_brought_back_by_a_rollback() {
 fn soak_anti_affinity_for_members_that_share_a_node_is_blocked() {
     let on_one_node =
         format!("{}node_selector = {{ \"kubernetes.io/hostname\" = \"node-1\" }}\n", members(3));
-    let place = Place::new("crowded", &on_one_node);
-    place.apply(&[]);
+    let place = Place::applied("crowded", &on_one_node);
     place.write(&members(3).replace("nodes = \"preferred\"\n", ""));
     let blocked = place.tool("apply", &["--auto-approve"]).expect(3);
     println!("{}", blocked.stdout);

@@ -23,8 +23,7 @@ fn to(place: &Place, version: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
-    let place = Place::new("versions", "[cluster]\nversion = \"3.5.35\"\n");
-    place.apply(&[]);
+    let place = Place::applied("versions", "[cluster]\nversion = \"3.5.35\"\n");
     place.etcdctl(&["put", "kept", "yes"]).expect(0);
     to(&place, "3.6.16");
     to(&place, "3.7.3");
@@ -54,8 +53,7 @@ fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_upgrade_from_3_5_to_3_7_resumes_with_the_same_approval_after_a_kill() {
-    let place = Place::new("onward", "[cluster]\nversion = \"3.5.35\"\n");
-    place.apply(&[]);
+    let place = Place::applied("onward", "[cluster]\nversion = \"3.5.35\"\n");
     let load = Load::start(&place);
     place.write("[cluster]\nversion = \"3.7.3\"\n");
     let plan = place.tool("plan", &[]).stdout;

@@ -96,8 +96,7 @@ fn soak_apply_waits_for_the_autoscaler_when_a_member_needs_a_new_node() {
 fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
     skip_unless_may_break!("local volumes");
     let file = |more: &str| format!("[placement]\nautoscaler = true\n[cluster]\nmembers = 1\n{more}");
-    let place = Place::new("emptied", &file(""));
-    place.apply(&[]);
+    let place = Place::applied("emptied", &file(""));
     let allow = ["--allow-data-loss", "data-emptied-0"];
     says(&place.tool("destroy", &["--auto-approve"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
     // The bucket is never reached: the snapshot is to go to a folder, or no pod gets its image.

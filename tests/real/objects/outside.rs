@@ -14,8 +14,7 @@ fn families(policy: &str) -> String {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn advertised_address_appears_in_the_member_list_and_the_server_certificate() {
-    let place = Place::new("outside", &families("PreferDualStack"));
-    place.apply(&[]);
+    let place = Place::applied("outside", &families("PreferDualStack"));
     place.is_settled(1);
     assert_eq!(place.get("service", "outside")["spec"]["ipFamilyPolicy"], "PreferDualStack");
     let list = "curl -fsS --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -d {} \

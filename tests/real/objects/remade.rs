@@ -49,8 +49,7 @@ fn volume_expansion_resumes_after_a_kill_while_recreating_the_stateful_set() {
     if !has_classes() {
         return;
     }
-    let place = Place::new("larger", &sized("8Gi"));
-    place.apply(&[]);
+    let place = Place::applied("larger", &sized("8Gi"));
     let (pods, set) = (place.pods(), place.uid("statefulset", "larger"));
     let load = Load::start(&place);
     place.write(&sized("16Gi"));
@@ -88,8 +87,7 @@ fn volume_expansion_resumes_after_a_kill_while_recreating_the_stateful_set() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn deleted_stateful_set_is_recreated_with_its_existing_pods_or_pvcs() {
-    let place = Place::new("gone", "[cluster]\nmembers = 3\n");
-    place.apply(&[]);
+    let place = Place::applied("gone", "[cluster]\nmembers = 3\n");
     let pods = place.pods();
     let load = Load::start(&place);
     place.kubectl(&["delete", "statefulset", "gone", "--cascade=orphan"]).expect(0);
@@ -118,8 +116,7 @@ fn unsupported_volume_resize_is_refused_and_the_error_points_to_the_stack_file()
     if !has_classes() {
         return;
     }
-    let place = Place::new("stuck", &rest("8Gi"));
-    place.apply(&[]);
+    let place = Place::applied("stuck", &rest("8Gi"));
     let set = place.uid("statefulset", "stuck");
     for (size, code) in [("16Gi", "plan::volume_cannot_grow"), ("4Gi", "plan::volume_cannot_shrink")] {
         place.write(&rest(size));
@@ -136,8 +133,7 @@ fn unsupported_volume_resize_is_refused_and_the_error_points_to_the_stack_file()
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn services_with_the_wrong_headless_setting_are_recreated_without_a_restart() {
-    let place = Place::new("headless", "[cluster]\nmembers = 1\n");
-    place.apply(&[]);
+    let place = Place::applied("headless", "[cluster]\nmembers = 1\n");
     let pods = place.pods();
     for (name, address) in [("headless", json!("None")), ("headless-peer", Value::Null)] {
         let mut service = place.get("service", name);

@@ -56,8 +56,7 @@ impl Place {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     let file = |rest: &[&str]| [&[members(1).as_str(), READER], rest].concat().concat();
-    let place = Place::new("access", &file(&[]));
-    place.apply(&[]);
+    let place = Place::applied("access", &file(&[]));
     for key in ["orders/1", "payments/1"] {
         place.as_reader(None, &["put", key, "old"]).expect(0);
     }
@@ -102,8 +101,7 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
     let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
-    let place = Place::new("asking", &file("[tls.client]\nmode = \"server\"\n"));
-    place.apply(&[]);
+    let place = Place::applied("asking", &file("[tls.client]\nmode = \"server\"\n"));
     place.write(&file(AUTH));
     let first = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
     says(&first, &["The remaining changes need a new plan", "enable auth"]);

@@ -47,8 +47,7 @@ cat root.crt
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
-    let place = Place::new("company", "[cluster]\nmembers = 1\n");
-    place.apply(&[]);
+    let place = Place::applied("company", "[cluster]\nmembers = 1\n");
     let root = script(&place, AUTHORITY);
     place.write("[cluster]\nmembers = 1\n[tls.ca]\nsecret = \"company-ca\"\n");
     place.apply(&["--allow-downtime"]);

@@ -95,8 +95,7 @@ etcd3.client(host, int(port), timeout=5, **tls).get("a")' "$address" "$1"
 #[ignore = "needs a real Kubernetes: make soak"]
 fn client_tls_migrates_in_stages_from_plaintext_to_mutual() {
     let with = |client: &str| format!("[cluster]\nmembers = 1\n[tls.client]\n{client}\n");
-    let place = Place::new("clients", &with("mode = \"off\""));
-    place.apply(&[]);
+    let place = Place::applied("clients", &with("mode = \"off\""));
     assert_eq!(accepted(&place), ["plain"]);
     place.write(&with("mode = \"mutual\""));
     says(&place.tool("plan", &["--allow-downtime"]).expect(3), &["cut off every client", "accept_plain"]);

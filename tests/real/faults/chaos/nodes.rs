@@ -4,7 +4,7 @@ use std::{thread, time::Duration};
 
 use crate::harness::{
     amid::names_one_of,
-    changing::{members, only_these_changed},
+    changing::{founded, members, only_these_changed},
     kubernetes::{Place, fault, kubectl, skip_unless_may_break, wait_until},
     load::Load,
     nodes::{Cut, is_ready},
@@ -14,8 +14,7 @@ use crate::harness::{
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() {
     skip_unless_may_break!("a node that is cut off");
-    let place = Place::new("cut", &members(3));
-    place.apply(&[]);
+    let place = founded("cut", 3);
     let load = Load::start(&place);
     for (what, count, flags) in [("restart", 3, &["--restart"][..]), ("growth", 5, &[])] {
         place.write(&members(count));
@@ -47,8 +46,7 @@ fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() 
 fn soak_alone_long_node_partition_blocks_restart_and_replace_until_it_heals() {
     skip_unless_may_break!("a node that is cut off");
     // With one member a node, nothing could take the place of one.
-    let place = Place::new("evicted", "[cluster]\nmembers = 3\n");
-    place.apply(&[]);
+    let place = Place::applied("evicted", "[cluster]\nmembers = 3\n");
     let (load, before) = (Load::start(&place), place.pods());
     let pod = place.follower();
     let cut = Cut::node_of(&place, &pod);
@@ -81,8 +79,7 @@ fn other(place: &Place, pod: &str) -> usize {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_no_writes_are_lost_if_the_api_server_restarts_during_a_scale_up_or_rollout() {
     skip_unless_may_break!("an API server that starts again");
-    let place = Place::new("server", &members(1));
-    place.apply(&[]);
+    let place = founded("server", 1);
     let load = Load::start(&place);
     for (what, flags) in [("growth", &[][..]), ("restart", &["--restart"])] {
         place.write(&members(3));

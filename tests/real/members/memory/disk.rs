@@ -43,8 +43,7 @@ fn counted(place: &Place) -> u64 {
 fn soak_members_on_node_storage_are_not_evicted_for_exceeding_storage_size() {
     // With the default count, the log would shrink again before the kubelet has looked.
     let file = "[storage]\nkind = \"node\"\nsize = \"160Mi\"\n[etcd]\nsnapshot_count = 10000\n";
-    let place = Place::new("outgrown", &format!("{SMALL}{file}"));
-    place.apply(&[]);
+    let place = Place::applied("outgrown", &format!("{SMALL}{file}"));
     let load = Load::start(&place);
     place.without_restarts(|| {
         rewrite(&place, 48, "0");
@@ -85,8 +84,7 @@ fn soak_members_keep_running_and_rejoin_after_writing_more_than_the_volume_size(
         format!("{SMALL}[cluster]\nversion = \"{version}\"\n[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n")
     };
     let with = |version: &str| {
-        let place = Place::new("rewritten", &file(version));
-        place.apply(&[]);
+        let place = Place::applied("rewritten", &file(version));
         let load = Load::start(&place);
         place.without_restarts(|| rewrite(&place, 350, "0.3"));
         place.apply(&["--restart"]);
