@@ -8,7 +8,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::{
-    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
+    drive::{Goal, founded, stack, survives_faults},
     simulator::Simulator,
 };
 
@@ -39,9 +39,7 @@ fn all(name: &str, world: &Simulator, keys: &[ObjectKey], usual: usize) {
     let whole = world.clone();
     goal.reached_from(&whole).unwrap_or_else(|why| panic!("{name}: {why}"));
     assert!(whole.history().iter().any(|call| call.starts_with("adopt")), "{:?}", whole.history());
-    let (count, wrong) = interrupted(name, world, &goal, fault_stride(usual));
-    println!("{name}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(name, world, &goal, usual);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use etcdctl_stack::{plan::Intent, value::object::Object};
 use serde_json::json;
 
 use crate::{
-    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack},
+    drive::{Goal, stack, survives_faults},
     restoring::{restoring, save, snapshot},
     simulator::{Ended, Fault, Simulator, State},
 };
@@ -75,9 +75,7 @@ fn is_theirs(object: &mut Object) {
 fn all(name: &str, members: usize, world: &Simulator, usual: usize) {
     let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
     let goal = Goal { members, intent: Intent { adopt, ..Intent::default() }, ..Goal::default() };
-    let (count, wrong) = interrupted(name, world, &goal, fault_stride(usual));
-    println!("{name}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(name, world, &goal, usual);
 }
 
 #[test]

@@ -228,6 +228,14 @@ pub fn interrupted(name: &str, world: &Simulator, goal: &Goal, stride: usize) ->
     (count, wrong)
 }
 
+/// Fails unless the goal is reached despite each fault of [`interrupted`], and prints how many there were.
+#[track_caller]
+pub fn survives_faults(name: &str, world: &Simulator, goal: &Goal, usual_stride: usize) {
+    let (count, wrong) = interrupted(name, world, goal, fault_stride(usual_stride));
+    println!("{name}: {count} interleavings");
+    nothing_wrong(&wrong);
+}
+
 /// A different start for each name, so that no call is always skipped.
 fn stride_start(name: &str, stride: usize) -> usize {
     name.bytes().map(usize::from).sum::<usize>() % stride

@@ -4,7 +4,7 @@
 use etcdctl_stack::plan::Intent;
 
 use crate::{
-    drive::{Goal, fault_stride, goal, interrupted, nothing_wrong, stack, titles},
+    drive::{Goal, goal, nothing_wrong, stack, survives_faults, titles},
     simulator::{Fault, Simulator},
 };
 
@@ -36,9 +36,7 @@ pub fn is_over(world: &Simulator) -> Result<(), String> {
 }
 
 fn all(name: &str, world: &Simulator, goal: &Goal) {
-    let (count, wrong) = interrupted(name, world, goal, fault_stride(2));
-    println!("{name}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(name, world, goal, 2);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use etcdctl_stack::value::object::{Kind, Object, ObjectKey};
 
 use crate::{
-    drive::{Goal, founded, interrupted, nothing_wrong, stack},
+    drive::{Goal, founded, stack, survives_faults},
     simulator::Simulator,
 };
 
@@ -28,9 +28,7 @@ fn objects_removed_from_the_stack_file_are_pruned() {
     let goal = Goal { members: 3, deletes: true, ..Goal::default() };
     goal.reached_from(&world).expect("founded");
     let world = Simulator { desired: stack(3, "[disruption]\nbudget = \"off\"\n"), ..world };
-    let (count, wrong) = interrupted("prune", &world, &goal, crate::drive::fault_stride(1));
-    println!("prune: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults("prune", &world, &goal, 1);
     goal.reached_from(&world).expect("pruned");
     let state = world.read();
     let names = &world.desired.names;

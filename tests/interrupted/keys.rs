@@ -15,7 +15,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, interrupted, nothing_wrong},
+    drive::{Goal, founded, survives_faults},
     restoring::snapshot,
     simulator::{Simulator, State},
 };
@@ -167,9 +167,7 @@ fn all(name: &str, world: Simulator, intent: Intent) {
     let world = after_a_mistake(world);
     let goal =
         Goal { members: 3, rollback: intent.overwrite || intent.prefix.is_none(), intent, ..Goal::default() };
-    let (count, wrong) = interrupted(name, &world, &goal, crate::drive::fault_stride(1));
-    println!("{name}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(name, &world, &goal, 1);
     goal.reached_from(&world).expect("without faults");
     assert_eq!(world.history().iter().filter(|call| *call == "write keys").count(), 3);
 }
@@ -199,9 +197,6 @@ fn in_memory_cluster_without_quorum_is_rebuilt_from_a_survivor_or_snapshot() {
     let world = after_a_mistake(world);
     for source in [Restore::Survivors, snapshot()] {
         let goal = Goal { data_loss: true, ..crate::restoring::restoring(source, 3) };
-        let (count, wrong) =
-            interrupted("a survivor in memory", &world, &goal, crate::drive::fault_stride(2));
-        println!("a survivor in memory: {count} interleavings");
-        nothing_wrong(&wrong);
+        survives_faults("a survivor in memory", &world, &goal, 2);
     }
 }

@@ -11,7 +11,7 @@ use etcdctl_stack::{
 
 use crate::{
     ailments::Damage,
-    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
+    drive::{Goal, founded, stack, survives_faults},
     ending::{destroy, ended},
     incidents::{Incident, Part},
     simulator::Simulator,
@@ -35,9 +35,7 @@ pub fn save(world: &Simulator) -> usize {
 }
 
 fn all(name: &str, world: &Simulator, goal: &Goal) -> Simulator {
-    let (count, wrong) = interrupted(name, world, goal, fault_stride(2));
-    println!("{name}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(name, world, goal, 2);
     let done = world.clone();
     goal.reached_from(&done).expect("without faults");
     done

@@ -2,7 +2,7 @@
 //! member may ever start on data that its version cannot read.
 
 use crate::{
-    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack},
+    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, survives_faults},
     simulator::{Fault, Simulator},
 };
 
@@ -23,9 +23,7 @@ fn to(world: &Simulator, wanted: &str) -> Simulator {
     let mut world = world.clone();
     world.desired = stack(3, &version(wanted));
     let goal = Goal { members: 3, ..Goal::default() };
-    let (count, wrong) = interrupted(&format!("to {wanted}"), &world, &goal, fault_stride(2));
-    println!("to etcd {wanted}: {count} interleavings");
-    nothing_wrong(&wrong);
+    survives_faults(&format!("to {wanted}"), &world, &goal, 2);
     goal.reached_from(&world).expect("without faults");
     let runs: Vec<String> = (0..3).map(|ordinal| world.read().version(ordinal).to_string()).collect();
     assert_eq!(runs, [wanted; 3]);
