@@ -20,6 +20,7 @@ use crate::{
     drafts::finished,
     harness::{
         changing::{founded, members},
+        killing::kill,
         kubernetes::{Ended, Place, run, says, wait_until},
         policies::{here, rules, writing},
     },
@@ -240,8 +241,7 @@ fn killed_apply_of_a_saved_plan_resumes_without_replacing_the_member_twice() {
     let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);
     let added = |line: String| line.contains('\u{2713}') && line.contains("add goeson-1 as a learner");
     assert!(progress.any(added), "it ended before");
-    child.kill().expect("our own child");
-    child.wait().expect("it ended");
+    kill(&mut child);
     // It joins by itself; nobody promotes it.
     wait_until("the new member is listed", 180, || {
         let now = id("goeson-1");

@@ -10,6 +10,7 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    killing::kill,
     kubernetes::{Ended, Place, kubectl, says, wait_until},
     load::Load,
 };
@@ -57,21 +58,13 @@ fn left(place: &Place) -> Vec<String> {
     all.lines().map(str::to_owned).collect()
 }
 
-/// A second stack, in the namespace of the first.
-fn beside(place: &Place, name: &str) -> Place {
-    let mut second = Place::new(name, "");
-    second.namespace.clone_from(&place.namespace);
-    second.write("[cluster]\nmembers = 1\n");
-    second
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn destroy_leaves_other_stacks_and_objects_in_the_namespace_untouched() {
     let user = "[[tls.users]]\nname = \"app\"\nsecret = \"ends-app\"\n";
     let place = Place::new("ends", &format!("[cluster]\nmembers = 3\n{user}"));
     place.tool("apply", &["--auto-approve"]).expect(0);
-    let second = beside(&place, "stays");
+    let second = place.beside("stays", "[cluster]\nmembers = 1\n");
     second.tool("apply", &["--auto-approve"]).expect(0);
     place.kubectl(&["create", "configmap", "somebodys", "--from-literal=a=b"]).expect(0);
     let before = at_rest(&place);
@@ -172,8 +165,7 @@ fn killed_destroy_blocks_other_plans_until_it_is_resumed() {
         // What is done already is not done again.
         let done = progress.filter(|line| line.contains('\u{2713}'));
         done.take(if steps == 1 { 1 } else { steps / 2 }).for_each(drop);
-        child.kill().expect("our own child");
-        child.wait().expect("our own child");
+        kill(&mut child);
         let plan = place.tool("plan", &[]);
         if plan.code == 3 {
             says(

@@ -33,6 +33,11 @@ fn start(command: &mut Command) -> Process {
     Process(command.stderr(Stdio::null()).spawn().expect("it starts"))
 }
 
+/// Runs a move that stops the source with this command.
+fn moves(place: &Place, stop: &str) -> Ended {
+    shown(run(place.command("apply", &MOVE).arg(stop)))
+}
+
 fn address_of(named: &str) -> Option<SocketAddr> {
     let Some((namespace, pod)) = named.split_once('/') else { return named.parse().ok() };
     kubectl(&["-n", namespace, "get", "pod", pod, "-o", "jsonpath={.status.podIP}:2379"]).stdout.parse().ok()

@@ -8,7 +8,7 @@ use crate::harness::{
     identities::Identity,
     kubernetes::{Place, kubectl, may_break, skip_unless_may_break},
     load::Load,
-    nodes::{Cut, Registered},
+    nodes::{Cut, Registered, nodes},
     s3::server,
 };
 
@@ -30,11 +30,6 @@ impl Drop for Drained {
     fn drop(&mut self) {
         kubectl(&["uncordon", &self.0]);
     }
-}
-
-pub fn nodes() -> Vec<String> {
-    let all = std::env::var("CLUSTER_NODES").expect("tests/cluster/enter sets it");
-    all.split_whitespace().map(str::to_owned).collect()
 }
 
 /// Drains every node in turn, as an upgrade of Kubernetes does: only the budget holds the next drain.

@@ -6,15 +6,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::{
-    Log, MEMORY, bucket,
-    drains::{Drained, nodes},
-    guarded,
-};
+use super::{Log, MEMORY, bucket, drains::Drained, guarded};
 use crate::harness::{
     identities::Identity,
     kubernetes::{Place, run, skip_unless_may_break, try_fault},
     load::Load,
+    nodes::nodes,
     s3::server,
 };
 

@@ -89,6 +89,14 @@ impl Place {
         place
     }
 
+    /// Another stack in the same namespace.
+    pub fn beside(&self, name: &str, rest: &str) -> Self {
+        let mut other = Place::new(name, rest);
+        other.namespace.clone_from(&self.namespace);
+        other.write(rest);
+        other
+    }
+
     #[track_caller]
     pub fn create_namespace(&self) {
         kubectl(&["create", "namespace", &self.namespace]).expect(0);

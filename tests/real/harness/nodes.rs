@@ -1,4 +1,4 @@
-//! Helpers for partitioning or deleting a node. They bring the node back when the test finishes.
+//! Lists, partitions and deletes nodes. A node is brought back when the test finishes.
 
 use std::path::PathBuf;
 
@@ -61,4 +61,10 @@ pub fn is_ready(node: &str) -> bool {
     let Ok(node) = serde_json::from_str::<Value>(&node.stdout) else { return false };
     let conditions = node["status"]["conditions"].as_array();
     conditions.is_some_and(|all| all.iter().any(|one| one["type"] == "Ready" && one["status"] == "True"))
+}
+
+/// The names of the cluster's nodes.
+pub fn nodes() -> Vec<String> {
+    let all = std::env::var("CLUSTER_NODES").expect("tests/cluster/enter sets it");
+    all.split_whitespace().map(str::to_owned).collect()
 }

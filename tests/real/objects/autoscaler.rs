@@ -9,6 +9,7 @@ use std::{
 use crate::{
     harness::{
         kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break, wait_until},
+        nodes::nodes,
         s3::{IMAGE, SECRET, server, store_keys},
     },
     objects::root_volumes::{host_volume, spare_host_volume},
@@ -54,14 +55,6 @@ impl Drop for Pools {
     fn drop(&mut self) {
         kubectl(&["label", "nodes", "--all", &format!("{}-", self.0)]);
     }
-}
-
-fn nodes() -> Vec<String> {
-    std::env::var("CLUSTER_NODES")
-        .expect("tests/cluster/enter sets it")
-        .split(' ')
-        .map(str::to_owned)
-        .collect()
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use crate::harness::{
-    killing::{When, apply_killed},
+    killing::{When, apply_killed, kill},
     kubernetes::{Place, kubectl, says, wait_until},
     load::Load,
 };
@@ -64,8 +64,7 @@ fn volume_expansion_resumes_after_a_kill_while_recreating_the_stateful_set() {
         let is_going = || place.get("statefulset", "larger")["metadata"]["deletionTimestamp"].is_string();
         wait_until("the StatefulSet is being deleted", 60, is_going);
         assert!(next.try_wait().expect("our own child").is_none(), "nothing kept the StatefulSet");
-        next.kill().expect("our own child");
-        next.wait().expect("our own child");
+        kill(&mut next);
     });
     wait_until("the pods are orphans", 60, || {
         place.get("statefulset", "larger")["metadata"]["finalizers"] == json!(["example.test/keeps"])

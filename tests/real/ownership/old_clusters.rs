@@ -10,6 +10,7 @@ use std::{
 use crate::harness::{
     audit::{lines, writes},
     identities::Identity,
+    killing::kill,
     kubernetes::{Ended, Place, run, says, signal, wait_until},
     load::Load,
 };
@@ -239,8 +240,7 @@ fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);
     let ours = ["the controller to observe", "replace StatefulSet/"];
     assert!(progress.any(|line| ours.iter().any(|words| line.contains(words))), "it ended before");
-    child.kill().expect("our own child");
-    child.wait().expect("our own child");
+    kill(&mut child);
     wait_until("the first has a claim that it does not use", 60, || {
         place.kubectl(&["get", "pvc", "data-orders-etcd-0"]).code == 0
     });
@@ -249,8 +249,7 @@ fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     let mut child = place.apply_command().stdout(Stdio::null()).spawn().expect("the tool starts");
     let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);
     assert!(progress.any(|line| line.contains("promote orders-etcd-0 once")), "it ended before");
-    child.kill().expect("our own child");
-    child.wait().expect("our own child");
+    kill(&mut child);
     place.tool("plan", &[]).expect(0);
     let last = place.status()["members"][2].clone();
     assert!(last["version"].as_str().is_some_and(|version| version.starts_with("3.4")), "{last}");

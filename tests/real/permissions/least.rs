@@ -26,14 +26,8 @@ impl<'a> Trial<'a> {
     fn new(place: &'a Place, account: &str, files: &[&str]) -> Self {
         let who = Identity::new(place, account, files);
         place.tool("apply", &["--auto-approve"]).expect(0);
-        let beside = |name: &str, rest: &str| {
-            let mut other = Place::new(name, rest);
-            other.namespace.clone_from(&place.namespace);
-            other.write(rest);
-            other
-        };
-        let other = beside("another", "[cluster]\nmembers = 1\n");
-        let unbound = beside("unbound", "[cluster]\nmembers = 1\n[storage]\nclass = \"\"\n");
+        let other = place.beside("another", "[cluster]\nmembers = 1\n");
+        let unbound = place.beside("unbound", "[cluster]\nmembers = 1\n[storage]\nclass = \"\"\n");
         let roles = files.iter().flat_map(|file| Role::of(place, file)).collect();
         Trial { place, other, unbound, who, roles }
     }

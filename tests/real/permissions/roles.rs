@@ -11,14 +11,6 @@ use crate::harness::{
 
 const POLICY: &str = "may plan and not write: only dry-runs are let through";
 
-/// Another stack in the same namespace.
-fn beside(place: &Place, name: &str, rest: &str) -> Place {
-    let mut other = Place::new(name, rest);
-    other.namespace.clone_from(&place.namespace);
-    other.write(rest);
-    other
-}
-
 /// What is in the namespace, and which version of it.
 fn versions(place: &Place) -> BTreeMap<String, Value> {
     let kinds =
@@ -59,7 +51,7 @@ fn plan_only_role_gets_the_same_plan_as_an_administrator_and_cannot_write() {
         may(&planner, &["create", "pods", "--subresource=portforward"])
     });
     let before = versions(&place);
-    let other = beside(&place, "another", one);
+    let other = place.beside("another", one);
     place.write(&format!("{one}[service]\nannotations = {{ note = \"new\" }}\n"));
     for stack in [&place, &other] {
         let mine = planner.tool_on(stack, "plan", &["--json"]).expect(0).json();

@@ -26,13 +26,10 @@ mod authority;
 
 use authority::{Authority, refusal, reply};
 
+use super::healed::now;
+
 /// Shorter than the time between two renewals of the lock.
 const LIFETIME: SignedDuration = SignedDuration::from_secs(5);
-
-#[expect(clippy::disallowed_methods, reason = "certificates expire in real time here")]
-fn now() -> Timestamp {
-    Timestamp::now()
-}
 
 struct Proxy {
     authority: Authority,

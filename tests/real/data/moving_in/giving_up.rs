@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use super::{Company, MOVE, Process, TRUSTED, kill, shown};
+use super::{Company, MOVE, Process, TRUSTED, kill, moves, shown};
 use crate::harness::{
     killing::{self, interrupted_in},
-    kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+    kubernetes::{Place, kubectl, says, wait_until},
     typing::after,
 };
 
@@ -19,10 +19,6 @@ fn before(name: &str) -> (Place, Company, Vec<Process>) {
     let (source, endpoints) = company.runs_etcd(1);
     place.variables = company.variables(&endpoints[0]);
     (place, company, source)
-}
-
-fn moves(place: &Place, stop: &str) -> Ended {
-    shown(run(place.command("apply", &MOVE).arg(stop)))
 }
 
 /// Runs etcdctl as `root`: the moved data has auth enabled.

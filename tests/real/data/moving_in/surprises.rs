@@ -3,10 +3,10 @@
 
 use std::{fs, net::Ipv4Addr, process::Command};
 
-use super::{Company, MOVE, Process, kill, shown};
+use super::{Company, MOVE, Process, kill, moves, shown};
 use crate::{
     harness::{
-        kubernetes::{Ended, Place, run, says, wait_until},
+        kubernetes::{Place, run, says, wait_until},
         typing::quoted,
     },
     port,
@@ -22,10 +22,6 @@ fn before(name: &str, file: &str, flags: &str) -> (Place, Company, [Process; 1])
     place.variables = vec![("ETCDCTL_ENDPOINTS", address)];
     wait_until("the source serves", 60, || place.types("etcdctl put first 1").code == 0);
     (place, company, [source])
-}
-
-fn moves(place: &Place, stop: &str) -> Ended {
-    shown(run(place.command("apply", &MOVE).arg(stop)))
 }
 
 fn is_not_fenced(place: &Place) {

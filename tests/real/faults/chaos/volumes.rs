@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     changing::{founded, members},
+    killing::kill,
     kubernetes::{Place, fault, says, skip_unless_may_break, wait_until},
     load::Load,
 };
@@ -70,8 +71,7 @@ fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     place.write(&members(5));
     let mut child = place.spawn_apply();
     wait_until("the window of the fourth is open", 120, || place.bootstrap().contains("window-3="));
-    child.kill().expect("our own child");
-    child.wait().expect("our own child");
+    kill(&mut child);
 
     load.during("a voter is wiped while a window is open", || place.wipe(&victim));
     place.proposes_to_replace(&victim);
