@@ -5,7 +5,8 @@ use serde_json::json;
 
 use crate::harness::{
     identities::{Identity, Permission, Role},
-    kubernetes::{Ended, Place, kubectl, wait_until},
+    kubernetes::{Ended, Place, wait_until},
+    policies::{ClusterWide, here, rules},
 };
 
 /// Has an object of every kind.
@@ -149,17 +150,15 @@ impl<'a> Trial<'a> {
     }
 
     /// Webhooks of both kinds that do not answer in this namespace.
-    fn webhooks(&self) -> Webhooks {
+    fn webhooks(&self) -> ClusterWide {
         let name = format!("{}.example.test", self.place.namespace);
-        let here = json!({ "matchLabels": { "kubernetes.io/metadata.name": self.place.namespace } });
         let configuration = |kind: &str, resource: &str| {
             let name = format!("{}.{name}", kind.to_lowercase());
-            let rule = json!({ "apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": [resource] });
             json!({
                 "apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": { "name": name },
                 "webhooks": [{
                     "name": name, "admissionReviewVersions": ["v1"], "sideEffects": "None", "failurePolicy": "Fail",
-                    "timeoutSeconds": 2, "namespaceSelector": here, "rules": [rule],
+                    "timeoutSeconds": 2, "namespaceSelector": here(self.place), "rules": rules("", resource),
                     "clientConfig": { "url": "https://127.0.0.1:1/nobody" },
                 }],
             })
@@ -168,22 +167,8 @@ impl<'a> Trial<'a> {
             configuration("ValidatingWebhookConfiguration", "services"),
             configuration("MutatingWebhookConfiguration", "configmaps"),
         ];
-        let file = self.place.write_file(
-            "webhooks.json",
-            json!({ "apiVersion": "v1", "kind": "List", "items": both }).to_string(),
-        );
-        let file = file.to_string_lossy().into_owned();
-        kubectl(&["create", "-f", &file]).expect(0);
-        Webhooks(file)
-    }
-}
-
-/// Removed at the end, also of a test that fails.
-struct Webhooks(String);
-
-impl Drop for Webhooks {
-    fn drop(&mut self) {
-        kubectl(&["delete", "-f", &self.0, "--ignore-not-found"]);
+        let list = json!({ "apiVersion": "v1", "kind": "List", "items": both });
+        ClusterWide::new(self.place, "webhooks.json", &list)
     }
 }
 
