@@ -31,6 +31,8 @@ pub mod desired;
 pub mod engine;
 pub mod output;
 pub mod plan;
+#[cfg(test)]
+mod quickstart;
 pub mod report;
 pub mod review;
 pub mod stack;

@@ -4,13 +4,10 @@ use jiff::Timestamp;
 use serde_json::json;
 
 use crate::{
-    desired::{Desired, desired},
+    desired::Desired,
     plan::{Check, Ending, Intent, Outcome, Plan, PlanInputs, action_hashes, plan, predict, reads, settle},
-    stack::parse_and_check,
-    world::{
-        observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
-        recording::Recording,
-    },
+    quickstart,
+    world::observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
 const ON_PVC: &str = "[backup]\nclaim = 'backups'\nimage = 'tool:1'\n";
@@ -25,10 +22,8 @@ struct Scene {
 impl Scene {
     /// `more` continues the stack file, whose last table is `[cluster]`.
     fn new(more: &str) -> Self {
-        let text = format!("{}\n{more}", include_str!("../../../stacks/quickstart.toml"));
-        let mut observed =
-            Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
-        let desired = settle(&desired(&parse_and_check("stack.toml", &text).unwrap().stack), &observed.live);
+        let mut observed = quickstart::observed();
+        let desired = settle(&quickstart::desired(more), &observed.live);
         observed.proposals = predict(&desired, &observed.live, &Intent::default());
         Scene { desired, observed, intent: Intent::default() }
     }

@@ -2,21 +2,11 @@
 //! dry run.
 
 use super::*;
-use crate::{
-    desired::desired,
-    stack::parse_and_check,
-    world::{recording::Recording, step::Expects},
-};
-
-fn quickstart() -> Desired {
-    desired(
-        &parse_and_check("quickstart.toml", include_str!("../../../stacks/quickstart.toml")).unwrap().stack,
-    )
-}
+use crate::{quickstart, world::step::Expects};
 
 #[test]
 fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
-    let Desired { names, stateful_set, .. } = quickstart();
+    let Desired { names, stateful_set, .. } = quickstart::desired("");
     let action = Action::StopMembers { object: stateful_set, expects: Expects::MadeBefore, take: Vec::new() };
     let steps = [
         Step::new("stop", vec![action]).waits_for([Wait::Gone { ordinal: 0 }]),
@@ -29,9 +19,9 @@ fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
 
 #[test]
 fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
-    let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
+    let observed = quickstart::observed();
     let restart = |ordinal: usize| {
-        let name = quickstart().names.member(ordinal);
+        let name = quickstart::desired("").names.member(ordinal);
         Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns: true, others_serve: true }
     };
     let shutdown = |ordinal: usize| Stop { returns: false, ..restart(ordinal) };

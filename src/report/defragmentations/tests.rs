@@ -4,25 +4,19 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::{
-    desired::desired,
-    stack::parse_and_check,
+    quickstart,
     value::{
         object::Object,
         vitals::{Defragmentation, Vitals},
     },
-    world::recording::Recording,
 };
 
 const LOG: &str = r#"{"level":"info","ts":"2030-01-01T11:14:50.635+0000","msg":"finished defragmenting directory","current-db-size-bytes-diff":-28672,"took":"4.712764022s"}"#;
 
 /// Returns the note on `LOG`, for a CronJob with this status and a run that ended at this time.
 fn note_with(status: Value, run_end: Option<&str>) -> Option<String> {
-    let text = format!(
-        "{}\n[maintenance]\ndefragment = '0 3 * * 0'\n",
-        include_str!("../../../stacks/quickstart.toml")
-    );
-    let desired = desired(&parse_and_check("a.toml", &text).unwrap().stack);
-    let mut observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
+    let desired = quickstart::desired("[maintenance]\ndefragment = '0 3 * * 0'\n");
+    let mut observed = quickstart::observed();
     let key = desired.names.defragment();
     let cron_job = Object { key: key.clone(), body: json!({ "status": status }) };
     observed.live.objects.insert(key, Lookup::Found(cron_job));

@@ -5,12 +5,10 @@ use crate::{
     desired::probe::pod,
     engine::{observe::Planned, stack_file::StackFile},
     plan::{Against, Caller, Intent, PlanInputs},
+    quickstart,
     report::status,
     value::{binding::Bound, member::Alarm, vitals::Vitals},
-    world::{
-        observed::{LastExit, Members, Rejection},
-        recording::Recording,
-    },
+    world::observed::{LastExit, Members, Rejection},
 };
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
@@ -32,11 +30,10 @@ const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret =
 
 /// Plans the quickstart stack against its recording, with `more` appended to the stack file.
 fn plan_quickstart_with(more: &str) -> Planned {
-    let text = format!("{}\n{more}", include_str!("../../../stacks/quickstart.toml"));
-    let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
+    let text = quickstart::stack_file(more);
     let against = Against { file: String::new(), applied_at: None };
     StackFile::of("stack.toml", &text).unwrap().plan_offline(
-        recording.observed(),
+        quickstart::observed(),
         &Intent::default(),
         Caller::default(),
         NOW,

@@ -5,13 +5,9 @@ use serde_json::json;
 
 use super::*;
 use crate::{
-    desired::desired,
     plan::{Plan, PlanInputs, plan, predict, reads, settle},
-    stack::parse_and_check,
-    world::{
-        observed::{Observed, Traits},
-        recording::Recording,
-    },
+    quickstart,
+    world::observed::{Observed, Traits},
 };
 
 const HOST: &str = "kubernetes.io/hostname";
@@ -21,15 +17,14 @@ const NEW_POOL: &str = "[placement]\nnode_selector = { pool = \"new\" }\n";
 
 /// Returns the quickstart stack with `more` settings. Each of the pools `old` and `new` has one node and its own zone.
 fn stack_with(more: &str) -> (Desired, Observed) {
-    let text = format!("{}\n{more}", include_str!("../../../../stacks/quickstart.toml"));
-    let mut observed = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap().observed();
+    let mut observed = quickstart::observed();
     let node = |pool: &str| {
         let labels = ["pool", HOST, ZONE].map(|key| (key.to_owned(), pool.to_owned())).into();
         let traits = Some(Traits { labels, taints: Vec::new() });
         Node { name: pool.to_owned(), zone: None, ready: true, schedulable: true, traits }
     };
     observed.live.nodes = Lookup::Found(vec![node("old"), node("new")]);
-    let desired = settle(&desired(&parse_and_check("stack.toml", &text).unwrap().stack), &observed.live);
+    let desired = settle(&quickstart::desired(more), &observed.live);
     observed.proposals = predict(&desired, &observed.live, &Intent::default());
     (desired, observed)
 }

@@ -4,14 +4,10 @@ use serde_json::json;
 
 use super::*;
 use crate::{
-    desired::desired,
-    stack::parse_and_check,
-    world::{
-        observed::{
-            Lookup,
-            ancestry::{KnownTimeline, Origin},
-        },
-        recording::Recording,
+    quickstart,
+    world::observed::{
+        Lookup,
+        ancestry::{KnownTimeline, Origin},
     },
 };
 
@@ -22,9 +18,7 @@ fn at(time: &str) -> Timestamp {
 /// Returns a running stack with a window of one hour.
 fn streamed_stack() -> (Desired, Live) {
     let backup = "[backup]\nbucket = 's3://a'\nimage = 'tool:1'\nschedule = '@daily'\ncontinuous = '1h'";
-    let text = format!("{}\n{backup}", include_str!("../../../../stacks/quickstart.toml"));
-    let live = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap().observed().live;
-    (desired(&parse_and_check("stack.toml", &text).unwrap().stack), live)
+    (quickstart::desired(backup), quickstart::observed().live)
 }
 
 fn add_timeline(live: &mut Live, origin: Origin, start: (i64, &str), end: (i64, &str)) {

@@ -1,13 +1,12 @@
 //! Tests the detection of trust mismatches between two Secrets, and when such a mismatch is certain.
 
 use super::*;
-use crate::{value::certificate::Authority, world::recording::Recording};
+use crate::{quickstart, value::certificate::Authority};
 
 /// Builds a Secret that trusts the CAs in `trusts`. Its certificate is issued by `issuer`, and chains up to the first
 /// trusted CA.
 fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
-    let recording = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap();
-    let (key, mut held) = recording.observed().live.secrets.pop_last().unwrap();
+    let (key, mut held) = quickstart::observed().live.secrets.pop_last().unwrap();
     let facts = held.certificate.as_mut().unwrap().as_mut().unwrap();
     (facts.issuer, facts.signed_by) = (issuer.to_owned(), Some(trusts[0].to_owned()));
     let authority = |name: &&str| Authority {

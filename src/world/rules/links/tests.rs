@@ -1,15 +1,11 @@
 //! Tests how the followers' logs add to what the metrics show.
 
 use super::*;
-use crate::{
-    value::vitals::Vitals,
-    world::{observed::Members, recording::Recording},
-};
+use crate::{quickstart, value::vitals::Vitals, world::observed::Members};
 
 /// Three healthy voters whose metrics show every connection, and the names and IDs of the two followers.
 fn connected_voters() -> (EtcdReading, [(String, Id); 2]) {
-    let recording = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap();
-    let Members::Read(mut reading) = recording.observed().members else { panic!("no members") };
+    let Members::Read(mut reading) = quickstart::observed().members else { panic!("no members") };
     let connected = Some(reading.membership.members.iter().map(|member| member.id).collect());
     let vitals = Vitals { connected, ..Vitals::default() };
     reading.vitals = reading.statuses.keys().map(|name| (name.clone(), Ok(vitals.clone()))).collect();
