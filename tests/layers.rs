@@ -173,7 +173,19 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("rollback", &["execute", "observe", "rules", "roster", "plan", "report", "observed", "desired"]),
     (
         "apply",
-        &["execute", "observe", "rollback", "rules", "plan", "report", "observed", "desired", "kubernetes"],
+        &[
+            "execute",
+            "handle",
+            "identity",
+            "observe",
+            "rollback",
+            "rules",
+            "plan",
+            "report",
+            "observed",
+            "desired",
+            "kubernetes",
+        ],
     ),
     ("identity", &["input"]),
     (
@@ -196,7 +208,6 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     (
         "handle",
         &[
-            "apply",
             "execute",
             "identity",
             "observe",

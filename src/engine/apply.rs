@@ -1,416 +1,117 @@
-//! The stages of a run. `Handle::apply` puts them in order.
-//!
-//! ```text
-//! Runner::begin                 creates the namespace, which the lock lives in, and acquires the lock
-//! Locked::plan_again            replans, and compares the result with the approved plan
-//! Locked::execute_and_verify    executes the steps, and checks that no work is left
-//! Locked::unlock                releases the lock
-//! ```
-//!
-//! Printing, prompting and signal handling are left to the caller.
+//! The one way to apply a plan: lock, plan again, compare, execute, verify and unlock.
 
 use std::time::Duration;
 
-use jiff::Timestamp;
-
+use super::{
+    execute::{Person, Stop},
+    handle::{Handle, Proposal, Ready},
+    observe::Planned,
+};
 use crate::{
-    clients::kubernetes::{self, Cluster},
-    desired::Desired,
-    engine::{
-        execute::{LiveWorld, Options, Person, Stop, World as _, execute, finished},
-        observe::{Planned, observe_settled},
-        rollback,
-    },
-    plan::{
-        Action, Allowances, Caller, Intent, Plan,
-        after_restore::{client_restart_warning, only_sets_users},
-        backup_test,
-        way_back::steps_until_restored_data_is_served,
-    },
-    report::{Event, Outcome, Report, reasons, unfinished},
+    clients::kubernetes::Error,
+    plan::{Allowances, Plan},
+    report::{Event, Report},
 };
 
 mod compare;
-mod lock_wait;
+mod locked;
 mod old_source;
 
-pub(super) use lock_wait::LockWait;
+pub use locked::Refused;
+use locked::{Locked, Replanned};
 
-/// How long to wait for a run's changes to take effect, while a fresh plan still has steps.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long to keep replanning after a problem that may be transient, such as a blocked plan or a failed
-/// read. This is well below the time it takes the lock to expire.
-const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(12);
-
-/// One run of an approved plan.
-pub(super) struct Runner<'a, P> {
-    /// The Kubernetes cluster that hosts the stack.
-    pub cluster: &'a Cluster,
-    /// Computes a fresh plan from the live cluster.
-    pub plan: P,
-    /// The one-time operations that were requested.
-    pub intent: Intent,
-    /// The allowances that the user granted.
-    pub permissions: &'a Allowances,
-    /// The executor's options, such as the run's identity and the step timeout.
-    pub options: Options,
+/// How a plan is applied.
+pub struct Settings {
+    /// The costs that the user accepts, such as downtime or data loss.
+    pub allowances: Allowances,
+    /// The timeout for each wait within a step.
+    pub step_timeout: Duration,
     /// How long to wait for another run to release the lock.
     pub lock_timeout: Duration,
-    /// Whether the stack file was read from the journal.
+    /// Whether the stack file was read from the journal. If so, the run is refused once another run has applied a
+    /// different file.
     pub is_file_from_journal: bool,
-    /// The caller of the approved plan, which also says where snapshots are saved.
-    pub caller: &'a Caller,
-    /// Returns the local time.
-    pub clock: fn() -> Timestamp,
-    /// Returns true if the lock holder with the given identity is known to have exited.
-    pub is_dead: fn(&str) -> bool,
+    /// Responds to the questions of a `--move-in`.
+    pub person: Option<Person>,
 }
 
-/// A run that holds the lock.
-pub(super) struct Locked<'a, P> {
-    runner: Runner<'a, P>,
-    world: LiveWorld,
-}
+/// Shows a run to the user, and makes the decisions that are the user's.
+pub trait Supervisor {
+    /// The result of a run that has no report.
+    type Abort;
 
-/// The result of replanning under the lock. The new plan is never blocked.
-pub(super) enum Replanned {
-    /// The approved plan, or its remaining steps.
-    Approved(Planned),
-    /// A plan that differs from the approved plan. Its allowances have not been checked.
-    Changed(Planned),
-}
+    /// Reports that the run is waiting for another run to release the lock.
+    fn on_lock_wait(&self, error: &Error);
 
-/// Why the check for remaining work failed at the end of a run.
-struct FailedCheck {
-    reason: String,
-    details: Vec<String>,
-}
+    /// Runs beside the run from the moment that it holds the lock, and may ask it to stop. If this future completes,
+    /// the run is aborted in the middle of its step.
+    fn watch(&self, stop: &Stop) -> impl Future<Output = Self::Abort>;
 
-/// Why none of the steps was carried out.
-pub enum Refused {
-    /// The API server failed, or could not be reached.
-    Cluster(kubernetes::Error),
-    /// The plan is blocked now.
-    Blocked(Box<Planned>),
-    /// The stack file came from the journal, and another run has applied a different file since.
-    Changed,
-    /// The API server would store an object differently than predicted. The message names the object and the
-    /// field.
-    Prediction(String),
-    /// The plan needs an allowance that was not given.
-    NotAllowed(Box<Planned>),
-}
-
-impl<'a, P> Runner<'a, P>
-where
-    P: AsyncFn(&Intent, &Caller) -> Result<Planned, kubernetes::Error>,
-{
-    /// Creates the namespace if that is the plan's first step, then acquires the lock.
+    /// Decides whether to continue with a plan that changed before the run got the lock.
     ///
-    /// If another run holds the lock, this calls `waits_for` once and waits for up to `lock_timeout`. The wait can be
-    /// longer if the holder is a guard, or has stopped renewing the lock.
-    pub async fn begin(
-        mut self,
-        approved: &Planned,
-        person: Option<Person>,
-        waits_for: impl FnMut(&kubernetes::Error),
-    ) -> Result<Locked<'a, P>, kubernetes::Error> {
-        self.options.made_namespace = self.create_namespace_if_planned(&approved.plan).await?;
-        self.options.steps_before = usize::from(self.options.made_namespace);
-        let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
-        let names = &approved.desired.names;
-        let who = &self.options.who;
-        let step_timeout = self.options.step_timeout;
-        // All attempts share one writer, because the writer tracks how long the lock has gone without renewal.
-        let writer = cluster.writer();
-        let lock = async || {
-            let reader = cluster.reader();
-            let folder = self.caller.destination.as_ref().and_then(|destination| destination.folder.clone());
-            LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
-        };
-        let guard_timeout = lock_timeout.max(step_timeout);
-        let pause = Duration::from_secs(1);
-        let wait = LockWait { cluster, clock, names, who, guard_timeout, user_timeout: lock_timeout, pause };
-        let mut world =
-            wait.retry_while_locked(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
-        world.person = person;
-        Ok(Locked { runner: self, world })
-    }
-
-    /// Creates the namespace if that is the plan's first step. Returns false if the plan has no such step.
-    async fn create_namespace_if_planned(&self, plan: &Plan) -> Result<bool, kubernetes::Error> {
-        let first = plan.steps.first().and_then(|step| step.actions.first());
-        let Some(Action::CreateNamespace { object }) = first else { return Ok(false) };
-        match self.cluster.writer().create(object).await {
-            Ok(_) | Err(kubernetes::Error::AlreadyExists(_)) => Ok(true),
-            Err(error) => Err(error),
-        }
-    }
-}
-
-impl<P> Locked<'_, P>
-where
-    P: AsyncFn(&Intent, &Caller) -> Result<Planned, kubernetes::Error>,
-{
-    /// Returns the number of steps that were completed before the lock was acquired.
-    pub fn steps_before(&self) -> usize {
-        self.runner.options.steps_before
-    }
-
-    /// Applies `planned`, which was computed under the lock, and records the run with `digest`. `first` is
-    /// the plan that the lock was acquired for.
-    pub async fn execute_and_verify(
-        &self,
-        first: &Planned,
-        planned: &Planned,
-        digest: &str,
-        stop: &Stop,
-        events: &mut dyn FnMut(Event),
-    ) -> Report {
-        let plan = &planned.plan;
-        let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
-
-        self.report_steps_before_lock(&first.plan, events);
-        if let Some(destination) = &self.runner.caller.destination {
-            self.world.set_snapshot_route(destination.route(&planned.desired.stack, plan)).await;
-        }
-        let reader = self.runner.cluster.reader();
-        let replan = async |desired: &Desired| {
-            observe_settled(&reader, desired, self.runner.clock).await.map_err(|error| error.to_string())
-        };
-        let report = Box::pin(rollback::execute(planned, &self.world, &options, stop, replan, events)).await;
-        // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
-        // below do not apply.
-        if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
-            return report;
-        }
-
-        let mut report = self.finish_and_verify(planned, report, &options, stop, events).await;
-        self.test_backup_if_due(planned, &report, stop, events).await;
-        let total_steps = self.steps_before() + plan.steps.len();
-        Box::pin(old_source::check_source_stays_stopped(
-            &self.world,
-            planned,
-            total_steps,
-            &mut report,
-            events,
-        ))
-        .await;
-        self.warn_of_stray_snapshots(events).await;
-        self.warn_to_restart_clients(planned, &report, events);
-        report
-    }
-
-    /// Reports the creation of the namespace, if the run had to do that before it could acquire the lock.
-    fn report_steps_before_lock(&self, first: &Plan, events: &mut dyn FnMut(Event)) {
-        for (index, step) in first.steps.iter().take(self.steps_before()).enumerate() {
-            events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
-        }
-    }
-
-    /// Replans after a completed run, and returns the report updated with any remaining work. The report of a run
-    /// that did not complete is returned unchanged.
+    /// # Errors
     ///
-    /// A restore cannot plan its changes to users and roles until the restored cluster is running. If only those
-    /// changes remain, they are applied first. There is at most one such follow-up plan, because it is only applied if
-    /// it is `complete`.
-    async fn finish_and_verify(
+    /// Fails unless the changed plan is approved, and has the allowances that it needs.
+    fn approve_changed_plan<'a>(&self, changed: Proposal<'a>) -> Result<Ready<'a>, Self::Abort>;
+
+    /// Reports why no step was started under the lock. `steps_before` counts the steps that came before the lock.
+    fn on_refusal(&self, refused: &Refused, steps_before: usize) -> Self::Abort;
+
+    /// Reports progress.
+    fn on_event(&self, event: Event);
+
+    /// Reports how the run of `plan` ended. This comes before the lock is released, which is slow if the API server is
+    /// down.
+    fn on_end(&self, report: &Report, plan: &Plan);
+}
+
+impl Handle {
+    /// Acquires the lock, applies the plan and releases the lock.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run was refused before its steps began, or was aborted. Other failures are in the report.
+    pub async fn apply<S: Supervisor>(
         &self,
-        planned: &Planned,
-        mut report: Report,
-        options: &Options,
-        stop: &Stop,
-        events: &mut dyn FnMut(Event),
-    ) -> Report {
-        let names = &planned.desired.names;
-        let mut last_plan = planned.plan.clone();
-        while report.outcome == Outcome::Completed {
-            let done = report.done;
-            let remaining = self.plan_remaining().await;
-            if let Ok(users) = &remaining
-                && !last_plan.complete
-                && users.complete
-                && only_sets_users(users)
-            {
-                let options = Options { steps_before: done, made_namespace: false, ..options.clone() };
-                report = Box::pin(execute(users, names, &self.world, &options, stop, events)).await;
-                last_plan = users.clone();
-                continue;
-            }
-            self.report_remaining_steps(&last_plan, remaining, &mut report).await;
-            break;
-        }
-        report
-    }
-
-    /// Adds any steps that remain after `plan` to the report. Marks the run as stopped if the check for remaining work
-    /// fails.
-    async fn report_remaining_steps(
-        &self,
-        plan: &Plan,
-        remaining: Result<Plan, String>,
-        report: &mut Report,
-    ) {
-        match self.require_no_unexpected_steps(plan, remaining).await {
-            Ok(titles) => report.left = titles,
-            Err(FailedCheck { reason, details }) => {
-                let title = "check that nothing is left to do".to_owned();
-                report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details };
-            }
-        }
-    }
-
-    /// Tests the backup after a completed run. A failed test is only a warning.
-    async fn test_backup_if_due(
-        &self,
-        planned: &Planned,
-        report: &Report,
-        stop: &Stop,
-        events: &mut dyn FnMut(Event),
-    ) {
-        let is_due = report.outcome == Outcome::Completed
-            && backup_test::is_due(&planned.desired, &planned.observed.live, &planned.plan);
-        if !is_due {
-            return;
-        }
-        let is_slow = planned.desired.stack.bucket_for_pods().is_some();
-        let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
-        if is_slow {
-            events(note("testing the backup, for up to 6 minutes"));
-        }
-        let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
-        match Box::pin(self.world.test_backup(stop, say_waiting)).await {
-            Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
-            None if is_slow && planned.desired.stack.hibernate => {
-                events(note(
-                    "a pod can access the bucket, but the connection to etcd was not tested because the \
-                     stack is hibernating",
-                ));
-            }
-            None if is_slow => events(note("the backup has passed its test")),
-            None => {}
-        }
-    }
-
-    /// Warns about snapshots that were meant for the bucket but only exist on this machine.
-    async fn warn_of_stray_snapshots(&self, events: &mut dyn FnMut(Event)) {
-        if let Some(text) = self.world.describe_failed_uploads().await {
-            events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
-        }
-    }
-
-    /// Once members serve the restored data, warns that clients must restart. Warns even if a later step failed.
-    fn warn_to_restart_clients(&self, planned: &Planned, report: &Report, events: &mut dyn FnMut(Event)) {
-        let Planned { plan, desired, observed } = planned;
-        let is_served = steps_until_restored_data_is_served(plan, &desired.names)
-            .is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(warning) = client_restart_warning(desired, observed, &plan.intended)
-            && is_served
-        {
-            events(Event::Warning { code: "apply::restart_clients".to_owned(), text: warning.message });
-        }
-    }
-
-    /// Releases the lock.
-    pub async fn unlock(self) {
-        self.world.unlock().await;
-    }
-
-    /// Replans under the lock, and compares the result with the approved plan.
-    pub async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
-        // If an interrupted run has just started a member, that member is briefly unreachable while its pod
-        // comes up.
-        let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
-        let began = tokio::time::Instant::now();
-        let planned = loop {
-            let planned = (self.runner.plan)(&self.runner.intent, self.runner.caller)
-                .await
-                .map_err(Refused::Cluster)?;
-            let timeout = match planned.plan.is_applicable() {
-                false if resumes => TRANSIENT_TIMEOUT,
-                _ if planned.plan.lacks_service_account(&planned.observed) => TRANSIENT_TIMEOUT,
-                _ => Duration::ZERO,
-            };
-            if began.elapsed() >= timeout {
-                break planned;
-            }
-            tokio::time::sleep(Duration::from_millis(250)).await;
+        ready: &Ready<'_>,
+        settings: Settings,
+        supervisor: &S,
+    ) -> Result<Report, S::Abort> {
+        let locked = Box::pin(Locked::acquire(self, ready, settings, |error| supervisor.on_lock_wait(error)))
+            .await
+            .map_err(|error| supervisor.on_refusal(&Refused::Cluster(error), 0))?;
+        let stop = Stop::default();
+        let ended = tokio::select! {
+            // The supervisor must be listening for signals before the first step starts.
+            biased;
+            abort = supervisor.watch(&stop) => Err(abort),
+            ended = Box::pin(run_under_lock(&locked, ready, &stop, supervisor)) => ended,
         };
-        if !planned.plan.is_applicable() {
-            return Err(Refused::Blocked(Box::new(planned)));
-        }
-        let last_run = planned.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-        if self.runner.is_file_from_journal
-            && last_run.is_some_and(|run| run.stack != self.runner.options.stack)
-        {
-            return Err(Refused::Changed);
-        }
-        let now = self.world.now();
-        if !compare::matches_approved(approved, &planned, self.steps_before())
-            && !compare::is_remainder_of_approved(approved, &planned, now)
-        {
-            return Ok(Replanned::Changed(planned));
-        }
-        if let Some(mismatch) = compare::describe_misprediction(approved, &planned) {
-            return Err(Refused::Prediction(mismatch));
-        }
-        if !self.runner.permissions.missing(&planned.plan).is_empty() {
-            return Err(Refused::NotAllowed(Box::new(planned)));
-        }
-        Ok(Replanned::Approved(planned))
-    }
-
-    /// Fails if work remains after `plan`, unless `plan` is not `complete` and the next plan can be applied. In that
-    /// case, returns the titles of the next plan's steps. If an incomplete plan leaves no work, records the run as
-    /// finished.
-    async fn require_no_unexpected_steps(
-        &self,
-        plan: &Plan,
-        left: Result<Plan, String>,
-    ) -> Result<Vec<String>, FailedCheck> {
-        let left = left.map_err(|reason| FailedCheck { reason, details: Vec::new() })?;
-        if left.is_empty() && left.unread.is_empty() {
-            if !plan.complete {
-                finished(&self.world)
-                    .await
-                    .map_err(|failure| FailedCheck { reason: failure.to_string(), details: Vec::new() })?;
-            }
-            return Ok(Vec::new());
-        }
-        if !plan.complete && left.is_applicable() {
-            return Ok(left.steps.iter().map(|step| step.title.clone()).collect());
-        }
-        let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
-        Err(FailedCheck { reason: describe_remaining_work(&left), details: help })
-    }
-
-    /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
-    /// done, so they are not requested again. This run saves no further snapshot, so its destination is not checked.
-    async fn plan_remaining(&self) -> Result<Plan, String> {
-        let intent = Intent { end: self.runner.intent.end, ..Intent::default() };
-        let began = tokio::time::Instant::now();
-        loop {
-            let planned = (self.runner.plan)(&intent, &Caller::default()).await;
-            let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
-            let timeout = match &plan {
-                Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
-                Ok(plan) if only_sets_users(plan) => Duration::ZERO,
-                Ok(plan) if plan.is_applicable() => SETTLE_TIMEOUT,
-                _ => TRANSIENT_TIMEOUT,
-            };
-            if began.elapsed() >= timeout {
-                return plan;
-            }
-            tokio::time::sleep(Duration::from_millis(500)).await;
-        }
+        locked.unlock().await;
+        ended
     }
 }
 
-/// Explains why a plan that should be empty is not.
-fn describe_remaining_work(plan: &Plan) -> String {
-    if !plan.is_applicable() {
-        return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
-    }
-    let titles: Vec<&str> = plan.steps.iter().map(|step| step.title.as_str()).collect();
-    format!("all steps are done, but a new plan shows that more steps are needed: {}", titles.join("; "))
+/// Plans again, and executes the new plan if it is approved.
+async fn run_under_lock<S: Supervisor>(
+    locked: &Locked<'_>,
+    ready: &Ready<'_>,
+    stop: &Stop,
+    supervisor: &S,
+) -> Result<Report, S::Abort> {
+    let replanned = locked.plan_again().await;
+    let replanned = replanned.map_err(|refused| supervisor.on_refusal(&refused, locked.steps_before()))?;
+    let execute = async |planned: &Planned, approved: &Ready<'_>| {
+        let mut events = |event| supervisor.on_event(event);
+        let report = locked.execute_and_verify(planned, &approved.digest, stop, &mut events).await;
+        supervisor.on_end(&report, &approved.planned().plan);
+        report
+    };
+    Ok(match replanned {
+        Replanned::Approved(planned) => execute(&planned, ready).await,
+        Replanned::Changed(planned) => {
+            let changed = supervisor.approve_changed_plan(ready.propose_newer_plan(planned))?;
+            execute(changed.planned(), &changed).await
+        }
+    })
 }

@@ -29,9 +29,9 @@ use crate::{
 };
 
 mod guarded;
-mod run;
+mod lock_wait;
 
-pub use run::{Settings, Supervisor};
+pub(super) use lock_wait::LockWait;
 
 /// Plans and applies stacks in one Kubernetes cluster. Cheap to clone.
 #[derive(Clone)]
@@ -46,16 +46,16 @@ pub struct Handle {
 pub struct Proposal<'a> {
     /// The plan, with the desired and observed state behind it.
     pub planned: Planned,
-    file: &'a StackFile,
-    intent: Intent,
-    caller: Caller,
+    pub(super) file: &'a StackFile,
+    pub(super) intent: Intent,
+    pub(super) caller: Caller,
     approval: Option<&'a Approval>,
 }
 
 /// A proposal that has passed the checks before a run.
 pub struct Ready<'a> {
-    proposal: Proposal<'a>,
-    digest: String,
+    pub(super) proposal: Proposal<'a>,
+    pub(super) digest: String,
 }
 
 /// Why a run cannot begin. Nothing was changed.
@@ -260,7 +260,7 @@ impl<'a> Ready<'a> {
     }
 
     /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
-    fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
+    pub(super) fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
         let Proposal { file, intent, caller, .. } = &self.proposal;
         Proposal { planned, file, intent: intent.clone(), caller: caller.clone(), approval: None }
     }

@@ -18,7 +18,8 @@ use crate::{
         terminal::{commands, consent, events::Events, output::Output, parent::Parent, progress::Progress},
     },
     engine::{
-        handle::{NotReady, Proposal, Ready, Settings},
+        apply::Settings,
+        handle::{NotReady, Proposal, Ready},
         observe::Planned,
         stack_file::StackFile,
     },

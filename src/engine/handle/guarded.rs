@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use jiff::SignedDuration;
 
-use super::Handle;
+use super::{Handle, LockWait};
 use crate::{
     clients::kubernetes::Error,
     desired::Names,
-    engine::{apply::LockWait, execute::LOCK_SECONDS, identity},
+    engine::{execute::LOCK_SECONDS, identity},
     report::short_name,
     value::repair::Repair,
     world::observed::{
@@ -103,7 +103,7 @@ impl Handle {
     }
 
     /// Returns a `LockWait` that waits for the guard, but not for another user.
-    fn guard_lock_wait<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
+    pub(crate) fn guard_lock_wait<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
         let cluster = &self.cluster;
         let clock = self.clock.local_clock();
         let who = &self.who;

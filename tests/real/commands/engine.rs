@@ -5,9 +5,9 @@ use std::{cell::RefCell, fs, future::pending, rc::Rc, time::Duration};
 use etcdctl_stack::{
     clients::kubernetes::{Clock, Connect, Error},
     engine::{
-        apply::Refused,
+        apply::{Refused, Settings, Supervisor},
         execute::Stop,
-        handle::{Handle, NotReady, Proposal, Ready, Settings, Supervisor},
+        handle::{Handle, NotReady, Proposal, Ready},
         stack_file::StackFile,
     },
     plan::{Allowances, Approval, Caller, Intent, Plan},

@@ -20,9 +20,9 @@ use crate::{
     },
     clients::kubernetes,
     engine::{
-        apply::Refused,
+        apply::{Refused, Supervisor},
         execute::Stop,
-        handle::{Handle, Proposal, Ready, Supervisor},
+        handle::{Handle, Proposal, Ready},
         stack_file::StackFile,
     },
     output::render::{self, About, View},

@@ -1,0 +1,382 @@
+//! The stages of a run that holds the lock: plan again, execute, and check that no work is left.
+
+use std::time::Duration;
+
+use super::{Settings, compare, old_source};
+use crate::{
+    clients::kubernetes,
+    desired::Desired,
+    engine::{
+        execute::{LiveWorld, Options, Stop, World as _, execute, finished},
+        handle::{Handle, LockWait, Proposal, Ready},
+        identity::is_dead,
+        observe::{Planned, observe_settled},
+        rollback,
+    },
+    plan::{
+        Action, Caller, Intent, Plan,
+        after_restore::{client_restart_warning, only_sets_users},
+        backup_test,
+        way_back::steps_until_restored_data_is_served,
+    },
+    report::{Event, Outcome, Report, reasons, unfinished},
+};
+
+/// How long to wait for a run's changes to take effect, while a fresh plan still has steps.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long to keep replanning after a problem that may be transient, such as a blocked plan or a failed
+/// read. This is well below the time it takes the lock to expire.
+const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(12);
+
+/// A run that holds the lock.
+pub(super) struct Locked<'a> {
+    handle: &'a Handle,
+    /// The approved plan, and the inputs for planning again.
+    approved: &'a Proposal<'a>,
+    settings: Settings,
+    options: Options,
+    world: LiveWorld,
+}
+
+/// The result of replanning under the lock. The new plan is never blocked.
+pub(super) enum Replanned {
+    /// The approved plan, or its remaining steps.
+    Approved(Planned),
+    /// A plan that differs from the approved plan. Its allowances have not been checked.
+    Changed(Planned),
+}
+
+/// Why the check for remaining work failed at the end of a run.
+struct FailedCheck {
+    reason: String,
+    details: Vec<String>,
+}
+
+/// Why none of the steps was carried out.
+pub enum Refused {
+    /// The API server failed, or could not be reached.
+    Cluster(kubernetes::Error),
+    /// The plan is blocked now.
+    Blocked(Box<Planned>),
+    /// The stack file came from the journal, and another run has applied a different file since.
+    Changed,
+    /// The API server would store an object differently than predicted. The message names the object and the
+    /// field.
+    Prediction(String),
+    /// The plan needs an allowance that was not given.
+    NotAllowed(Box<Planned>),
+}
+
+impl<'a> Locked<'a> {
+    /// Creates the namespace if that is the plan's first step, then acquires the lock, which lives in that namespace.
+    ///
+    /// If another run holds the lock, this calls `waits_for` once and waits for up to `lock_timeout`. The wait can be
+    /// longer if the holder is a guard, or has stopped renewing the lock.
+    pub async fn acquire(
+        handle: &'a Handle,
+        Ready { proposal: approved, digest }: &'a Ready<'a>,
+        mut settings: Settings,
+        waits_for: impl FnMut(&kubernetes::Error),
+    ) -> Result<Self, kubernetes::Error> {
+        let Planned { plan, desired, .. } = &approved.planned;
+        let Settings { step_timeout, lock_timeout, .. } = settings;
+        let made_namespace = create_namespace_if_planned(handle, plan).await?;
+        let names = &desired.names;
+        let who = handle.who();
+        let clock = handle.machine_clock();
+        // All attempts share one writer, because the writer tracks how long the lock has gone without renewal.
+        let writer = handle.writer();
+        let lock = async || {
+            let folder =
+                approved.caller.destination.as_ref().and_then(|destination| destination.folder.clone());
+            LiveWorld::locked(handle.reader(), writer.clone(), names.clone(), who, clock, is_dead, folder)
+                .await
+        };
+        let wait = LockWait {
+            guard_timeout: lock_timeout.max(step_timeout),
+            user_timeout: lock_timeout,
+            ..handle.guard_lock_wait(names, Duration::from_secs(1))
+        };
+        let mut world = wait.retry_while_locked(lock, waits_for).await?.with_stack(desired, step_timeout);
+        world.person = settings.person.take();
+        let options = Options {
+            approved: digest.clone(),
+            steps_before: usize::from(made_namespace),
+            made_namespace,
+            who: who.to_owned(),
+            tool_version: env!("CARGO_PKG_VERSION").to_owned(),
+            stack: approved.file.text.clone(),
+            step_timeout,
+        };
+        Ok(Locked { handle, approved, settings, options, world })
+    }
+
+    /// Returns the number of steps that were completed before the lock was acquired.
+    pub fn steps_before(&self) -> usize {
+        self.options.steps_before
+    }
+
+    /// Applies `planned`, which was computed under the lock, and records the run with `digest`.
+    pub async fn execute_and_verify(
+        &self,
+        planned: &Planned,
+        digest: &str,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Report {
+        let plan = &planned.plan;
+        let options = Options { approved: digest.to_owned(), ..self.options.clone() };
+
+        self.report_steps_before_lock(events);
+        if let Some(destination) = &self.approved.caller.destination {
+            self.world.set_snapshot_route(destination.route(&planned.desired.stack, plan)).await;
+        }
+        let reader = self.handle.reader();
+        let replan = async |desired: &Desired| {
+            observe_settled(&reader, desired, self.handle.machine_clock())
+                .await
+                .map_err(|error| error.to_string())
+        };
+        let report = Box::pin(rollback::execute(planned, &self.world, &options, stop, replan, events)).await;
+        // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
+        // below do not apply.
+        if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
+            return report;
+        }
+
+        let mut report = self.finish_and_verify(planned, report, &options, stop, events).await;
+        self.test_backup_if_due(planned, &report, stop, events).await;
+        let total_steps = self.steps_before() + plan.steps.len();
+        Box::pin(old_source::check_source_stays_stopped(
+            &self.world,
+            planned,
+            total_steps,
+            &mut report,
+            events,
+        ))
+        .await;
+        self.warn_of_stray_snapshots(events).await;
+        self.warn_to_restart_clients(planned, &report, events);
+        report
+    }
+
+    /// Reports the creation of the namespace, if the run had to do that before it could acquire the lock.
+    fn report_steps_before_lock(&self, events: &mut dyn FnMut(Event)) {
+        for (index, step) in self.approved.planned.plan.steps.iter().take(self.steps_before()).enumerate() {
+            events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
+        }
+    }
+
+    /// Replans after a completed run, and returns the report updated with any remaining work. The report of a run
+    /// that did not complete is returned unchanged.
+    ///
+    /// A restore cannot plan its changes to users and roles until the restored cluster is running. If only those
+    /// changes remain, they are applied first. There is at most one such follow-up plan, because it is only applied if
+    /// it is `complete`.
+    async fn finish_and_verify(
+        &self,
+        planned: &Planned,
+        mut report: Report,
+        options: &Options,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Report {
+        let names = &planned.desired.names;
+        let mut last_plan = planned.plan.clone();
+        while report.outcome == Outcome::Completed {
+            let done = report.done;
+            let remaining = self.plan_remaining().await;
+            if let Ok(users) = &remaining
+                && !last_plan.complete
+                && users.complete
+                && only_sets_users(users)
+            {
+                let options = Options { steps_before: done, made_namespace: false, ..options.clone() };
+                report = Box::pin(execute(users, names, &self.world, &options, stop, events)).await;
+                last_plan = users.clone();
+                continue;
+            }
+            self.report_remaining_steps(&last_plan, remaining, &mut report).await;
+            break;
+        }
+        report
+    }
+
+    /// Adds any steps that remain after `plan` to the report. Marks the run as stopped if the check for remaining work
+    /// fails.
+    async fn report_remaining_steps(
+        &self,
+        plan: &Plan,
+        remaining: Result<Plan, String>,
+        report: &mut Report,
+    ) {
+        match self.require_no_unexpected_steps(plan, remaining).await {
+            Ok(titles) => report.left = titles,
+            Err(FailedCheck { reason, details }) => {
+                let title = "check that nothing is left to do".to_owned();
+                report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details };
+            }
+        }
+    }
+
+    /// Tests the backup after a completed run. A failed test is only a warning.
+    async fn test_backup_if_due(
+        &self,
+        planned: &Planned,
+        report: &Report,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) {
+        let is_due = report.outcome == Outcome::Completed
+            && backup_test::is_due(&planned.desired, &planned.observed.live, &planned.plan);
+        if !is_due {
+            return;
+        }
+        let is_slow = planned.desired.stack.bucket_for_pods().is_some();
+        let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
+        if is_slow {
+            events(note("testing the backup, for up to 6 minutes"));
+        }
+        let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
+        match Box::pin(self.world.test_backup(stop, say_waiting)).await {
+            Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
+            None if is_slow && planned.desired.stack.hibernate => {
+                events(note(
+                    "a pod can access the bucket, but the connection to etcd was not tested because the \
+                     stack is hibernating",
+                ));
+            }
+            None if is_slow => events(note("the backup has passed its test")),
+            None => {}
+        }
+    }
+
+    /// Warns about snapshots that were meant for the bucket but only exist on this machine.
+    async fn warn_of_stray_snapshots(&self, events: &mut dyn FnMut(Event)) {
+        if let Some(text) = self.world.describe_failed_uploads().await {
+            events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
+        }
+    }
+
+    /// Once members serve the restored data, warns that clients must restart. Warns even if a later step failed.
+    fn warn_to_restart_clients(&self, planned: &Planned, report: &Report, events: &mut dyn FnMut(Event)) {
+        let Planned { plan, desired, observed } = planned;
+        let is_served = steps_until_restored_data_is_served(plan, &desired.names)
+            .is_some_and(|steps| self.steps_before() + steps <= report.done);
+        if let Some(warning) = client_restart_warning(desired, observed, &plan.intended)
+            && is_served
+        {
+            events(Event::Warning { code: "apply::restart_clients".to_owned(), text: warning.message });
+        }
+    }
+
+    /// Releases the lock.
+    pub async fn unlock(self) {
+        self.world.unlock().await;
+    }
+
+    /// Replans under the lock, and compares the result with the approved plan.
+    pub async fn plan_again(&self) -> Result<Replanned, Refused> {
+        let Proposal { planned: approved, file, intent, caller, .. } = self.approved;
+        // If an interrupted run has just started a member, that member is briefly unreachable while its pod
+        // comes up.
+        let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
+        let began = tokio::time::Instant::now();
+        let planned = loop {
+            let planned = self.handle.plan(file, intent, caller).await.map_err(Refused::Cluster)?;
+            let timeout = match planned.plan.is_applicable() {
+                false if resumes => TRANSIENT_TIMEOUT,
+                _ if planned.plan.lacks_service_account(&planned.observed) => TRANSIENT_TIMEOUT,
+                _ => Duration::ZERO,
+            };
+            if began.elapsed() >= timeout {
+                break planned;
+            }
+            tokio::time::sleep(Duration::from_millis(250)).await;
+        };
+        if !planned.plan.is_applicable() {
+            return Err(Refused::Blocked(Box::new(planned)));
+        }
+        let last_run = planned.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+        if self.settings.is_file_from_journal && last_run.is_some_and(|run| run.stack != self.options.stack) {
+            return Err(Refused::Changed);
+        }
+        let now = self.world.now();
+        if !compare::matches_approved(approved, &planned, self.steps_before())
+            && !compare::is_remainder_of_approved(approved, &planned, now)
+        {
+            return Ok(Replanned::Changed(planned));
+        }
+        if let Some(mismatch) = compare::describe_misprediction(approved, &planned) {
+            return Err(Refused::Prediction(mismatch));
+        }
+        if !self.settings.allowances.missing(&planned.plan).is_empty() {
+            return Err(Refused::NotAllowed(Box::new(planned)));
+        }
+        Ok(Replanned::Approved(planned))
+    }
+
+    /// Fails if work remains after `plan`, unless `plan` is not `complete` and the next plan can be applied. In that
+    /// case, returns the titles of the next plan's steps. If an incomplete plan leaves no work, records the run as
+    /// finished.
+    async fn require_no_unexpected_steps(
+        &self,
+        plan: &Plan,
+        left: Result<Plan, String>,
+    ) -> Result<Vec<String>, FailedCheck> {
+        let left = left.map_err(|reason| FailedCheck { reason, details: Vec::new() })?;
+        if left.is_empty() && left.unread.is_empty() {
+            if !plan.complete {
+                finished(&self.world)
+                    .await
+                    .map_err(|failure| FailedCheck { reason: failure.to_string(), details: Vec::new() })?;
+            }
+            return Ok(Vec::new());
+        }
+        if !plan.complete && left.is_applicable() {
+            return Ok(left.steps.iter().map(|step| step.title.clone()).collect());
+        }
+        let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
+        Err(FailedCheck { reason: describe_remaining_work(&left), details: help })
+    }
+
+    /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
+    /// done, so they are not requested again. This run saves no further snapshot, so its destination is not checked.
+    async fn plan_remaining(&self) -> Result<Plan, String> {
+        let intent = Intent { end: self.approved.intent.end, ..Intent::default() };
+        let began = tokio::time::Instant::now();
+        loop {
+            let planned = self.handle.plan(self.approved.file, &intent, &Caller::default()).await;
+            let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
+            let timeout = match &plan {
+                Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
+                Ok(plan) if only_sets_users(plan) => Duration::ZERO,
+                Ok(plan) if plan.is_applicable() => SETTLE_TIMEOUT,
+                _ => TRANSIENT_TIMEOUT,
+            };
+            if began.elapsed() >= timeout {
+                return plan;
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+    }
+}
+
+/// Creates the namespace if that is the plan's first step. Returns false if the plan has no such step.
+async fn create_namespace_if_planned(handle: &Handle, plan: &Plan) -> Result<bool, kubernetes::Error> {
+    let first = plan.steps.first().and_then(|step| step.actions.first());
+    let Some(Action::CreateNamespace { object }) = first else { return Ok(false) };
+    match handle.writer().create(object).await {
+        Ok(_) | Err(kubernetes::Error::AlreadyExists(_)) => Ok(true),
+        Err(error) => Err(error),
+    }
+}
+
+/// Explains why a plan that should be empty is not.
+fn describe_remaining_work(plan: &Plan) -> String {
+    if !plan.is_applicable() {
+        return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
+    }
+    let titles: Vec<&str> = plan.steps.iter().map(|step| step.title.as_str()).collect();
+    format!("all steps are done, but a new plan shows that more steps are needed: {}", titles.join("; "))
+}
