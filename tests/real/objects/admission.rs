@@ -209,7 +209,7 @@ fn new_admission_policy_or_recreated_object_invalidates_the_approved_plan() {
     service["spec"]["clusterIPs"] = Value::Null;
     let again = |service: &Value| {
         place.kubectl(&["delete", "service", "meanwhile"]).expect(0);
-        place.kubectl_with(&service, &["create"]);
+        place.kubectl_with(service, &["create"]);
         place.get("service", "meanwhile")
     };
     let made = again(&service);
