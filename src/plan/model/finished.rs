@@ -11,8 +11,8 @@ use crate::{
     value::object::Kind,
 };
 
-/// A finished plan. Its fields are those of [`Draft`], and can only be read. Outside this module's parent, the only
-/// ways to get a plan are to call [`plan`](crate::plan::plan()) or to read a saved one.
+/// A finished plan. Its fields are those of [`Draft`], and can only be read. Outside `plan`, the only ways to
+/// get a plan are to call [`plan`](crate::plan::plan()) or to read a saved one.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan(pub(in crate::plan) Draft);
 
