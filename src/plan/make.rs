@@ -44,6 +44,7 @@ use crate::{
 
 mod changing;
 mod correcting;
+mod earlier_snapshot;
 mod emptied_nodes;
 mod giving_up;
 mod onward;
@@ -93,6 +94,7 @@ pub(super) fn draft_for_approval<'a>(
 /// Runs the checks that apply to every plan.
 fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) {
     emptied_nodes::add_autoscaler_risk(plan, desired, &observed.live, intent);
+    earlier_snapshot::require_confirmation(plan, desired, &observed.live, intent);
     backup_volume::check(plan, desired, &observed.live, intent);
     served::check(plan, desired, observed, intent);
     giving_up::add_warnings(plan, desired, observed, intent);

@@ -9,6 +9,7 @@ use self::Read::*;
 use super::{
     Check, Draft, Ending, Intent, Restore, applications, check, deletes,
     ending::has_foreign_pods,
+    model::facts::is_scaled_to_zero,
     new_defaults,
     ownership::{renamed_stack, restored},
     stops,
@@ -251,6 +252,15 @@ pub(crate) fn missing_reads(
     reads.extend(stops.pod.map(Successor));
     reads.extend(deletes(plan).into_iter().map(PermissionToDelete));
     &reads - done
+}
+
+/// Returns true if the last run's snapshot only counts if `read` finds it, and not if the store is unreadable.
+///
+/// A quick look that fails proves nothing, because a pod may be able to read the store. After a thorough look, a
+/// `destroy` needs proof because it deletes the only other copy, and any other run because it can save a new snapshot.
+/// A run whose members have stopped cannot, and must still be able to resume.
+pub(crate) fn must_find_snapshot(read: Read, intent: &Intent, desired: &Desired, live: &Live) -> bool {
+    read == SavedSnapshotThoroughly && (intent.end.is_some() || !is_scaled_to_zero(desired, live))
 }
 
 /// Returns the reads that `status` needs in addition to those of its plan.

@@ -116,7 +116,7 @@ pub async fn gather(
     Ok(kept.or_renewed(read_missing(&mut survey, desired, observed).await?))
 }
 
-/// Like [`gather`], but keeps the members' current defaults even if every member restarts.
+/// Like [`gather`] for a preview, but keeps the members' current defaults even if every member restarts.
 pub(crate) async fn gather_with_kept_defaults(
     reader: &Reader,
     stack: &Stack,
@@ -124,6 +124,7 @@ pub(crate) async fn gather_with_kept_defaults(
     clock: fn() -> Timestamp,
 ) -> Result<Gathered, Error> {
     let mut survey = Survey::new(reader, intent);
+    survey.is_preview = true;
     survey.clock = clock;
     gather_for_stack(&mut survey, reader, stack).await
 }

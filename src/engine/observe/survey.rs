@@ -302,9 +302,7 @@ impl<'a> Survey<'a> {
             Read::SavedSnapshot | Read::SavedSnapshotThoroughly => {
                 let effort = if read == Read::SavedSnapshot { Effort::Quick } else { Effort::Thorough };
                 let found = snapshots::look_for_saved_snapshot(live, stack, intent, effort).await;
-                // A pod can save a snapshot where this machine cannot read it, so a run may resume without proof. A
-                // `destroy` is about to delete the only other copy, so its last attempt must find the snapshot.
-                let needs_proof = effort == Effort::Thorough && intent.end.is_some();
+                let needs_proof = reads::must_find_snapshot(read, intent, desired, live);
                 let has_snapshot = if needs_proof { found.found().is_some() } else { !found.is_absent() };
                 Box::new(move |observed: &mut Observed| {
                     observed.live.has_snapshot = has_snapshot;

@@ -10,9 +10,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::same_action::hashes_for_digest;
 use crate::{
     desired::Desired,
-    plan::{Action, Change, Check, Draft, Foreign, Rollback, Verb, action_hashes, model::change},
+    plan::{Action, Change, Check, Draft, Foreign, Rollback, Verb, model::change},
     value::{
         canonical::sha256,
         object::{Kind, ObjectKey},
@@ -72,7 +73,7 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
         foreign: keys().filter_map(foreign).collect(),
         members: sha256(&membership_input(&observed.members)),
         steps: sha256(&json!({
-            "actions": action_hashes(&plan.steps),
+            "actions": hashes_for_digest(plan, &observed.live),
             "goes": affected_identities.collect::<Vec<_>>(),
             "dry_runs": approved_checks(plan, dry_runs),
         })),

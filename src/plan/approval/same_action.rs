@@ -14,7 +14,7 @@ use crate::{
         object::{Kind, ObjectKey},
         put_back::{Origin, PutBack},
     },
-    world::observed::{Intended, journal::Run},
+    world::observed::{Intended, Journal, Live, journal::Run},
 };
 
 /// Returns the content hash of every action in `steps`, in order.
@@ -54,6 +54,24 @@ pub fn is_left_of(run: &Run, plan: &Draft, skips_snapshot: bool) -> bool {
             .iter()
             .any(|steps| resumes(&run.actions, &action_hashes(steps)))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
+}
+
+/// Returns the unfinished run, if `plan` contains only that run's remaining work.
+pub fn resumed_run<'a>(plan: &Draft, live: &'a Live) -> Option<&'a Run> {
+    live.journal.found().and_then(Journal::unfinished).filter(|run| is_left_of(run, plan, false))
+}
+
+/// Returns the action hashes that a plan's digest covers.
+///
+/// If the plan resumes a run that has saved a snapshot, snapshot actions are left out. Whether the plan saves another
+/// depends on whether the machine finds the first, and `plan` and `apply` must get the same digest.
+pub fn hashes_for_digest(plan: &Draft, live: &Live) -> Vec<String> {
+    let mut hashes = action_hashes(&plan.steps);
+    if resumed_run(plan, live).is_some_and(|run| run.snapshot.is_some()) {
+        let snapshot = action_hash(&Action::Snapshot);
+        hashes.retain(|hash| *hash != snapshot);
+    }
+    hashes
 }
 
 /// Clears the checksum from each `PutKeysBack` action that reads the snapshot saved by `run`. The checksum was

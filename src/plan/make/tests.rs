@@ -5,7 +5,10 @@ use serde_json::json;
 
 use crate::{
     desired::Desired,
-    plan::{Check, Ending, Intent, Outcome, Plan, PlanInputs, action_hashes, plan, predict, reads, settle},
+    plan::{
+        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, action_hashes, plan, predict, reads, removed,
+        settle,
+    },
     quickstart,
     world::observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
 };
@@ -50,6 +53,22 @@ impl Scene {
         let mut scene = Scene::new(&format!("hibernate = true\n[placement]\nautoscaler = true\n{backup}"));
         scene.observed.live.volumes = Lookup::Failed("not allowed to list volumes".to_owned());
         scene
+    }
+
+    /// Records an unfinished run of the current plan, with a snapshot in a bucket that refuses this machine.
+    fn interrupt_after_snapshot(&mut self) {
+        let steps = self.plan().into_draft().steps;
+        let Lookup::Found(journal) = &mut self.observed.live.journal else {
+            panic!("the recording has a journal")
+        };
+        let run = journal.run.as_mut().unwrap();
+        let path = "s3://backups/a.db".to_owned();
+        run.snapshot =
+            Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });
+        run.finished_at = None;
+        run.actions = action_hashes(&steps);
+        run.removed = removed(&steps).collect();
+        self.observed.live.saved_snapshot = Some(Lookup::Failed("refused".to_owned()));
     }
 
     fn needs_consent(&self) -> bool {
@@ -155,19 +174,48 @@ fn backup_pvc_only_waives_consent_if_it_is_known_to_outlive_its_node() {
 #[test]
 fn resumed_run_only_waives_consent_if_its_snapshot_was_found() {
     let mut scene = Scene::hibernation("[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n");
-    let actions = action_hashes(&scene.plan().steps);
-    let Lookup::Found(journal) = &mut scene.observed.live.journal else {
-        panic!("the recording has a journal")
-    };
-    let run = journal.run.as_mut().unwrap();
-    let path = "s3://backups/a.db".to_owned();
-    run.snapshot = Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });
-    run.finished_at = None;
-    run.actions = actions;
-    scene.observed.live.saved_snapshot = Some(Lookup::Failed("refused".to_owned()));
+    scene.interrupt_after_snapshot();
     assert!(scene.needs_consent() && scene.needs(reads::Read::SavedSnapshotThoroughly));
     scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
     assert!(!scene.needs_consent());
+}
+
+#[test]
+fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another() {
+    let mut scene = Scene::new("[backup]\nbucket = 's3://backups'\nimage = 'tool:1'\n");
+    scene.intent.replace.insert(scene.desired.names.member(1));
+    scene.interrupt_after_snapshot();
+    let saves = |scene: &Scene| scene.plan().steps.iter().any(Step::saves_snapshot);
+    let unconfirmed = scene.plan();
+    assert!(unconfirmed.digest.is_some());
+    assert_eq!(
+        unchecked(&unconfirmed, Check::SNAPSHOT),
+        Some("whether `s3://backups/a.db` still exists: refused")
+    );
+    assert!(scene.needs(reads::Read::SavedSnapshotThoroughly) && !saves(&scene));
+
+    for found in [Lookup::Found(()), Lookup::Absent, Lookup::Failed("refused".to_owned())] {
+        let is_found = found.found().is_some();
+        scene.observed.live.has_snapshot = is_found;
+        scene.observed.live.saved_snapshot = Some(found);
+        assert_eq!(saves(&scene), !is_found);
+        assert_eq!(unchecked(&scene.plan(), Check::SNAPSHOT), None);
+        assert_eq!(scene.plan().digest, unconfirmed.digest);
+    }
+}
+
+#[test]
+fn unreadable_snapshot_only_counts_after_a_thorough_look_if_the_members_have_stopped() {
+    let mut scene = Scene::new("");
+    let must_find = |scene: &Scene, read| {
+        reads::must_find_snapshot(read, &scene.intent, &scene.desired, &scene.observed.live)
+    };
+    assert!(!must_find(&scene, reads::Read::SavedSnapshot));
+    assert!(must_find(&scene, reads::Read::SavedSnapshotThoroughly));
+    scene.observed.live.objects.insert(scene.desired.names.stateful_set(), Lookup::Absent);
+    assert!(!must_find(&scene, reads::Read::SavedSnapshotThoroughly));
+    scene.intent.end = Some(Ending::Destroy);
+    assert!(must_find(&scene, reads::Read::SavedSnapshotThoroughly));
 }
 
 #[test]

@@ -32,6 +32,7 @@ use crate::{
         shell::quoted,
         version::{Version, minor_of},
     },
+    world::observed::Journal,
 };
 
 /// The steps that a minor version change needs in addition to the restarts.
@@ -58,8 +59,22 @@ enum Preparation {
 
 /// Whether the plan saves a snapshot because the minor version changes.
 pub fn needs_snapshot_first(given: Given<'_>) -> bool {
-    RunningVersions::of(given)
-        .is_some_and(|running| running.is_starting_version_change(given.desired.stack.version))
+    RunningVersions::of(given).is_some_and(|running| {
+        running.is_starting_version_change(given.desired.stack.version)
+            || can_replace_lost_snapshot(given, &running)
+    })
+}
+
+/// Returns true if the snapshot of an interrupted version change was not found, and it is not too late to save another.
+/// etcd keeps the older data format for as long as the members run both versions.
+fn can_replace_lost_snapshot(given: Given<'_>, running: &RunningVersions) -> bool {
+    let live = &given.observed.live;
+    let wanted = given.desired.stack.version;
+    let run = live.journal.found().and_then(Journal::unfinished);
+    let is_lost = run.is_some_and(|run| run.snapshot.is_some()) && !live.has_snapshot;
+    let is_under_way = running.template.is_some_and(|template| template.minor == wanted.minor)
+        && !running.all_run_minor_version(wanted);
+    is_lost && is_under_way && given.roster.has_quorum()
 }
 
 /// Whether members have yet to change to the wanted minor version.
@@ -97,7 +112,7 @@ pub fn plan_version_change(
         return Upgrade::default();
     }
     let begins_change = running.is_starting_version_change(wanted);
-    let snapshot = (begins_change && snapshot.is_owed()).then(Step::snapshot);
+    let snapshot = (needs_snapshot_first(given) && snapshot.is_owed()).then(Step::snapshot);
     if begins_change && wanted < running.oldest && !wanted.supported() && running.oldest.supported() {
         comparison.warnings.push(rollback_warning(running.oldest, wanted));
     }

@@ -2,14 +2,18 @@
 //! restart, and what blocks the change.
 
 use etcdctl_stack::{
-    plan::{Ending, Precondition, settle},
-    world::observed::Members,
+    plan::{Ending, Precondition, action_hashes, settle},
+    world::observed::{
+        Members,
+        journal::{Run, Snapshot},
+    },
 };
 
 use crate::{
     harness::{
+        records,
         warnings::{WarningTexts, warns_of},
-        worlds::{World, reasons, stack, titles},
+        worlds::{NOW, World, reasons, stack, titles},
     },
     ownership::adopting_clusters::INHERITED,
 };
@@ -89,6 +93,32 @@ fn interrupted_upgrade_resumes_and_rejects_a_third_minor_version() {
     want(&mut world, "3.5.35");
     let reason = "etcd cannot change to 3.5.35 now: some members run 3.6 and others 3.7";
     assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
+}
+
+#[test]
+fn resumed_upgrade_replaces_a_lost_snapshot_until_the_last_member_is_upgraded() {
+    for upgraded in 0..=3 {
+        let mut world = world("3.5.35", "3.6.16");
+        let actions = action_hashes(&world.plan().steps);
+        let saved = records::saved().map(|saved| Snapshot { saved_at: NOW, ..saved });
+        world.journal().run = Some(Run { actions, ..records::run(Default::default(), saved) });
+        let template = world.desired.stateful_set.body["spec"]["template"].clone();
+        world.stateful_set()["spec"]["template"] = template;
+        world.keeps_template("orders-7d");
+        for ordinal in (0..3).rev().take(upgraded) {
+            run(&mut world, &format!("orders-{ordinal}"), "3.6.16");
+            world.status(&format!("orders-{ordinal}")).storage_version = "3.5.0".to_owned();
+            world.pods()[ordinal].revision = Some("orders-7d".to_owned());
+        }
+        let [found, lost] = [true, false].map(|has_snapshot| {
+            world.live.has_snapshot = has_snapshot;
+            world.unchecked_plan()
+        });
+        let first: &[&str] = if upgraded < 3 { &[SAVE] } else { &[] };
+        assert_eq!(titles(&lost), [first, &titles(&found)].concat(), "{upgraded}");
+        assert!(lost.is_applicable(), "{:?}", lost.blocked);
+        assert_eq!(lost.digest, found.digest);
+    }
 }
 
 #[test]

@@ -121,6 +121,8 @@ impl LiveWorld {
     /// the pod could not connect. If no pod saves the snapshot, this machine downloads it, and it is then uploaded if
     /// the route requires that.
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
+        // The pod that looked for an earlier snapshot may still have the backup PVC mounted on another node.
+        store::pod::end().await;
         let saved_at = self.now();
         let mut route = *self.snapshots.route.lock().await;
         if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
