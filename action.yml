@@ -16,7 +16,7 @@ inputs:
   soak:
     description: For `apply`, how long each wave must stay healthy before the next one starts, such as `10m`
   strict-snapshot:
-    description: "`true` for `apply` to stop before it deletes or replaces data, if its snapshot cannot get into the bucket. Needs `backup.image`"
+    description: "`true` for `apply` to stop before it deletes or replaces data, if its snapshot cannot get into the stack's bucket"
   sha256:
     description: The checksum that the release archive must have. By default, the one that the release lists
   release:

@@ -24,10 +24,11 @@ pub struct Detour {
 }
 
 impl Detour {
-    /// Starts with every possible carrier. Only a pod can write to a PVC.
+    /// Starts with every possible carrier. A pod needs `backup.image`, and only a pod can write to a PVC.
     pub fn new(stack: &Stack, fallback: Fallback) -> Self {
+        let pod = stack.bucket_for_pods().map(|_| Carrier::Pod);
         let machine = stack.backup_pvc_name().is_none().then_some(Carrier::Machine);
-        let carriers = [Carrier::Pod].into_iter().chain(machine).collect();
+        let carriers = pod.into_iter().chain(machine).collect();
         Detour { carriers, fallback, reasons: Vec::new(), local_only: Vec::new() }
     }
 
@@ -65,10 +66,11 @@ impl Detour {
 
     /// Returns the error that stops the run, if every carrier has failed and a local snapshot is not enough.
     pub fn fatal_error(&self) -> Option<String> {
-        let allowance = match self.fallback {
+        let caveat = match self.fallback {
             _ if self.next_carrier().is_some() => return None,
             Fallback::Folder | Fallback::Upload => return None,
             Fallback::Stop => "",
+            Fallback::StopOnCiRunner => ". Choose a folder that is not deleted together with this CI runner",
             Fallback::StopAtRisk => {
                 ". Saving locally also needs `--allow-data-loss`, because an autoscaler may remove the \
                  nodes that hold the members' data"
@@ -76,7 +78,7 @@ impl Detour {
         };
         Some(format!(
             "the snapshot cannot be uploaded to the bucket: {}. Fix one of these problems, or save the \
-             snapshot on this machine with `--snapshot-dir`{allowance}",
+             snapshot on this machine with `--snapshot-dir`{caveat}",
             self.describe_failures()
         ))
     }
@@ -134,6 +136,18 @@ mod tests {
                 .carriers,
             [Pod]
         );
+    }
+
+    #[test]
+    fn without_an_image_only_this_machine_uploads_and_its_failure_stops_a_run_on_a_ci_runner() {
+        let text = "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://backups'";
+        let stack = crate::stack::parse_and_check("a.toml", text).unwrap().stack;
+        for (fallback, stops) in [(Fallback::Folder, false), (Fallback::StopOnCiRunner, true)] {
+            let mut detour = Detour::new(&stack, fallback);
+            assert_eq!(detour.carriers, [Machine]);
+            detour.record_failure(Machine, "denied");
+            assert_eq!(detour.fatal_error().is_some(), stops);
+        }
     }
 
     #[test]

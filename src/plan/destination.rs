@@ -1,19 +1,24 @@
-//! Says where a plan's snapshot will be saved, and blocks the plan if it cannot be saved there.
+//! Says where a plan's snapshot will be saved, and blocks the plan if it cannot be saved there or would not last.
 //!
 //! The destination affects a plan's costs, warnings and blockers. It never affects the digest, because the plan may be
 //! applied on another machine.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use super::{Blocked, Code, Cost, Draft, Step, WarningCode};
+use super::{
+    Blocked, Code, Command, Cost, Draft, Intent, Step, WarningCode,
+    approval::same_action::resumed_run,
+    model::facts::{is_scaled_to_zero, running_version},
+};
 use crate::{
+    desired::Desired,
     stack::{Cloud, Stack},
     value::{
         quantity::Quantity,
         route::{Fallback, FolderFrom, Route, Saver},
-        shell::backquoted,
+        shell::{backquoted, without_commands},
     },
-    world::observed::{Journal, Live, Members},
+    world::observed::{Live, Members, Observed},
 };
 
 /// Where a run on this machine saves its snapshot.
@@ -50,6 +55,8 @@ pub struct Obstacles {
     pub folder: Option<String>,
     /// Why the database must not be sent to the bucket's server.
     pub bucket: Option<String>,
+    /// Why this machine cannot access the bucket. Only tested if [`Destination::must_upload_from_here`] is true.
+    pub upload: Option<String>,
 }
 
 /// The PVC on which the Helm chart's Jobs save snapshots.
@@ -74,36 +81,81 @@ pub enum Database {
 
 impl Destination {
     /// Returns the route of the plan's snapshots.
-    pub fn route(&self, stack: &Stack, plan: &Draft) -> Route {
+    pub fn route(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> Route {
         let fallback = if plan.relies_on_bucket() {
             Fallback::StopAtRisk
+        } else if self.is_folder_too_short_lived(plan, desired, observed) {
+            Fallback::StopOnCiRunner
         } else if self.is_strict {
             Fallback::Stop
         } else {
             Fallback::Folder
         };
-        stack.snapshot_route(Saver::Run(self.from, fallback))
+        desired.stack.snapshot_route(Saver::Run(self.from, fallback))
+    }
+
+    /// Returns true if only this machine can upload the plan's snapshot, and the run stops if that fails.
+    pub fn must_upload_from_here(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+        let route = self.route(plan, desired, observed);
+        plan.steps.iter().any(Step::saves_snapshot)
+            && matches!(route, Route::ThroughHere(fallback) if fallback != Fallback::Folder)
+            && !resumes_with_stopped_members(plan, desired, &observed.live)
+    }
+
+    /// Returns true if a snapshot in the folder does not count as saved for this plan.
+    fn is_folder_too_short_lived(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+        self.lifetime == Lifetime::CiRunner
+            && needs_lasting_snapshot(plan, desired, observed)
+            && !resumes_with_stopped_members(plan, desired, &observed.live)
     }
 
     /// Adds the costs, warnings and blockers that follow from this destination.
-    pub(super) fn check(&self, plan: &mut Draft, stack: &Stack, live: &Live) {
-        let route = self.route(stack, plan);
+    pub(super) fn check(&self, plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
         if !plan.steps.iter().any(Step::saves_snapshot) {
-            if self.obstacles.is_some() && route != Route::Folder && !plan.steps.is_empty() {
-                self.check_snapshot_of_resumed_run(plan, live);
+            if self.obstacles.is_some() && !plan.steps.is_empty() && !intent.skip_snapshot {
+                self.check_earlier_snapshot(plan, desired, observed, intent);
             }
             return;
         }
+        let route = self.route(plan, desired, observed);
         if route == Route::Folder {
             put_emptied_nodes_at_risk(plan);
         }
-        if let Some(place) = self.describe(route, stack) {
+        if route == Route::Folder
+            && let Some(folder) = &self.folder
+            && self.is_folder_too_short_lived(plan, desired, observed)
+        {
+            return self.refuse_folder_of_ci_runner(plan, folder, intent);
+        }
+        if let Some(place) = self.describe(route, &desired.stack) {
             let message = format!("the snapshot will be saved to {place}");
             plan.warnings.push(WarningCode::SnapshotDestination.warning(message));
         }
         if let Some(obstacles) = &self.obstacles {
             self.block_on_obstacles(plan, route, obstacles);
         }
+    }
+
+    /// Blocks a run whose snapshot would be deleted with the runner. A plan that is only shown gets a warning instead,
+    /// because another machine may apply it.
+    fn refuse_folder_of_ci_runner(&self, plan: &mut Draft, folder: &Path, intent: &Intent) {
+        let reason = format!(
+            "the snapshot would be saved only to `{}`, which is deleted together with this CI runner",
+            folder.display()
+        );
+        let keep = "set `backup.bucket` and `backup.image`, or choose a persistent folder with `--snapshot-dir` or \
+             ESTACK_SNAPSHOT_DIR";
+        if self.obstacles.is_none() {
+            let message = format!("{reason}. A run on such a runner is blocked unless you {keep}");
+            return plan.warnings.push(WarningCode::SnapshotDestination.warning(message));
+        }
+        // A recovery restores the snapshot that it saves, so it cannot skip the snapshot.
+        let help = if plan.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery()) {
+            keep.to_owned()
+        } else {
+            format!("{keep}. To continue without a snapshot, run {}", command_without_snapshot(intent))
+        };
+        plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
     }
 
     /// Completes the sentence "the snapshot will be saved to". Returns `None` if there is no such place.
@@ -114,13 +166,15 @@ impl Destination {
             Lifetime::Temporary => ", a temporary folder",
             Lifetime::CiRunner => ", which is deleted together with this CI runner",
         };
-        let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
+        let bucket = stack.backup.as_ref().map(|backup| backup.bucket.to_string()).unwrap_or_default();
         Some(match (route, folder) {
-            (Route::ByPod(Fallback::Folder), Some(folder)) => format!(
+            (Route::ByPod(Fallback::Folder) | Route::ThroughHere(Fallback::Folder), Some(folder)) => format!(
                 "`{bucket}`. If that fails, the run may continue with a local snapshot in \
                  `{folder}`{fate}. Pass `--strict-snapshot` to stop the run instead"
             ),
-            (Route::ByPod(_), _) => format!("`{bucket}`. If that fails, the run stops"),
+            (Route::ByPod(_) | Route::ThroughHere(_), _) => {
+                format!("`{bucket}`. If that fails, the run stops")
+            }
             (_, None) => return None,
             (_, Some(folder)) if self.lifetime == Lifetime::Persistent => format!("`{folder}`{fate}"),
             (_, Some(folder)) => format!(
@@ -152,27 +206,85 @@ impl Destination {
             let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
+        if let Some(why) = &obstacles.upload {
+            let reason = format!("this machine cannot upload the snapshot: {}", without_commands(why));
+            let help = "give this machine access to the bucket, set `backup.image` so that a pod uploads the \
+                 snapshot, or choose a persistent folder with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
+            plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
+        }
     }
 
-    /// Warns if a resumed run relies on a snapshot that was meant for the bucket but only exists on this machine. With
-    /// `--strict-snapshot`, blocks the plan instead.
-    fn check_snapshot_of_resumed_run(&self, plan: &mut Draft, live: &Live) {
-        let run = live.journal.found().and_then(Journal::unfinished);
-        let Some(saved) = run.and_then(|run| run.snapshot.as_ref()) else { return };
-        if !live.has_snapshot || Cloud::of(&saved.path).is_some() {
+    /// Checks the snapshot of an earlier run, for a plan that relies on it and saves no other.
+    fn check_earlier_snapshot(
+        &self,
+        plan: &mut Draft,
+        desired: &Desired,
+        observed: &Observed,
+        intent: &Intent,
+    ) {
+        let live = &observed.live;
+        let of_resumed_run = resumed_run(plan, live).and_then(|run| run.snapshot.as_ref());
+        let Some(path) = plan.saved.as_ref().or(of_resumed_run).map(|saved| saved.path.clone()) else {
+            return;
+        };
+        let shown = backquoted(&path);
+        if !live.has_snapshot {
+            if plan.is_applicable() && needs_lasting_snapshot(plan, desired, observed) {
+                plan.warnings.push(WarningCode::SnapshotOfRunNotFound.warning(format!(
+                    "the snapshot of the unfinished run was not found at {shown}, and it is too late to save another"
+                )));
+            }
+            return;
+        }
+        let is_in_folder = self.folder.as_ref().is_some_and(|folder| Path::new(&path).starts_with(folder));
+        if is_in_folder && self.is_folder_too_short_lived(plan, desired, observed) {
+            let reason = format!("the snapshot {shown} is deleted together with this CI runner");
+            let help = format!(
+                "if this runner keeps its disk, name the snapshot's folder with `--snapshot-dir` or \
+                 ESTACK_SNAPSHOT_DIR. Otherwise copy the snapshot to persistent storage, and run {}",
+                command_without_snapshot(intent)
+            );
+            return plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
+        }
+        let is_unfinished = intent.unfinished_run(live).is_some();
+        if !is_unfinished
+            || Cloud::of(&path).is_some()
+            || self.route(plan, desired, observed) == Route::Folder
+        {
             return;
         }
         let what = format!(
-            "the snapshot of the unfinished run is not in the bucket. It was saved locally to `{}`",
-            saved.path
+            "the snapshot of the unfinished run is not in the bucket. It was saved locally to {shown}"
         );
-        if self.is_strict {
+        if self.is_strict && !resumes_with_stopped_members(plan, desired, live) {
             let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
         } else {
             plan.warnings.push(WarningCode::SnapshotNotInBucket.warning(what));
         }
     }
+}
+
+/// Returns true if the plan deletes data or changes etcd's version. Any other plan leaves the data on its PVCs, in a
+/// format that the current version can read.
+fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+    let mut versions = Vec::from_iter(running_version(desired, &observed.live));
+    if let Members::Read(reading) = &observed.members {
+        versions.extend(reading.versions());
+    }
+    let has_other_version =
+        !desired.onward.is_empty() || versions.iter().any(|version| *version != desired.stack.version);
+    !plan.needs().data_loss.is_empty() || (has_other_version && plan.intended.end.is_none())
+}
+
+/// Returns true if the plan resumes a run that has already stopped the members. Blocking such a plan would only prolong
+/// the outage.
+fn resumes_with_stopped_members(plan: &Draft, desired: &Desired, live: &Live) -> bool {
+    is_scaled_to_zero(desired, live) && resumed_run(plan, live).is_some()
+}
+
+fn command_without_snapshot(intent: &Intent) -> Command {
+    Command::apply(Intent { skip_snapshot: true, ..intent.clone() })
 }
 
 /// Requires consent for the nodes that the plan empties, because no snapshot in a bucket covers the loss of their data.

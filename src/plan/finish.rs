@@ -140,7 +140,7 @@ fn add_live_findings(
 }
 
 fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInputs<'_>) {
-    let PlanInputs { desired, observed, file, .. } = inputs;
+    let PlanInputs { desired, observed, intent, file, .. } = inputs;
     plan.warnings.extend(caller.warnings.iter().cloned());
     // This comes before the destination can add costs, because the chart's Jobs compute the token without them.
     if let (Some(allowances), Some(file)) = (&caller.helm_allowances, file)
@@ -150,7 +150,7 @@ fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInpu
         plan.warnings.extend(warning);
     }
     if let Some(destination) = &caller.destination {
-        destination.check(plan, &desired.stack, &observed.live);
+        destination.check(plan, desired, observed, intent);
     }
     if let Some(pvc) = &caller.chart_pvc {
         pvc.block_if_full(plan, &observed.members);

@@ -15,6 +15,7 @@ impl Stack {
             Saver::Backup(_) if has_pods => Route::ByPod(Fallback::Upload),
             Saver::Backup(_) if self.backup.is_some() => Route::Uploaded,
             Saver::Run(_, fallback) if has_pods => Route::ByPod(fallback),
+            Saver::Run(_, fallback) if self.backup.is_some() => Route::ThroughHere(fallback),
             Saver::Backup(_) | Saver::Run(..) => Route::Folder,
         }
     }
@@ -40,8 +41,14 @@ mod tests {
             (Saver::Backup(Argument), [Folder; 3]),
             (Saver::Backup(Variable), [Folder, Uploaded, ByPod(Fallback::Upload)]),
             (Saver::Run(Variable, Fallback::Folder), [Folder; 3]),
-            (Saver::Run(Default, Fallback::Folder), [Folder, Folder, ByPod(Fallback::Folder)]),
-            (Saver::Run(Default, Fallback::StopAtRisk), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
+            (
+                Saver::Run(Default, Fallback::Folder),
+                [Folder, ThroughHere(Fallback::Folder), ByPod(Fallback::Folder)],
+            ),
+            (
+                Saver::Run(Default, Fallback::Stop),
+                [Folder, ThroughHere(Fallback::Stop), ByPod(Fallback::Stop)],
+            ),
             (Saver::Run(Argument, Fallback::StopAtRisk), [Folder; 3]),
             (Saver::Guard, [Uploaded; 3]),
         ] {

@@ -14,7 +14,7 @@ pub enum Route {
     Uploaded,
 }
 
-/// What happens if a pod cannot store the snapshot. A run tries to upload a local snapshot before it falls back.
+/// What happens if the snapshot cannot be stored in the bucket. A run tries to upload a local snapshot before it falls back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
     /// The snapshot stays in the folder.
@@ -26,6 +26,8 @@ pub enum Fallback {
     /// The run stops, because keeping the snapshot only locally would need an allowance. Data can be lost when an
     /// autoscaler removes nodes with local volumes.
     StopAtRisk,
+    /// The run stops, because the folder is deleted together with the CI runner.
+    StopOnCiRunner,
 }
 
 /// Who saves a snapshot.
@@ -33,7 +35,7 @@ pub enum Fallback {
 pub enum Saver {
     /// The `backup` command.
     Backup(FolderFrom),
-    /// A run that the user started, with what it does if a pod cannot store the snapshot.
+    /// A run that the user started, with what it does if the snapshot cannot be stored in the bucket.
     Run(FolderFrom, Fallback),
     /// A guard. Its pod can reach the bucket, and its local directory is ephemeral.
     Guard,

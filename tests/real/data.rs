@@ -9,6 +9,7 @@ pub mod months;
 pub mod moving_in;
 pub mod restoring;
 pub mod retention;
+pub mod runners;
 pub mod scheduled;
 pub mod stores;
 pub mod transfers;

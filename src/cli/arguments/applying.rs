@@ -162,6 +162,9 @@ pub struct RunFlags {
     #[arg(long, env = "ESTACK_LOCK_TIMEOUT", default_value = "0s", value_name = "TIME", value_parser = parse_duration)]
     pub lock_timeout: Duration,
     /// Where to save snapshots; defaults to ESTACK_SNAPSHOT_DIR, then to the bucket or ~/.local/state
+    ///
+    /// In CI, ~/.local/state is deleted with the runner. A plan that deletes data or changes the etcd version is
+    /// therefore blocked there, unless its snapshot goes to a bucket or to a folder that you name.
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,
     /// Stop if a snapshot cannot be uploaded to the bucket, instead of continuing with a local copy

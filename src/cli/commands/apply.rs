@@ -132,19 +132,31 @@ async fn plan_and_apply(
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.report_cluster_error(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
+    let stack = &loaded.checked.stack;
     // The loop below calls this each time, because another run may fill the chart's PVC in the meantime.
-    let caller = || Caller {
-        destination: Some(destination::for_run(&loaded.checked.stack, folder, how.strict_snapshot)),
+    let caller = |destination| Caller {
+        destination: Some(destination),
         chart_pvc: destination::chart_pvc(Database::Smallest),
         commands: Some(commands::for_stack(&loaded, global)),
         helm_allowances: None,
         warnings: notes.clone(),
     };
     let started = Instant::now();
+    let mut upload_error = None;
     let proposal = loop {
-        let proposal = cluster.propose(&loaded, intent.clone(), caller(), approval.as_ref()).await;
+        let destination = destination::for_run(stack, folder, how.strict_snapshot, upload_error.clone());
+        let proposal =
+            cluster.propose(&loaded, intent.clone(), caller(destination.clone()), approval.as_ref()).await;
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
-        let Planned { plan, observed, .. } = &proposal.planned;
+        let Planned { plan, desired, observed } = &proposal.planned;
+        // Test the bucket now, because a `destroy` disconnects the clients before it saves the snapshot.
+        if plan.is_applicable()
+            && destination.must_upload_from_here(plan, desired, observed)
+            && let Err(why) = destination::require_bucket_access(stack).await
+        {
+            upload_error = Some(why);
+            continue;
+        }
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
         let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {

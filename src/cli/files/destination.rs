@@ -1,11 +1,11 @@
 //! Finds out where a run on this machine would save its snapshot, and what could keep it from doing so.
 
-use std::{env, io, path::Path};
+use std::{env, io, path::Path, time::Duration};
 
 use rustix::fs::{Access, access};
 
 use crate::{
-    backup::{bucket::require_safe_for_snapshots, snapshot::partial},
+    backup::{bucket::require_safe_for_snapshots, snapshot::partial, store},
     cli::arguments::snapshot_folder::{folder, folder_origin},
     plan::destination::{ChartPvc, Database, Destination, Lifetime, Obstacles},
     stack::Stack,
@@ -14,6 +14,8 @@ use crate::{
 
 /// The variable in which the chart names the PVC that is mounted at the snapshot directory.
 const CHART_PVC_VARIABLE: &str = "ESTACK_SNAPSHOT_PVC";
+/// How long to wait for the bucket before a run. This leaves time to obtain credentials from a cloud's token service.
+const BUCKET_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Returns the destination for a plan that is only shown. Nothing is checked, because another machine may apply the
 /// plan. `snapshot_dir` and `is_strict` are the values of `--snapshot-dir` and `--strict-snapshot`.
@@ -25,16 +27,32 @@ pub fn for_preview(snapshot_dir: Option<&Path>, is_strict: bool) -> Destination 
     Destination { folder, from, lifetime, is_strict, obstacles: None }
 }
 
-/// Returns the destination for a run on this machine.
-pub fn for_run(stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
+/// Returns the destination for a run on this machine. `upload_error` is the error of [`require_bucket_access`].
+pub fn for_run(
+    stack: &Stack,
+    snapshot_dir: Option<&Path>,
+    is_strict: bool,
+    upload_error: Option<String>,
+) -> Destination {
     let destination = for_preview(snapshot_dir, is_strict);
     let folder_error = destination.folder.as_deref().and_then(|folder| require_writable(folder).err());
     let bucket_error = stack.backup.as_ref().and_then(|backup| require_safe_for_snapshots(backup).err());
     let obstacles = Obstacles {
         folder: folder_error.map(|error| error.to_string()),
         bucket: bucket_error.map(|error| error.to_string()),
+        upload: upload_error,
     };
     Destination { obstacles: Some(obstacles), ..destination }
+}
+
+/// Fails if the stack's bucket refuses this machine or does not respond. Writes nothing, so an upload can still fail.
+pub async fn require_bucket_access(stack: &Stack) -> Result<(), String> {
+    let Some(backup) = &stack.backup else { return Ok(()) };
+    let request = async { store::open_bucket_directly(backup)?.size(&backup.bucket.below("hello")).await };
+    match tokio::time::timeout(BUCKET_TIMEOUT, Box::pin(request)).await {
+        Ok(response) => response.map(drop).map_err(|error| error.to_string()),
+        Err(_) => Err(format!("`{}` did not respond within {} s", backup.bucket, BUCKET_TIMEOUT.as_secs())),
+    }
 }
 
 /// Returns the PVC for snapshots, or `None` outside the Helm chart's Jobs or if its free space is unknown.
@@ -44,10 +62,10 @@ pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
 }
 
 fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {
-    if folder.starts_with(env::temp_dir()) {
-        Lifetime::Temporary
-    } else if is_on_ci_runner {
+    if is_on_ci_runner {
         Lifetime::CiRunner
+    } else if folder.starts_with(env::temp_dir()) {
+        Lifetime::Temporary
     } else {
         Lifetime::Persistent
     }
@@ -68,6 +86,6 @@ mod tests {
         let on_runner_and_elsewhere =
             |folder: &Path| [true, false].map(|is_on_ci_runner| lifetime_of(folder, is_on_ci_runner));
         assert_eq!(on_runner_and_elsewhere(Path::new("/backups")), [CiRunner, Persistent]);
-        assert_eq!(on_runner_and_elsewhere(&env::temp_dir().join("x")), [Temporary; 2]);
+        assert_eq!(on_runner_and_elsewhere(&env::temp_dir().join("x")), [CiRunner, Temporary]);
     }
 }

@@ -129,7 +129,7 @@ impl<'a> Locked<'a> {
 
         self.report_steps_before_lock(events);
         if let Some(destination) = &self.approved.caller.destination {
-            self.world.set_snapshot_route(destination.route(&planned.desired.stack, plan)).await;
+            self.world.set_snapshot_route(destination.route(plan, &planned.desired, &planned.observed)).await;
         }
         let reader = self.handle.reader();
         let replan = async |desired: &Desired| {

@@ -309,6 +309,8 @@ warning_codes! {
         /// The snapshot contains the CORRUPT alarm that blocked writes during a move.
         SnapshotHasMoveAlarm,
         SnapshotNotInBucket,
+        /// The snapshot of a resumed run is gone, and the run is past the point at which it could save another.
+        SnapshotOfRunNotFound,
         SnapshotsOfOtherInstall,
         SnapshotUsersUnchecked,
         /// The snapshot is only verified after the members have stopped.

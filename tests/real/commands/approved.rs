@@ -236,7 +236,7 @@ fn killed_apply_of_a_saved_plan_resumes_without_replacing_the_member_twice() {
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .stderr(Stdio::piped());
-    command.env("XDG_STATE_HOME", place.file.with_file_name(""));
+    command.env("XDG_STATE_HOME", place.file.with_file_name("")).env_remove("CI");
     let mut child = command.spawn().expect("the tool starts");
     let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);
     let added = |line: String| line.contains('\u{2713}') && line.contains("add goeson-1 as a learner");
