@@ -271,9 +271,13 @@ impl Source<'_> {
         Ok(backup)
     }
 
-    /// Records next to a new local snapshot that it belongs to this install.
+    /// Records next to a new local snapshot that it belongs to this install and this Kubernetes cluster.
     pub(crate) async fn mark_local_snapshot(&self, file: &Path) -> Result<(), snapshot::Error> {
-        snapshot::marks::record(file, &this_install::read(&self.reader, self.desired).await)
+        snapshot::marks::record(file, &this_install::read(&self.reader, self.desired).await)?;
+        match self.reader.cluster_uid().await {
+            Some(uid) => snapshot::marks::record_kubernetes_cluster(file, &uid),
+            None => Ok(()),
+        }
     }
 
     /// Waits briefly for the kubelet to report that the member was OOM-killed after `since`, and describes the

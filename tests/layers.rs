@@ -130,7 +130,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         ],
     ),
     ("detour", &["stack"]),
-    ("this_install", &["desired", "kubernetes"]),
+    ("this_install", &["desired", "kubernetes", "observed", "rules"]),
     (
         "observe",
         &[

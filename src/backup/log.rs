@@ -9,6 +9,7 @@
 //! notes.rs      metadata about a timeline
 //! compare.rs    finds timelines that share a history
 //! catalog.rs    finds the timeline for a restore point
+//! lazy.rs       reads only the proofs that a restore depends on
 //! rivals.rs     checks whether several clusters have used a revision number
 //! timeline.rs   selects the segments that lead to a revision
 //! recipe.rs     resolves a restore point and downloads its segments
@@ -19,6 +20,7 @@
 pub mod build;
 pub mod catalog;
 mod compare;
+pub mod lazy;
 pub mod names;
 pub mod needed;
 pub mod notes;
@@ -39,7 +41,7 @@ use jiff::Timestamp;
 
 use super::{
     bucket::{self, Bucket, plain_name},
-    snapshot::{self, Kept, listing::Listing},
+    snapshot::{self, Kept},
 };
 use crate::{stack::Address, world::observed::ancestry::Choice};
 use catalog::Catalog;
@@ -157,20 +159,21 @@ impl<'a> Log<'a> {
         self.folder().below(&format!("{timeline}/{note}"))
     }
 
-    /// Lists the stack's snapshots and timelines.
+    /// Lists the stack's snapshots and timelines, and reads every proof.
     pub async fn catalog(&self) -> Result<Catalog, bucket::Error> {
-        let Listing { snapshots, skipped } =
-            self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?;
-        Ok(Catalog { skipped, ..self.catalog_from_snapshots(snapshots).await? })
+        let listing = self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?;
+        let (timelines, choice) = self.list_timelines_and_choice().await?;
+        Ok(Catalog::from_listing(listing, timelines, choice))
     }
 
     /// Like `catalog`, but cheaper: does not read which snapshots have been verified.
     pub async fn catalog_without_proofs(&self) -> Result<Catalog, bucket::Error> {
         let listed = self.bucket.list_without_proofs(&self.below, &self.namespace, &self.stack).await?;
-        self.catalog_from_snapshots(listed.snapshots.into_iter().map(|entry| entry.kept).collect()).await
+        let (timelines, choice) = self.list_timelines_and_choice().await?;
+        Ok(Catalog::new(listed.snapshots.into_iter().map(|entry| entry.kept).collect(), timelines, choice))
     }
 
-    async fn catalog_from_snapshots(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
+    async fn list_timelines_and_choice(&self) -> Result<(Vec<Timeline>, Option<Choice>), bucket::Error> {
         let (folders, objects) = self.bucket.list_one_level(&self.folder()).await?;
         let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
         let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
@@ -181,7 +184,7 @@ impl<'a> Log<'a> {
             None => None,
         };
         // An unparsable choice is ignored, so it does not mark any backup as abandoned.
-        Ok(Catalog::new(snapshots, timelines, choice.and_then(|json| serde_json::from_slice(&json).ok())))
+        Ok((timelines, choice.and_then(|json| serde_json::from_slice(&json).ok())))
     }
 
     /// Records which data the user chose to continue with. Only the newest choice is ever read.

@@ -37,6 +37,7 @@ const BUFFER: usize = 1 << 20;
 pub(crate) mod bolt;
 mod contents;
 pub(crate) mod described;
+pub(crate) mod destroyed;
 pub(crate) mod directory;
 pub(crate) mod foreign;
 mod kept;

@@ -17,7 +17,7 @@ use super::{
         catalog::Catalog,
         recipe::{Found, On},
     },
-    snapshot::{self, Place, Saved},
+    snapshot::{self, Place, Saved, destroyed::DestroyMark, marks},
 };
 use crate::{
     desired::BUCKET_SECRET,
@@ -28,13 +28,14 @@ use crate::{
         shell::quoted,
         snapshot_name::{Encoding, is_compressed},
     },
-    world::observed::{KnownSnapshot, Lookup, Snapshots, ancestry::Choice, journal::Snapshot},
+    world::observed::{Lookup, ancestry::Choice, journal::Snapshot},
 };
 
 mod directory;
 mod location;
 pub mod pod;
 mod prune;
+pub mod search;
 
 pub use location::Location;
 
@@ -117,6 +118,11 @@ impl Error {
         }
     }
 
+    /// Whether the server said that the bucket does not exist.
+    pub fn is_missing_bucket(&self) -> bool {
+        matches!(self, Error::Bucket(_, error) if error.is_missing_bucket())
+    }
+
     /// The error and its help, in one sentence.
     pub fn with_help(&self) -> String {
         self.help()
@@ -194,35 +200,6 @@ pub(crate) async fn require_unambiguous_revision(
              because the change log could not be read: {why}"
         ))),
     }
-}
-
-/// Lists the snapshots in `folder` and in the stack's bucket, and the end of each change log timeline. If no backup is
-/// found, falls back to the newest snapshot that a move saved.
-pub async fn list_all_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
-    let mut all = list_stack_backups(stack, folder).await;
-    if let Some(folder) = folder
-        && all.found.is_empty()
-        && let Ok(moved) = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).catalog().await
-    {
-        all.found.extend(moved.known.found.into_iter().max_by_key(|snapshot| snapshot.saved_at));
-    }
-    all
-}
-
-async fn list_stack_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
-    let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
-    let mut all = Snapshots::default();
-    for store in folder.into_iter().chain(Store::in_bucket(stack)) {
-        let place = store.place().to_string();
-        all.add(match Box::pin(store.best_effort_catalog()).await {
-            Ok(catalog) => Snapshots { places: vec![place], ..catalog.known },
-            Err(why) => Snapshots {
-                unread: Some(format!("`{place}` was not searched for snapshots: {why}")),
-                ..Snapshots::default()
-            },
-        });
-    }
-    all
 }
 
 /// How hard to look for a snapshot in a bucket or on a PVC.
@@ -424,30 +401,28 @@ impl<'a> Store<'a> {
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
 
+    /// Leaves the mark of a `destroy` next to the backups. Does nothing if there are none.
+    pub async fn mark_destroyed(&self, mark: &DestroyMark) -> Result<(), Error> {
+        if self.catalog_for_restore(|_| Vec::new()).await?.known.found.is_empty() {
+            return Ok(());
+        }
+        let name = mark.file_name(self.namespace, self.stack);
+        match &self.place {
+            Location::Local(folder) => {
+                let path = folder.join(name);
+                let written = fs::write(&path, marks::CONTENTS);
+                written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
+            }
+            Location::Bucket(below) | Location::Point(below, _) => {
+                let address = below.below(&name);
+                self.with_bucket(below, async |bucket| bucket.write(marks::CONTENTS, &address).await).await
+            }
+        }
+    }
+
     /// Whether the environment has credentials for the bucket. Always true for a local store.
     pub fn has_credentials(&self) -> bool {
         !matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud))
-    }
-
-    /// A best-effort [`catalog`](Self::catalog), for commands that can do without it. Unless a relay pod is already
-    /// in use, it has a short timeout. It never asks this machine's metadata service for credentials.
-    pub async fn best_effort_catalog(&self) -> Result<Catalog, String> {
-        if matches!(self.place, Location::Bucket(_)) && pod::has_used_relay().await {
-            return self.catalog().await.map_err(|error| error.to_string());
-        }
-        if !self.has_credentials() {
-            let is_pvc = self.settings.is_some_and(|backup| backup.bucket.pvc_name().is_some());
-            let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
-            let why = if is_pvc { "it is a PVC" } else { "no bucket credentials are set in the environment" };
-            let how = if has_pods { "reads it through a pod" } else { "also tries this machine's identity" };
-            return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
-        }
-        let listed = tokio::time::timeout(
-            2 * OPTIONAL_REQUEST_TIMEOUT,
-            Store { is_optional: true, ..self.clone() }.catalog(),
-        )
-        .await;
-        listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 
     /// Moves a local snapshot, its proof and its mark to the bucket. The files stay in place if the upload fails, or if this

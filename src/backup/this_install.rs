@@ -8,8 +8,9 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 
 use crate::{
     clients::kubernetes::Reader,
-    desired::{Desired, data_folder, restore_pod_uid, token},
+    desired::{Desired, Names, data_folder, restore_pod_uid, token},
     value::{install::Install, member::Id},
+    world::{observed::Lookup, rules::way_back::OwnClusters},
 };
 
 /// The settings from which etcd may have derived the cluster's ID.
@@ -73,6 +74,18 @@ pub(crate) async fn read(reader: &Reader, Desired { stack, names, .. }: &Desired
     }
 }
 
+/// Reads which clusters the stack's journal knows. The result is `Absent` if the stack has no cluster.
+pub(crate) async fn read_own_clusters(reader: &Reader, names: &Names) -> Lookup<OwnClusters> {
+    match reader.journal(names).await {
+        Ok(Lookup::Found((journal, version))) => {
+            OwnClusters::of(&journal, &version.uid).map_or(Lookup::Absent, Lookup::Found)
+        }
+        Ok(Lookup::Absent) => Lookup::Absent,
+        Ok(Lookup::Failed(reason)) => Lookup::Failed(reason),
+        Err(error) => Lookup::Failed(error.to_string()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::fs;
@@ -80,7 +93,7 @@ mod tests {
     use serde_json::Value;
 
     use super::*;
-    use crate::desired::{Names, parse_applied_stack};
+    use crate::desired::parse_applied_stack;
 
     /// The recordings hold the IDs that real members reported.
     #[test]

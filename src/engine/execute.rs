@@ -29,7 +29,7 @@ use crate::{
     desired::Names,
     plan::{
         Action, Plan, Precondition, Step, stops::stops_of_first_step,
-        way_back::steps_until_restored_data_is_served,
+        vanished::first_step_after_data_is_destroyed, way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, describe},
     world::{observed::Journal, rules::stopping},
@@ -310,6 +310,9 @@ impl<'a, W: World> Run<'a, W> {
                 of: steps_before + plan.steps.len(),
                 title: step.title.clone(),
             });
+            if first_step_after_data_is_destroyed(plan) == Some(index) {
+                self.record_destroy().await?;
+            }
             self.execute_step(step, &stops_of_first_step(self.names, &plan.steps[index..])).await?;
             if steps_until_restored_data_is_served(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;

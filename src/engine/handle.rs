@@ -16,7 +16,7 @@ use jiff::Timestamp;
 
 use super::{
     identity,
-    observe::{Planned, Purpose, gather},
+    observe::{Backups, Planned, Purpose, gather},
     stack_file::StackFile,
 };
 use crate::{
@@ -157,7 +157,8 @@ impl Handle {
         self.plan_for(Purpose::Preview, file, intent, caller).await
     }
 
-    async fn plan_for(
+    /// Observes the stack and computes a plan for this purpose.
+    pub(crate) async fn plan_for(
         &self,
         purpose: Purpose,
         file: &StackFile,
@@ -168,9 +169,10 @@ impl Handle {
         self.require_matching_context(stack)?;
         let folder = self.snapshots.as_deref();
         let reader = self.reader();
-        let gathered =
-            Box::pin(gather(folder, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
         let mut caller = caller.clone();
+        let backups = Backups { folder, in_bucket: caller.listed_backups.take() };
+        let gathered =
+            Box::pin(gather(backups, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
         let skew = self.clock.is_wrong().map(|message| WarningCode::ClockSkew.warning(message));
         caller.warnings.extend(skew);
         Ok(gathered.plan(file, intent, caller, self.now(), None))
@@ -185,10 +187,12 @@ impl Handle {
         &self,
         file: &'a StackFile,
         mut intent: Intent,
-        caller: Caller,
+        mut caller: Caller,
         approval: Option<&'a Approval>,
     ) -> Result<Proposal<'a>, NotReady> {
         let mut planned = self.plan(file, &intent, &caller).await?;
+        // A later plan can come long after this one.
+        caller.listed_backups = None;
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }

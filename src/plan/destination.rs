@@ -64,6 +64,8 @@ pub struct Obstacles {
 pub struct ChartPvc {
     /// The PVC's name.
     pub name: String,
+    /// Where the Job has mounted the PVC.
+    pub mount: PathBuf,
     /// The free space, in bytes.
     pub free: u64,
     /// Whose database has to fit.
@@ -297,6 +299,15 @@ fn put_emptied_nodes_at_risk(plan: &mut Draft) {
 }
 
 impl ChartPvc {
+    /// Rewrites the paths in the suggested restore commands as addresses that also work outside the Job.
+    pub(super) fn show_addresses(&self, plan: &mut Draft) {
+        let path = format!("--restore {}/", self.mount.display());
+        let address = format!("--restore pvc://{}/", self.name);
+        for text in plan.texts_with_commands() {
+            *text = text.replace(&path, &address);
+        }
+    }
+
     /// Blocks a plan whose snapshot does not fit on this PVC. The usual advice, to choose another directory, does not
     /// apply in the chart's Jobs.
     pub(super) fn block_if_full(&self, plan: &mut Draft, members: &Members) {

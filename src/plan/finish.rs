@@ -20,7 +20,7 @@ use crate::{
     desired::Desired,
     stack::Checked,
     value::shell::{fill_stack_placeholder, quoted},
-    world::observed::{Observed, guard::Counted},
+    world::observed::{Observed, Snapshots, guard::Counted},
 };
 
 /// Everything that a plan depends on.
@@ -72,6 +72,8 @@ pub struct Caller {
     pub helm_allowances: Option<Allowances>,
     /// The warnings that came up while the inputs were gathered, such as a backup that `latest` skipped.
     pub warnings: Vec<Warning>,
+    /// The backups in the bucket, if the command has just listed them. The plan then does not list them again.
+    pub listed_backups: Option<Snapshots>,
 }
 
 impl<'a> PlanInputs<'a> {
@@ -154,6 +156,7 @@ fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInpu
     }
     if let Some(pvc) = &caller.chart_pvc {
         pvc.block_if_full(plan, &observed.members);
+        pvc.show_addresses(plan);
     }
 }
 

@@ -1,13 +1,13 @@
 //! Approval tokens, instructions, blockers and warnings for stacks that a Helm release manages.
 
 use jiff::{SignedDuration, Timestamp};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
     desired::Desired,
     plan::{
         Action, Approval, Blocked, Code, Command, Digest, Draft, Intent, Plan, Warning, WarningCode,
-        failed_start::read_record, missing_keys, needed, rollback, served,
+        failed_start::read_record, missing_keys, needed, rollback, served, vanished,
     },
     stack::{
         Stack,
@@ -16,7 +16,7 @@ use crate::{
     },
     value::{
         canonical::sha256,
-        object::Named,
+        object::{Kind, Named, Object, ObjectKey},
         shell::{quoted, sanitize_untrusted},
     },
     world::observed::{Intended, Live, Observed, template_record::HelmRevision},
@@ -76,7 +76,8 @@ pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?.stack)
 }
 
-/// Returns the data loss, deletion and downtime allowances that a plan needs, or `None` if it needs none of them.
+/// Returns the allowances that a plan needs and that a token can grant, or `None` if it needs none of them. The only
+/// rollback among them is an empty cluster in place of a lost one.
 ///
 /// The `once` field holds the token that grants these allowances. The token is derived from the stack and from the UIDs
 /// of everything that the plan deletes or stops. It therefore cannot approve a different change, or the same change
@@ -85,10 +86,12 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
     let needs = needed(plan);
     let data_loss = needs.data_loss_pvcs();
     let downtime = !needs.downtime.is_empty();
+    let empty_cluster = plan.replaces_lost_cluster();
     let kinds = [
         ("data-loss-", !data_loss.is_empty()),
         ("delete-", !needs.delete.is_empty()),
         ("downtime-", downtime),
+        ("empty-", empty_cluster),
     ];
     let kinds: String = kinds.into_iter().filter(|(_, is_needed)| *is_needed).map(|(kind, _)| kind).collect();
     let claims = live.claims.found().into_iter().flatten().filter(|claim| data_loss.contains(&claim.name));
@@ -97,9 +100,24 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
     let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
     uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
     uids.sort_unstable();
-    let once = format!("{kinds}{}", &sha256(&json!([stack, plan.needs(), uids]))[..12]);
+    let mut bound_to = vec![json!(stack), json!(plan.needs()), json!(uids)];
+    if empty_cluster {
+        bound_to.push(identify_loss(stack, live));
+    }
+    let once = format!("{kinds}{}", &sha256(&json!(bound_to))[..12]);
     let delete = needs.delete.iter().map(ToString::to_string).collect();
-    (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once })
+    (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once, empty_cluster })
+}
+
+/// Identifies one loss of a cluster by the namespace's UID and the newest backup. A later loss differs in at least one
+/// of them, unless no backup was made in between.
+fn identify_loss(stack: &Stack, live: &Live) -> Value {
+    let namespace = live.object(&ObjectKey::cluster_wide(Kind::Namespace, &stack.namespace));
+    let newest = vanished::newest_backup_of_lost_data(live);
+    json!([
+        namespace.and_then(Object::uid),
+        newest.map(|backup| (backup.cluster_id, backup.revision, backup.saved_at))
+    ])
 }
 
 /// Returns the allowances that the token in `tool.allow.once` grants. A token is valid if it matches this plan. It is
@@ -114,11 +132,15 @@ pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live:
 
 /// Describes an upgrade's destructive effects and the `--set` flag that approves them. `values` is the prefix of
 /// the chart's value names.
-pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values: &str) -> String {
+pub fn how_to_allow(
+    Allow { data_loss, delete, downtime, once, empty_cluster }: &Allow,
+    values: &str,
+) -> String {
     let costs = [
         (!data_loss.is_empty()).then(|| format!("deletes or risks the data of {}", data_loss.join(", "))),
         (!delete.is_empty()).then(|| format!("deletes {}", delete.join(", "))),
         downtime.then(|| "makes the cluster unavailable".to_owned()),
+        empty_cluster.then(|| "gives clients an empty cluster".to_owned()),
     ];
     let costs = Vec::from_iter(costs.into_iter().flatten()).join(", and ");
     format!(
@@ -136,7 +158,14 @@ pub(super) fn missing_allowance_warning(
 ) -> Option<Warning> {
     let allow = required_helm_allowances(stack, plan, live)?;
     let values = Release::of(text)?.settings?.values;
-    Some(WarningCode::HelmNeedsAllowance.warning(how_to_allow(&allow, &values)))
+    let mut message = how_to_allow(&allow, &values);
+    if allow.empty_cluster {
+        message.push_str(
+            ". To restore a backup instead, install the release without that value. Its Job then changes \
+             nothing, and records the values that the restore command needs",
+        );
+    }
+    Some(WarningCode::HelmNeedsAllowance.warning(message))
 }
 
 /// The sentence that is printed before the flag from `helm_approval_flag`.

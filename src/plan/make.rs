@@ -25,6 +25,7 @@ use super::{
         misdirected::Misdirected,
         move_in, restore, served,
         snapshot::{self, Snapshot},
+        vanished,
     },
     ending::end_of_stack,
     members::mixups,
@@ -97,6 +98,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     earlier_snapshot::require_confirmation(plan, desired, &observed.live, intent);
     backup_volume::check(plan, desired, &observed.live, intent);
     served::check(plan, desired, observed, intent);
+    vanished::check(plan, desired, &observed.live);
     giving_up::add_warnings(plan, desired, observed, intent);
     if let Some(deletion) = plan.backup_deletion() {
         plan.warnings.push(deletion.warning);

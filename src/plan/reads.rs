@@ -7,7 +7,9 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Check, Draft, Ending, Intent, Restore, applications, check, deletes,
+    Check, Draft, Ending, Intent, Restore, applications, check,
+    data::vanished,
+    deletes,
     ending::has_foreign_pods,
     model::facts::is_scaled_to_zero,
     new_defaults,
@@ -88,6 +90,8 @@ pub(crate) enum Read {
     Evidence,
     /// The stack's snapshots, for when a restore may be needed.
     Snapshots,
+    /// Like `Snapshots`, but waits for the store, and starts a pod if this machine cannot read it.
+    SnapshotsThoroughly,
     /// The source cluster of a migration.
     Source,
     /// The users and roles in the snapshot that is to be restored.
@@ -237,6 +241,7 @@ pub(crate) fn missing_reads(
         (ReleaseBeforeAdoption, intent.end == Some(Ending::Release) && has_foreign_pods(&observed.live)),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
         (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.name == Check::SNAPSHOT)),
+        (SnapshotsThoroughly, vanished::needs_thorough_search(plan, &observed.live)),
         (BackupVolume, may_rely_on_pvc || check::backup_volume::applies_to(plan, desired, intent)),
     ]);
     let has_applications = !desired.application_namespaces().is_empty();

@@ -367,7 +367,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         next,
         remedy,
         last_resort,
-        snapshot: plan::snapshot_of_vanished(desired, live),
+        snapshot: plan::vanished::snapshot(desired, live),
         against: plan.against.clone(),
         unread,
     };

@@ -74,6 +74,10 @@ pub struct Allow {
     pub delete: Vec<String>,
     pub downtime: bool,
     pub once: String,
+    /// Whether an empty cluster may replace a lost one. Only a token grants this, and only for the current plan, so it
+    /// is neither read from the values nor stored.
+    #[serde(skip)]
+    pub empty_cluster: bool,
 }
 
 /// Whether the stack is already running when a release is applied.

@@ -69,6 +69,11 @@ impl Step {
         self.actions.iter().any(|action| action.effect() == Effect::StopsAll)
     }
 
+    /// Returns true if the step allows the first member to bootstrap a cluster.
+    pub(crate) fn begins_bootstrap(&self) -> bool {
+        self.actions.contains(&Action::BeginFounding)
+    }
+
     /// Returns true if the step is part of adding, removing or replacing a member.
     pub(crate) fn changes_membership(&self) -> bool {
         self.actions.iter().any(|action| action.effect() == Effect::ChangesMembership)

@@ -72,6 +72,8 @@ pub struct Ailments {
     pub known: Vec<KnownSnapshot>,
     /// The cluster whose data a run has recorded as chosen.
     pub chosen: Option<Id>,
+    /// The names of the snapshots whose data a `destroy` has deleted.
+    pub destroyed: BTreeSet<String>,
 }
 
 impl State {

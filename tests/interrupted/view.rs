@@ -14,7 +14,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         Claim, EtcdReading, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
-        Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
+        Proposal, Revision, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
 
@@ -123,11 +123,7 @@ impl Simulator {
             rights: vec![right],
             lease: Lookup::Absent,
             has_snapshot: self.has_snapshot(),
-            snapshots: Snapshots {
-                found: state.advised_snapshots(),
-                places: vec!["/snapshots".into()],
-                ..Snapshots::default()
-            },
+            snapshots: state.listed_snapshots(),
             former: state
                 .former
                 .clone()

@@ -490,6 +490,10 @@ impl World for Simulator {
         self.call("record the choice", |state| state.give_up_other_snapshots(via)).await
     }
 
+    async fn mark_destroyed(&self) -> Result<(), Failure> {
+        self.call("mark the backups as destroyed", |state| state.mark_snapshots_destroyed()).await
+    }
+
     /// No simulated member has run etcd 3.4.
     async fn marked_removed(&self, via: usize, _: &[Id]) -> Result<Vec<Id>, Failure> {
         self.read().served_by(via).map(|_| Vec::new())

@@ -2,7 +2,7 @@
 //! editing Helm releases, and recording next to the backups which data the user chose. Also tests some of
 //! these writes, and that the simulator implements every write the executor can make.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, path::Path};
 
 use etcdctl_stack::{
     desired::{STACK_LABEL, missing_protection},
@@ -12,7 +12,7 @@ use etcdctl_stack::{
         binding::{Binding, Binds, Bound},
         object::{Kind, ObjectKey},
     },
-    world::observed::{Former, HelmRelease, KnownSnapshot, PartOfRelease},
+    world::observed::{Former, HelmRelease, KnownSnapshot, PartOfRelease, Snapshots},
 };
 use serde_json::{Value, json};
 
@@ -90,11 +90,27 @@ impl State {
         Ok(())
     }
 
+    /// The snapshots as a plan finds them.
+    pub fn listed_snapshots(&self) -> Snapshots {
+        let found = self.advised_snapshots();
+        let mut listed = Snapshots { found, places: vec!["/snapshots".into()], ..Snapshots::default() };
+        listed.ancestry.destroyed.clone_from(&self.ailments.destroyed);
+        listed
+    }
+
     /// Once the chosen cluster has a snapshot of its own, those from before it are no longer advised.
     pub fn advised_snapshots(&self) -> Vec<KnownSnapshot> {
         let known = &self.ailments.known;
         let first = known.iter().position(|one| Some(one.cluster_id) == self.ailments.chosen);
         known[first.unwrap_or(0)..].to_vec()
+    }
+
+    pub fn mark_snapshots_destroyed(&mut self) -> Result<(), Failure> {
+        assert!(self.claims.is_empty() && self.pods.is_empty(), "the data still exists");
+        let names =
+            self.ailments.known.iter().filter_map(|known| Path::new(&known.path).file_stem()?.to_str());
+        self.ailments.destroyed = names.map(str::to_owned).collect();
+        Ok(())
     }
 
     pub fn give_up_other_snapshots(&mut self, via: usize) -> Result<(), Failure> {

@@ -15,3 +15,4 @@ mod retention;
 mod served;
 pub mod staging;
 pub mod too_early;
+mod vanished;

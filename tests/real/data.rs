@@ -15,4 +15,5 @@ pub mod stores;
 pub mod transfers;
 pub mod undoing;
 pub mod unseen;
+pub mod vanished;
 pub mod way_back;

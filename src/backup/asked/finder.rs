@@ -14,6 +14,7 @@ use crate::{
         bucket::Described,
         log::{
             build,
+            catalog::Catalog,
             recipe::{self, On, PointNote},
         },
         snapshot::{self, foreign},
@@ -26,9 +27,13 @@ use crate::{
         key::Key,
         point::Point,
         route::{FolderFrom, Route, Saver},
+        shell::quoted,
         snapshot_name::is_compressed,
     },
-    world::{observed::KnownSnapshot, rules::way_back::Judge},
+    world::{
+        observed::{KnownSnapshot, Snapshots},
+        rules::way_back::{Judge, OwnClusters},
+    },
 };
 
 const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm, which was raised on purpose to block \
@@ -49,6 +54,10 @@ pub struct Finder<'a> {
     /// The time at which an unfinished restore started saving snapshots of the members. Those snapshots can lag behind
     /// the change log.
     pub rescued: Option<Timestamp>,
+    /// The stack's clusters, whose snapshots are the only ones that `latest` chooses. `None` if it has no cluster.
+    pub own: Option<OwnClusters>,
+    /// The backups in the bucket, if `latest` has listed them.
+    pub listed: Option<Snapshots>,
     /// Collects notes for the user who reviews the plan.
     pub notes: Vec<Warning>,
     /// The compressed local snapshot that was located, if the location is an unpacked copy of it.
@@ -66,6 +75,11 @@ pub enum Error {
     File { path: PathBuf, error: io::Error },
     #[error("{0}")]
     NoLatest(String),
+    /// Each of `others` is a path and its description. `is_full_restore` says whether all data was to be replaced.
+    #[error(
+        "the proven snapshots in `{place}` are not of this stack's cluster, but of another with the same name"
+    )]
+    OtherCluster { place: String, others: Vec<(String, String)>, is_full_restore: bool },
     #[error("{0}")]
     Encrypted(String),
     #[error("a local snapshot has no timestamps or change log, so only a revision can follow `@`")]
@@ -81,6 +95,9 @@ impl Error {
     pub fn help(&self) -> Option<String> {
         let help = match self {
             Error::Store(error) => return error.help(),
+            Error::OtherCluster { others, is_full_restore, .. } => {
+                return Some(help_for_other_cluster(others, *is_full_restore));
+            }
             Error::Snapshot(_) | Error::File { .. } => {
                 "`etcdctl-stack backups FILE` lists the stack's snapshots"
             }
@@ -98,6 +115,17 @@ impl Error {
     }
 }
 
+fn help_for_other_cluster(others: &[(String, String)], is_full_restore: bool) -> String {
+    let (purpose, before, after) = if is_full_restore {
+        let purpose = "to discard this cluster's writes and restore another cluster's data, run";
+        (purpose, "etcdctl-stack apply FILE --restore ", " --allow-downtime --allow-rollback")
+    } else {
+        ("to use another cluster's data, replace `latest` with", "", "")
+    };
+    let each = others.iter().map(|(path, what)| format!("`{before}{}{after}` for {what}", quoted(path)));
+    format!("{purpose} {}", each.collect::<Vec<_>>().join(". Or "))
+}
+
 impl<'a> Finder<'a> {
     /// Resolves `asked` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
     /// runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a directory.
@@ -111,7 +139,12 @@ impl<'a> Finder<'a> {
             {
                 return Ok(Restore::Revision(*revision));
             }
-            Asked::Data(data) => self.locate(data).await?,
+            Asked::Data(data) => self.locate(data).await.map_err(|mut error| {
+                if let Error::OtherCluster { is_full_restore, .. } = &mut error {
+                    *is_full_restore = prefix.is_none() && matches!(data, Data::Snapshot(_));
+                }
+                error
+            })?,
         };
         // Ignore the choice of directory for a restore point. Building it locally would change the digest that the user
         // approved.
@@ -161,7 +194,8 @@ impl<'a> Finder<'a> {
     /// which can lag behind the change log. They then look like snapshots of a rolled-back volume.
     async fn resolve_end_for_unfinished_restore(&self) -> Option<Data> {
         let rescued = self.rescued?;
-        let catalog = Store::in_bucket(self.stack)?.catalog().await.ok()?;
+        let catalog =
+            Store::in_bucket(self.stack)?.catalog_for_restore(Catalog::restore_candidates).await.ok()?;
         let judge = Judge::with_journal_facts(&catalog.known, None, Some(rescued));
         let chosen = judge.chosen()?;
         if catalog.end().is_err() { chosen.path.parse().ok() } else { None }
@@ -220,16 +254,27 @@ impl<'a> Finder<'a> {
         Ok(Location::Local(plain))
     }
 
-    /// Locates the newest proven snapshot.
+    /// Locates the newest proven snapshot of the stack's own clusters.
     async fn locate_latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
         // If the stack has a bucket, search only there. The local directory is just the download target.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
-        let catalog = store.catalog().await?;
-        let not_found = || {
-            let none = format!("there is no proven snapshot of this stack in `{}`", store.place());
-            Error::NoLatest([vec![none], catalog.describe_skipped_backups(None)].concat().join("; "))
+        let own_part = |all: &Catalog| self.own.as_ref().map(|own| all.restricted_to(own));
+        let needed = |all: &Catalog| {
+            [Some(all), own_part(all).as_ref()]
+                .into_iter()
+                .flatten()
+                .flat_map(Catalog::restore_candidates)
+                .collect()
         };
-        let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
+        let all = store.catalog_for_restore(needed).await?;
+        let own = own_part(&all);
+        let catalog = own.as_ref().unwrap_or(&all);
+        let Some(latest) = catalog.resolve_latest().map_err(store::Error::Log)? else {
+            return Err(no_latest_error(&all, store.place()));
+        };
+        if matches!(store.place(), Location::Bucket(_)) {
+            self.listed = Some(store.describe_search(all.known.clone()));
+        }
         for skipped in catalog.describe_skipped_backups(Some(&latest)) {
             self.notes.push(WarningCode::BackupSkipped.warning(skipped));
         }
@@ -273,6 +318,16 @@ impl<'a> Finder<'a> {
         }
         Ok(Location::Local(built))
     }
+}
+
+/// Says that the stack has no proven snapshot, and offers those of other clusters.
+fn no_latest_error(all: &Catalog, place: &Location) -> Error {
+    let others = all.describe_latest_candidates();
+    if others.is_empty() {
+        let none = format!("there is no proven snapshot of this stack in `{place}`");
+        return Error::NoLatest([vec![none], all.describe_skipped_backups(None)].concat().join("; "));
+    }
+    Error::OtherCluster { place: place.to_string(), others, is_full_restore: false }
 }
 
 /// Verifies the file's checksum, so that a restore never starts from a corrupt snapshot.

@@ -3,7 +3,15 @@
 use super::{Error, has_credentials};
 use crate::{stack::Cloud, value::recipient::VARIABLE};
 
+/// The error codes for a bucket that does not exist. Google's XML API uses the same code as S3.
+const MISSING_BUCKET: [&str; 2] = ["NoSuchBucket", "ContainerNotFound"];
+
 impl Error {
+    /// Whether the server said that the bucket does not exist.
+    pub(crate) fn is_missing_bucket(&self) -> bool {
+        matches!(self, Error::Refused { reason, .. } if MISSING_BUCKET.iter().any(|code| reason.contains(code)))
+    }
+
     /// Returns advice for the user, or `None` if the cause is not recognised.
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
         match self {
@@ -32,7 +40,7 @@ enum Login {
 /// this machine or a pod has sent the request.
 pub(crate) fn help_for_wrong_setting(reason: &str) -> Option<&'static str> {
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
-    if mentions_any(&["NoSuchBucket", "InvalidBucketName", "ContainerNotFound", "InvalidResourceName"]) {
+    if mentions_any(&MISSING_BUCKET) || mentions_any(&["InvalidBucketName", "InvalidResourceName"]) {
         Some("create the bucket, or correct its name in `backup.bucket`")
     } else if mentions_any(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
         Some("set `backup.region` to the region of the bucket")

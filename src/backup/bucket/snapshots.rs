@@ -183,9 +183,15 @@ impl Bucket {
         namespace: &str,
         stack: &str,
     ) -> Result<Listing<Kept>, Error> {
-        let Listing { snapshots, skipped } = self.list_without_proofs(below, namespace, stack).await?;
-        let snapshots = stream::iter(snapshots).map(|entry| self.read_entry(below, entry));
-        Ok(Listing { snapshots: snapshots.buffered(CONCURRENT_PROOF_READS).collect().await, skipped })
+        let mut listing = self.list_without_proofs(below, namespace, stack).await?;
+        let snapshots = self.read_entries(below, std::mem::take(&mut listing.snapshots)).await;
+        Ok(listing.with_snapshots(snapshots))
+    }
+
+    /// Reads the proofs and descriptions of listed snapshots.
+    pub(crate) async fn read_entries(&self, below: &Address, entries: Vec<Entry>) -> Vec<Kept> {
+        let snapshots = stream::iter(entries).map(|entry| self.read_entry(below, entry));
+        snapshots.buffered(CONCURRENT_PROOF_READS).collect().await
     }
 
     /// Like [`Self::list_snapshots`], but reads no object.

@@ -1,12 +1,16 @@
 //! Resolves restore points against a listing of a stack's snapshots and timelines. Does no I/O.
 
-use std::{cmp::Reverse, path::Path};
+use std::{
+    cmp::Reverse,
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 use jiff::Timestamp;
 
 use super::{Error, notes::Note, timeline::Timeline};
 use crate::{
-    backup::snapshot::Kept,
+    backup::snapshot::{Kept, listing::Listing},
     value::{
         member::Id,
         point::{Point, format_utc_seconds, split_url_and_revision},
@@ -17,7 +21,7 @@ use crate::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
             ancestry::{Choice, KnownTimeline, Moment},
         },
-        rules::way_back::{Judge, Lineage, snapshot_base_name},
+        rules::way_back::{Judge, Lineage, OwnClusters, snapshot_base_name},
     },
 };
 
@@ -35,9 +39,22 @@ pub struct Catalog {
     pub clusters_with_unread_log: Vec<Id>,
 }
 
+/// The proven snapshots that `latest` could mean.
+struct Latest {
+    /// Each has writes that the others lack.
+    heads: Vec<KnownSnapshot>,
+    /// Whether the user has abandoned every proven snapshot.
+    is_given_up: bool,
+}
+
 /// Returns the snapshot's name without its folder or extensions.
 pub fn name(snapshot: &Kept) -> &str {
     snapshot_base_name(snapshot.path.to_str().unwrap_or_default())
+}
+
+/// Whether the snapshot was taken from one of a stack's own clusters.
+pub fn is_own(snapshot: &Kept, own: &OwnClusters) -> bool {
+    snapshot.cluster_id.parse().is_ok_and(|cluster| own.has_saved(cluster, &snapshot.marks))
 }
 
 impl Catalog {
@@ -49,7 +66,12 @@ impl Catalog {
             snapshots.iter().map(|snapshot| (name(snapshot).to_owned(), snapshot.marks.clone()));
         let timeline_marks = timelines.iter().map(|timeline| (timeline.name.to_string(), timeline.marks()));
         let marks = snapshot_marks.chain(timeline_marks).filter(|(_, marks)| !marks.is_empty()).collect();
-        let ancestry = Ancestry { timelines: timelines.iter().map(known_timeline).collect(), choice, marks };
+        let ancestry = Ancestry {
+            timelines: timelines.iter().map(known_timeline).collect(),
+            choice,
+            marks,
+            ..Ancestry::default()
+        };
         let found = snapshots.iter().filter_map(known_snapshot).collect();
         let known = Snapshots { found, ancestry, ..Snapshots::default() };
         for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
@@ -70,6 +92,26 @@ impl Catalog {
             clusters_with_unread_log: Vec::new(),
         };
         catalog.add_timeline_ends();
+        catalog
+    }
+
+    /// Like [`Catalog::new`], but also keeps what else the listing shows about the snapshots.
+    pub fn from_listing(listing: Listing<Kept>, timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
+        let Listing { snapshots, skipped, destroy_marks } = listing;
+        let mut catalog = Catalog { skipped, ..Catalog::new(snapshots, timelines, choice) };
+        let is_destroyed = |time, uid: Option<&str>| destroy_marks.iter().any(|mark| mark.covers(time, uid));
+        let ancestry = &mut catalog.known.ancestry;
+        for snapshot in &catalog.snapshots {
+            if is_destroyed(snapshot.saved_at, snapshot.kubernetes_cluster.as_deref()) {
+                ancestry.destroyed.insert(name(snapshot).to_owned());
+            }
+            if let Some(uid) = &snapshot.kubernetes_cluster {
+                ancestry.kubernetes_clusters.insert(snapshot.path.display().to_string(), uid.clone());
+            }
+        }
+        // A streamer can store its last segment after the `destroy`, so a timeline is judged by its start.
+        let timelines = catalog.timelines.iter().filter(|timeline| is_destroyed(timeline.name.began, None));
+        ancestry.destroyed.extend(timelines.map(|timeline| timeline.name.to_string()));
         catalog
     }
 
@@ -130,28 +172,9 @@ impl Catalog {
     /// all verified snapshots were abandoned, or if a newer snapshot is unreadable.
     pub fn resolve_latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let judge = Judge::of(&self.known);
-        let all = &self.snapshots;
-        let is_proven = |snapshot: &KnownSnapshot| {
-            all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *snapshot.path)
-        };
-        let mut heads = judge.heads(|index, snapshot| !judge.abandoned[index] && is_proven(snapshot));
-        let is_given_up = heads.is_empty();
-        if is_given_up {
-            heads = judge.heads(|_, snapshot| is_proven(snapshot));
-        }
-        // If the history has branched, the newest snapshot's branch can be unknown. That snapshot is then missing from
-        // `heads`, but must still be offered to the user.
-        let newest =
-            self.known.found.iter().find(|snapshot| {
-                is_proven(snapshot) && (is_given_up || !judge.is_backup_abandoned(snapshot))
-            });
-        if let Some(snapshot) = newest
-            && snapshot.revision > EMPTY_REVISION
-            && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
-        {
-            heads.push(snapshot.clone());
-        }
-        let unreadable = all
+        let Latest { mut heads, is_given_up } = self.latest_candidates(&judge);
+        let unreadable = self
+            .snapshots
             .iter()
             .take_while(|snapshot| snapshot.proven_at.is_none())
             .find_map(|snapshot| snapshot.unreadable.as_deref());
@@ -179,6 +202,61 @@ impl Catalog {
             what: format!("cannot tell which proven snapshot is the latest: {why}"),
             choices: heads.iter().map(|head| (head.path.clone(), describe(head))).collect(),
         })
+    }
+
+    fn latest_candidates(&self, judge: &Judge<'_>) -> Latest {
+        let proven = self.snapshots.iter().filter(|kept| kept.proven_at.is_some());
+        let proven: BTreeSet<&str> = proven.filter_map(|kept| kept.path.to_str()).collect();
+        let is_proven = |snapshot: &KnownSnapshot| proven.contains(snapshot.path.as_str());
+        let mut heads = judge.heads(|index, snapshot| !judge.abandoned[index] && is_proven(snapshot));
+        let is_given_up = heads.is_empty();
+        if is_given_up {
+            heads = judge.heads(|_, snapshot| is_proven(snapshot));
+        }
+        // If the history has branched, the newest snapshot's branch can be unknown. That snapshot is then missing from
+        // `heads`, but must still be offered to the user.
+        let newest =
+            self.known.found.iter().find(|snapshot| {
+                is_proven(snapshot) && (is_given_up || !judge.is_backup_abandoned(snapshot))
+            });
+        if let Some(snapshot) = newest
+            && snapshot.revision > EMPTY_REVISION
+            && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
+        {
+            heads.push(snapshot.clone());
+        }
+        Latest { heads, is_given_up }
+    }
+
+    /// Returns the path and a description of each snapshot that `latest` could mean.
+    pub fn describe_latest_candidates(&self) -> Vec<(String, String)> {
+        let heads = self.latest_candidates(&Judge::of(&self.known)).heads;
+        heads.iter().map(|head| (head.path.clone(), format!("cluster {}: {head}", head.cluster_id))).collect()
+    }
+
+    /// Returns the snapshots that `latest`, `@end` and the advice on restoring depend on.
+    pub fn restore_candidates(&self) -> Vec<PathBuf> {
+        let judge = Judge::of(&self.known);
+        let latest = self.latest_candidates(&judge).heads;
+        let snapshots = latest.iter().chain(&judge.choices).map(|backup| {
+            PathBuf::from(split_url_and_revision(&backup.path).map_or(&*backup.path, |(base, _)| base))
+        });
+        let bases = self.timelines.iter().flat_map(|timeline| {
+            let for_end =
+                [Point::End, Point::Revision(timeline.end().0)].map(|end| self.base_for(timeline, end));
+            for_end.into_iter().chain([timeline.bases.first()]).flatten()
+        });
+        snapshots.chain(bases.map(|base| base.path.clone())).collect()
+    }
+
+    /// Returns the catalog without the snapshots and the choices of other clusters.
+    pub fn restricted_to(&self, own: &OwnClusters) -> Catalog {
+        let choice = self.known.ancestry.choice.clone().filter(|choice| own.includes(choice.cluster_id));
+        let restored = choice.as_ref().and_then(|choice| choice.source.as_deref()).map(snapshot_base_name);
+        let counts =
+            |kept: &&Kept| is_own(kept, own) || [restored, own.restored()].contains(&Some(name(kept)));
+        let snapshots = self.snapshots.iter().filter(counts).cloned().collect();
+        Catalog { skipped: self.skipped.clone(), ..self.rebuilt(snapshots, choice) }
     }
 
     /// Describes the files that `latest` has passed over because they cannot be used.
@@ -215,11 +293,15 @@ impl Catalog {
     /// Returns the catalog as it would be after deleting the snapshots with these names.
     pub fn without(&self, deleted: &[&str]) -> Catalog {
         let snapshots = self.snapshots.iter().filter(|snapshot| !deleted.contains(&name(snapshot))).cloned();
+        self.rebuilt(snapshots.collect(), self.known.ancestry.choice.clone())
+    }
+
+    fn rebuilt(&self, snapshots: Vec<Kept>, choice: Option<Choice>) -> Catalog {
         let timelines =
             self.timelines.iter().map(|timeline| Timeline { bases: Vec::new(), ..timeline.clone() });
         Catalog {
             clusters_with_unread_log: self.clusters_with_unread_log.clone(),
-            ..Catalog::new(snapshots.collect(), timelines.collect(), self.known.ancestry.choice.clone())
+            ..Catalog::new(snapshots, timelines.collect(), choice)
         }
     }
 

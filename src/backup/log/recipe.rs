@@ -8,6 +8,8 @@ use tokio::sync::mpsc;
 
 use super::{
     Error, Log, build,
+    catalog::Catalog,
+    lazy::LazyCatalog,
     names::TimelineName,
     segment::Segment,
     timeline::{self, Listed, Timeline},
@@ -67,7 +69,8 @@ pub enum On<'a> {
 impl Log<'_> {
     /// Resolves `point` to a base snapshot and a revision.
     pub async fn find(&self, on: On<'_>, point: Point, now: Timestamp) -> Result<Found, Error> {
-        let catalog = self.catalog().await?;
+        let mut lazy = LazyCatalog::list(self).await?;
+        let catalog = lazy.read(Catalog::restore_candidates).await;
         let address =
             |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
         let describe_end =
@@ -114,9 +117,15 @@ impl Log<'_> {
         }));
         let base = match on {
             On::Snapshot(base) => base.clone(),
-            _ => address(
-                catalog.base_for(timeline, Point::Revision(revision)).ok_or(snapshot::Error::Unreadable)?,
-            )?,
+            _ => {
+                let base_in = |catalog: &Catalog| {
+                    let timeline = catalog.timelines.iter().find(|other| other.name == timeline.name)?;
+                    catalog.base_for(timeline, Point::Revision(revision)).cloned()
+                };
+                let catalog =
+                    lazy.read(|catalog| Vec::from_iter(base_in(catalog).map(|base| base.path))).await;
+                address(&base_in(&catalog).ok_or(snapshot::Error::Unreadable)?)?
+            }
         };
         Ok(Found { base, revision, notes })
     }

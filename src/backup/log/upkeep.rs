@@ -109,7 +109,8 @@ impl Log<'_> {
         let snapshots =
             self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?.snapshots;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
-        let catalog = self.catalog_from_snapshots(snapshots).await?;
+        let (timelines, choice) = self.list_timelines_and_choice().await?;
+        let catalog = Catalog::new(snapshots, timelines, choice);
         let mut deleted = 0;
         // `Same` notes are derived from segments, so upload the notes before deleting any segments.
         for Timeline { name, notes, .. } in &catalog.timelines {

@@ -25,13 +25,20 @@ use crate::{
 ///
 /// If the folder exists and cannot be read.
 pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
-    let Listing { snapshots, skipped } = find_snapshots(namespace, stack, &files_in(folder)?);
-    Ok(Listing { snapshots: snapshots.into_iter().map(|entry| read_entry(folder, entry)).collect(), skipped })
+    let mut listing = find_snapshots(namespace, stack, &files_in(folder)?);
+    let snapshots = listing.snapshots.drain(..).map(|entry| read_entry(folder, entry)).collect();
+    Ok(listing.with_snapshots(snapshots))
 }
 
 /// Deletes a snapshot, and the files that belong to it.
 pub(crate) fn delete(file: &Path) -> io::Result<()> {
-    for path in files_to_delete(&file.to_string_lossy(), &read_marks(file)?) {
+    let path = file.to_string_lossy();
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let files = files_beside(file)?;
+    let kubernetes_cluster = marks::find_kubernetes_cluster(&name, &files);
+    let mut paths = files_to_delete(&path, &marks::find(&name, &files));
+    paths.extend(kubernetes_cluster.map(|uid| marks::kubernetes_file_name(&path, &uid)));
+    for path in paths {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
@@ -42,8 +49,11 @@ pub(crate) fn delete(file: &Path) -> io::Result<()> {
 
 /// Reads the marks of a snapshot.
 pub(crate) fn read_marks(file: &Path) -> io::Result<Vec<InstallMark>> {
-    let files = files_in(parent_folder(&std::path::absolute(file)?))?;
-    Ok(marks::find(&file.file_name().unwrap_or_default().to_string_lossy(), &files))
+    Ok(marks::find(&file.file_name().unwrap_or_default().to_string_lossy(), &files_beside(file)?))
+}
+
+fn files_beside(file: &Path) -> io::Result<BTreeMap<String, u64>> {
+    files_in(parent_folder(&std::path::absolute(file)?))
 }
 
 /// Returns the name and size of each file in a directory. A directory that does not exist has no files.
@@ -124,7 +134,7 @@ mod tests {
             file(other);
         }
         let listed = || {
-            let Listing { snapshots, skipped } = list_orders(home.path());
+            let Listing { snapshots, skipped, .. } = list_orders(home.path());
             assert_eq!(skipped, [""; 0]);
             let summary = |kept: Kept| (kept.path, kept.revision, kept.proven_at.is_some());
             snapshots.into_iter().map(summary).collect::<Vec<_>>()
@@ -163,7 +173,7 @@ mod tests {
         ] {
             let home = tempfile::tempdir().unwrap();
             fs::write(home.path().join(format!("{NAME}{ending}")), "half").unwrap();
-            let Listing { snapshots, mut skipped } = list_orders(home.path());
+            let Listing { snapshots, mut skipped, .. } = list_orders(home.path());
             skipped.extend(snapshots.into_iter().filter_map(|kept| kept.unusable));
             assert!(skipped.len() == 1 && skipped[0].contains(words), "{ending}: {skipped:?}");
         }

@@ -46,6 +46,9 @@ pub struct Kept {
     /// Which install saved the snapshot. Empty if an earlier release saved it.
     #[serde(skip)]
     pub marks: Vec<InstallMark>,
+    /// The UID of the Kubernetes cluster that a local snapshot came from, if that was recorded.
+    #[serde(skip)]
+    pub kubernetes_cluster: Option<String>,
 }
 
 impl Kept {

@@ -8,13 +8,19 @@
 //! NAME[.db].proof.json    its proof; with `.db` if the snapshot was compressed when it was proven
 //! NAME[.db].about.json    its description, if it is encrypted; with `.db` if it is compressed
 //! NAME.install.v1.ID      the mark of the install that saved it
+//! NAME.kubernetes.v1.UID  the Kubernetes cluster that it came from, if it is in a local directory
 //! ```
 
-use std::{cmp::Reverse, collections::BTreeMap, path::Path};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 use super::{
     Kept, PROOF, Proof, TRAILER,
     described::{Described, MAX_DESCRIPTION_BYTES, Undescribed},
+    destroyed::DestroyMark,
     kept::file_name_prefix,
     marks, named, require_trailer,
 };
@@ -31,12 +37,21 @@ use crate::value::{
 pub(crate) const DESCRIPTION: &str = "about.json";
 
 /// The snapshots of a stack in one location.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Listing<T> {
     /// Newest first.
     pub snapshots: Vec<T>,
     /// A message for each file that looks like a backup of the stack, but is not listed.
     pub skipped: Vec<String>,
+    /// The records of each `destroy` that deleted the stack's data.
+    pub destroy_marks: Vec<DestroyMark>,
+}
+
+impl<T> Listing<T> {
+    /// Returns this listing with other snapshots.
+    pub(crate) fn with_snapshots<U>(&self, snapshots: Vec<U>) -> Listing<U> {
+        Listing { snapshots, skipped: self.skipped.clone(), destroy_marks: self.destroy_marks.clone() }
+    }
 }
 
 /// A snapshot of which only the names of its files are known.
@@ -66,15 +81,20 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
         Some(Entry {
             name: name.clone(),
             proof,
-            kept: Kept { bytes: *bytes, marks: marks::find(name, files), ..kept },
+            kept: Kept {
+                bytes: *bytes,
+                marks: marks::find(name, files),
+                kubernetes_cluster: marks::find_kubernetes_cluster(name, files),
+                ..kept
+            },
         })
     };
     let mut snapshots: Vec<Entry> = files.iter().filter_map(entry).collect();
     // If a snapshot was unpacked in place, the shortest name is the easiest to restore. `latest` picks the last one.
     snapshots.sort_by_key(|entry| Reverse((entry.kept.saved_at, entry.kept.revision, entry.name.len())));
     let prefix = file_name_prefix(namespace, stack);
-    let is_listed =
-        |name: &str| snapshots.iter().any(|entry| name.starts_with(&format!("{}.", stem(&entry.name))));
+    let stems: BTreeSet<&str> = snapshots.iter().map(|entry| stem(&entry.name)).collect();
+    let is_listed = |name: &str| name.match_indices('.').any(|(dot, _)| stems.contains(&name[..dot]));
     let unlisted = files.keys().filter(|name| looks_like_snapshot(name, &prefix) && !is_listed(name));
     let skipped = unlisted.map(|name| {
         format!(
@@ -83,7 +103,11 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
             backquoted(name)
         )
     });
-    Listing { skipped: skipped.collect(), snapshots }
+    Listing {
+        skipped: skipped.collect(),
+        snapshots,
+        destroy_marks: DestroyMark::find(namespace, stack, files),
+    }
 }
 
 /// Whether a name starts like a snapshot's name, up to the date, and has `.db` in it. Temporary files of an upload
@@ -91,7 +115,7 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
 fn looks_like_snapshot(name: &str, prefix: &str) -> bool {
     let time = name.strip_prefix(prefix).and_then(|rest| rest.splitn(3, '-').nth(2));
     let has_date = time.and_then(|time| time.split_once('T')).is_some_and(|(date, _)| date.len() == 8);
-    let is_metadata = name.ends_with(".json") || name.contains(".install.");
+    let is_metadata = name.ends_with(".json") || name.contains(".install.") || name.contains(".kubernetes.");
     has_date && name.contains(".db") && !is_metadata && !name.contains('#')
 }
 
@@ -130,6 +154,11 @@ impl Entry {
         } else {
             Some(Identifier::LastBytes(if is_compressed { MAX_DESCRIPTION_BYTES } else { TRAILER }))
         }
+    }
+
+    /// Returns the snapshot as if its proof, if it has one, had been read and were valid.
+    pub fn presumed(&self) -> Kept {
+        Kept { proven_at: self.proof.as_ref().map(|_| self.kept.saved_at), ..self.kept.clone() }
     }
 
     /// Returns the snapshot with its proof and its uncompressed size. A missing file is passed as no bytes.

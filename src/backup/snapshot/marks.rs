@@ -1,7 +1,10 @@
-//! The files that say which install saved a snapshot.
+//! The files that say which install saved a snapshot, and in which Kubernetes cluster.
 //!
 //! The snapshot `NAME.db` is marked by the file `NAME.install.v1.ID`. The mark is in the file's name, so one listing
 //! shows the marks of all snapshots. Earlier releases ignore these files.
+//!
+//! A local snapshot also gets the file `NAME.kubernetes.v1.UID`, because the stacks of a fleet share their names and
+//! the snapshot directory. That file is not uploaded: a bucket is how data reaches a new Kubernetes cluster.
 
 use std::{collections::BTreeMap, fs, path::Path};
 
@@ -27,15 +30,37 @@ pub(crate) fn for_new_snapshot(snapshot: &str, install: &Install) -> Option<Inst
 
 /// Finds a snapshot's marks among the files of its location.
 pub(super) fn find(snapshot: &str, files: &BTreeMap<String, u64>) -> Vec<InstallMark> {
-    let prefix = format!("{}.", stem(snapshot));
-    let extensions = files.range(prefix.clone()..).map_while(|(name, _)| name.strip_prefix(&prefix));
-    extensions.filter_map(InstallMark::parse).collect()
+    names_after(format!("{}.", stem(snapshot)), files).filter_map(InstallMark::parse).collect()
+}
+
+/// Finds the UID of a snapshot's Kubernetes cluster among the files of its location.
+pub(super) fn find_kubernetes_cluster(snapshot: &str, files: &BTreeMap<String, u64>) -> Option<String> {
+    names_after(kubernetes_file_name(snapshot, ""), files).next().map(str::to_owned)
+}
+
+/// Returns the name of the file that records a snapshot's Kubernetes cluster. `snapshot` may include a directory.
+pub(super) fn kubernetes_file_name(snapshot: &str, uid: &str) -> String {
+    format!("{}.kubernetes.v1.{uid}", stem(snapshot))
+}
+
+/// Returns the rest of each file name that starts with `prefix`.
+pub(super) fn names_after(prefix: String, files: &BTreeMap<String, u64>) -> impl Iterator<Item = &str> {
+    files.range(prefix.clone()..).map_while(move |(name, _)| name.strip_prefix(&prefix))
 }
 
 /// Marks a new local snapshot. Does nothing if the install's ID is unknown.
 pub(crate) fn record(file: &Path, install: &Install) -> Result<(), Error> {
     let path = file.to_string_lossy();
     let Some(mark) = for_new_snapshot(&path, install) else { return Ok(()) };
-    fs::write(file_name(&path, &mark), CONTENTS)
-        .map_err(|reason| Error::Folder { folder: parent_folder(file).to_owned(), reason })
+    write(&file_name(&path, &mark))
+}
+
+/// Records the Kubernetes cluster that a new local snapshot came from.
+pub(crate) fn record_kubernetes_cluster(file: &Path, uid: &str) -> Result<(), Error> {
+    write(&kubernetes_file_name(&file.to_string_lossy(), uid))
+}
+
+fn write(path: &str) -> Result<(), Error> {
+    let folder = parent_folder(Path::new(path)).to_owned();
+    fs::write(path, CONTENTS).map_err(|reason| Error::Folder { folder, reason })
 }

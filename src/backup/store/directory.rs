@@ -5,7 +5,7 @@ use std::{io, path::PathBuf};
 use crate::{
     backup::{
         log::{self, catalog::Catalog, names::TimelineName},
-        snapshot::{Place, directory, listing::Listing},
+        snapshot::{Place, directory},
     },
     clients::input,
     value::limit,
@@ -14,14 +14,14 @@ use crate::{
 
 /// Lists the directory's snapshots, and reads which data the user last chose to continue with.
 pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
-    let Listing { snapshots, mut skipped } = directory::list(place)?;
+    let mut listing = directory::list(place)?;
     // Only a copy of a bucket or a PVC has this folder.
     let log_folder = place.folder.join(log::folder_name(place.namespace, place.stack));
     let log_files = directory::files_in(&log_folder)?;
     let timelines = log_files.keys().filter_map(|name| TimelineName::parse(name));
     let clusters_with_unread_log = Vec::from_iter(timelines.map(|timeline| timeline.cluster_id));
     if !clusters_with_unread_log.is_empty() {
-        skipped.push(format!(
+        listing.skipped.push(format!(
             "the change log in `{}` may have newer writes, but it can only be read from a bucket",
             log_folder.display()
         ));
@@ -29,9 +29,8 @@ pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
     let copied_choice = log::newest_choice(log_files.into_keys()).map(|name| log_folder.join(name));
     let choices = [choice_path(place)].into_iter().chain(copied_choice).filter_map(read_choice);
     Ok(Catalog {
-        skipped,
         clusters_with_unread_log,
-        ..Catalog::new(snapshots, Vec::new(), choices.max_by_key(|choice| choice.at))
+        ..Catalog::from_listing(listing, Vec::new(), choices.max_by_key(|choice| choice.at))
     })
 }
 
@@ -42,4 +41,27 @@ pub fn choice_path(Place { folder, namespace, stack }: Place<'_>) -> PathBuf {
 
 fn read_choice(path: PathBuf) -> Option<Choice> {
     serde_json::from_slice(&input::file(path, limit::BUCKET_REPLY).ok()?).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+    use crate::backup::snapshot::destroyed::DestroyMark;
+
+    #[test]
+    fn destroy_mark_in_format_1_covers_earlier_snapshots_except_those_of_another_kubernetes_cluster() {
+        let folder = Path::new("tests/fixtures/marks/destroyed-1");
+        let catalog = catalog(Place { folder, namespace: "shop", stack: "orders" }).unwrap();
+        assert_eq!(
+            Vec::from_iter(&catalog.known.ancestry.destroyed),
+            ["shop_orders-9f1e-5-20270101T030000Z", "shop_orders-9f1e-6-20270102T030000Z"]
+        );
+        assert_eq!((catalog.known.ancestry.kubernetes_clusters.len(), catalog.skipped.len()), (3, 0));
+
+        let kubernetes_cluster = catalog.snapshots[0].kubernetes_cluster.clone();
+        let mark = DestroyMark { at: "2027-01-03T03:00:00Z".parse().unwrap(), kubernetes_cluster };
+        assert!(folder.join(mark.file_name("shop", "orders")).exists());
+    }
 }

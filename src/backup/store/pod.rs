@@ -50,6 +50,8 @@ struct State {
     /// Whether this machine reads the stack's own store directly; `None` until that is decided.
     is_direct: Option<bool>,
     running: Option<RelayPod>,
+    /// Why the pod did not start, if this machine reads the store instead.
+    start_failure: Option<String>,
 }
 
 struct RelayPod {
@@ -81,6 +83,11 @@ pub async fn end() {
 pub(super) async fn has_used_relay() -> bool {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return false };
     allowed.1.lock().await.is_direct == Some(false)
+}
+
+/// Returns why the relay pod did not start, if this command has tried one in vain.
+pub(super) async fn start_failure() -> Option<String> {
+    ALLOWED.try_with(Arc::clone).ok()?.1.lock().await.start_failure.clone()
 }
 
 /// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
@@ -122,6 +129,7 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
         backup.bucket
     )));
     state.is_direct = Some(true);
+    state.start_failure = Some(why);
     Ok(None)
 }
 

@@ -116,7 +116,7 @@ pub struct Allowed {
     /// Allow the cluster to be unavailable while members restart or are stopped
     #[arg(long)]
     pub allow_downtime: bool,
-    /// Allow clients to see older data than they last saw, as after a restore
+    /// Allow clients to see older data, as after a restore, or an empty cluster in place of a lost one
     #[arg(long)]
     pub allow_rollback: bool,
 }

@@ -7,13 +7,17 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::plan;
+use super::{backups::ChartPvc, plan};
 use crate::{
     cli::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
         exit::Exit,
-        files::{applied, destination, folders, plan_file, recording, snapshots, stacks},
+        files::{
+            applied, destination, folders, plan_file, recording,
+            snapshots::{self, Resolved},
+            stacks,
+        },
         process,
         terminal::{commands, consent, events::Events, output::Output, parent::Parent, progress::Progress},
     },
@@ -51,7 +55,9 @@ pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Ou
                 Some("pass the stack files instead of `--namespace`"),
             ));
         }
-        let loaded = applied::require_stack(&arguments.files, namespace, global, output).await?;
+        let loaded =
+            applied::require_stack_for(&arguments.intents, &arguments.files, namespace, global, output)
+                .await?;
         return apply_stack_file(loaded, None, &arguments.into_single_apply(PathBuf::new()), global, output)
             .await;
     }
@@ -124,8 +130,8 @@ async fn plan_and_apply(
     events.print_event(&render::version_json(output.now()));
     let how = &arguments.how;
     let folder = arguments.how.snapshot_dir.as_deref();
-    let (intent, notes) = match &saved {
-        Some(made) => (made.intent.clone(), Vec::new()),
+    let Resolved { intent, warnings, mut listed } = match &saved {
+        Some(made) => Resolved { intent: made.intent.clone(), ..Resolved::default() },
         None => snapshots::resolve_restore(&arguments.intents, &loaded, folder, Some(global), output)
             .await
             .map_err(|error| snapshots::report_backup_not_found(&error, output))?,
@@ -134,12 +140,13 @@ async fn plan_and_apply(
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let stack = &loaded.checked.stack;
     // The loop below calls this each time, because another run may fill the chart's PVC in the meantime.
-    let caller = |destination| Caller {
+    let mut caller = |destination| Caller {
         destination: Some(destination),
         chart_pvc: destination::chart_pvc(Database::Smallest),
         commands: Some(commands::for_stack(&loaded, global)),
         helm_allowances: None,
-        warnings: notes.clone(),
+        warnings: warnings.clone(),
+        listed_backups: listed.take(),
     };
     let started = Instant::now();
     let mut upload_error = None;
@@ -192,6 +199,11 @@ async fn plan_and_apply(
     let report = cluster.apply(&ready, settings, &applying).await?;
     if report.outcome == Outcome::Completed {
         recording::record_after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
+        if ready.planned().plan.destroys_data_and_keeps_namespace()
+            && let Some(pvc) = ChartPvc::find(&loaded, global, output).await
+        {
+            pvc.mark_destroyed(cluster.now(), global, output).await;
+        }
     }
     Ok(match &report.outcome {
         Outcome::Completed if report.left.is_empty() => Exit::Success,

@@ -83,7 +83,10 @@ async fn run_drill(
         snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     finder.allows_bare = arguments.skip_hash_check;
     let location = match &arguments.snapshot {
-        Some(data) => with_progress(finder.locate(data), output).await,
+        Some(data) => match snapshots::add_journal_facts(&mut finder, data, loaded, global).await {
+            Ok(()) => with_progress(finder.locate(data), output).await,
+            Err(error) => Err(error),
+        },
         None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?),
     };
     let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;

@@ -10,11 +10,11 @@ use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
 use serde_json::json;
 
-use self::chart_pvc::ChartPvc;
+pub(super) use self::chart_pvc::ChartPvc;
 use crate::{
     backup::{
         log::{
-            catalog::{Catalog, name},
+            catalog::{Catalog, is_own, name},
             retention::{Reason, Retention, newest_proven},
             timeline::Timeline,
         },
@@ -30,8 +30,11 @@ use crate::{
     stack::{Cloud, Stack},
     value::{install::Install, member::Id, point::format_utc_seconds},
     world::{
-        observed::ancestry::{KnownTimeline, Origin},
-        rules::way_back::Judge,
+        observed::{
+            Lookup,
+            ancestry::{KnownTimeline, Origin},
+        },
+        rules::way_back::{Judge, OwnClusters},
     },
 };
 
@@ -39,7 +42,8 @@ use crate::{
 /// drill. With `--delete`, deletes snapshots instead.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let chart_pvc = ChartPvc::find(arguments, &loaded, global, output).await;
+    let is_restricted = arguments.folder.snapshot_dir.is_some() || arguments.timelines;
+    let chart_pvc = if is_restricted { None } else { ChartPvc::find(&loaded, global, output).await };
     if !arguments.delete.is_empty() {
         let loaded = match chart_pvc {
             Some(pvc) if chart_pvc::is_named_for_deletion(arguments, &loaded, output).await => {
@@ -75,7 +79,9 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     };
     let mut reasons = reasons.into_iter().flatten();
     let Catalog { snapshots, timelines, known, skipped, .. } = catalog;
-    let all = Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow::new(snapshot, reasons.next())));
+    let own = cluster::own_clusters(&loaded, global).await;
+    let row = |snapshot| SnapshotRow::new(snapshot, own.found(), reasons.next());
+    let all = Vec::from_iter(snapshots.iter().map(row));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<TimelineSummary> = judged
         .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
@@ -94,12 +100,18 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     for note in &skipped {
         output.say(&output.progress.wrap("! ", 2, note));
     }
-    let is_recent_and_tested = |snapshot: &Kept| {
+    if let (Lookup::Failed(reason), Some(_)) = (&own, arguments.max_age) {
+        let note = format!(
+            "`--max-age` counts every cluster's snapshots, because the journal cannot be read: {reason}"
+        );
+        output.say(&output.progress.wrap("! ", 2, &note));
+    }
+    let is_recent_and_tested = |SnapshotRow { snapshot, other_cluster, .. }: &SnapshotRow<'_>| {
         let age =
             SignedDuration::try_from(arguments.max_age.unwrap_or_default()).unwrap_or(SignedDuration::MAX);
-        snapshot.proven_at.is_some() && now.duration_since(snapshot.saved_at) <= age
+        !other_cluster && snapshot.proven_at.is_some() && now.duration_since(snapshot.saved_at) <= age
     };
-    let is_overdue = arguments.max_age.is_some() && !snapshots.iter().any(is_recent_and_tested);
+    let is_overdue = arguments.max_age.is_some() && !all.iter().any(is_recent_and_tested);
     Ok(if is_overdue { Exit::Changes } else { Exit::Success }.worse(printed))
 }
 
@@ -111,14 +123,22 @@ struct SnapshotRow<'a> {
     /// The install that saved the snapshot. `None` if the snapshot has no mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     install: Option<&'a str>,
+    /// Whether the stack exists, and the snapshot was taken from a cluster that its journal does not know.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    other_cluster: bool,
     /// Why the snapshot is kept. Empty if it is due to be deleted, and `None` if no retention policy applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     kept_for: Option<Vec<Reason>>,
 }
 
 impl<'a> SnapshotRow<'a> {
-    fn new(snapshot: &'a Kept, kept_for: Option<Vec<Reason>>) -> Self {
-        SnapshotRow { snapshot, install: snapshot.marks.first().map(|mark| mark.install.as_str()), kept_for }
+    fn new(snapshot: &'a Kept, own: Option<&OwnClusters>, kept_for: Option<Vec<Reason>>) -> Self {
+        SnapshotRow {
+            snapshot,
+            install: snapshot.marks.first().map(|mark| mark.install.as_str()),
+            other_cluster: own.is_some_and(|own| !is_own(snapshot, own)),
+            kept_for,
+        }
     }
 }
 
@@ -251,7 +271,7 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
     let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
     let mut text = format!("{}\n", style.join(2, &parts));
     let installs: BTreeSet<&str> = all.iter().filter_map(|row| row.install).collect();
-    for SnapshotRow { snapshot, install, kept_for } in all {
+    for SnapshotRow { snapshot, install, other_cluster, kept_for } in all {
         let proven = match snapshot.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
             None if snapshot.unreadable.is_some() => style.bad("cannot be read"),
@@ -265,6 +285,9 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
             size(snapshot.bytes),
             proven,
         ];
+        if *other_cluster {
+            first.push(style.bad("of another cluster"));
+        }
         if installs.len() > 1 {
             first.extend(install.map(|id| format!("install {id}")));
         }

@@ -51,9 +51,10 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
                         `apply --expect` instead of a saved plan";
             return Err(output.error("cannot save a plan without a local stack file", Some(help)));
         }
-        Some(namespace) => {
-            single_stack(applied::require_stack(&arguments.files, namespace, global, output).await?)
-        }
+        Some(namespace) => single_stack(
+            applied::require_stack_for(&arguments.intents, &arguments.files, namespace, global, output)
+                .await?,
+        ),
         None => {
             let named = stacks::paths_or_default(arguments.files.clone(), output)?;
             let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::stacks;
 use crate::{
     cli::{
-        arguments::{DEFAULT_STACK_FILE, Global},
+        arguments::{DEFAULT_STACK_FILE, Global, Intents},
         exit::Exit,
         terminal::{commands, output::Output},
     },
@@ -25,7 +25,7 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
     let loaded = match &global.namespace {
         Some(namespace) => {
             let typed = if is_implicit_default_file(path) { Vec::new() } else { vec![path.to_owned()] };
-            require_stack(&typed, namespace, global, output).await?
+            require_stack_or_refused(&typed, namespace, global, output).await?
         }
         None => {
             stacks::open(path, &mut stacks::Reported::without_warnings(), output).map_err(|_| Exit::Error)?
@@ -100,6 +100,59 @@ pub async fn find(
     }))
 }
 
+/// Loads the stack for `plan` or `apply`. Only a restore may use the values that a Helm release could not apply, because
+/// the release's Job can see backups that this machine cannot.
+pub async fn require_stack_for(
+    intents: &Intents,
+    named: &[PathBuf],
+    namespace: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<StackFile, Exit> {
+    if intents.restore.is_some() {
+        require_stack_or_refused(named, namespace, global, output).await
+    } else {
+        require_stack(named, namespace, global, output).await
+    }
+}
+
+/// Like [`require_stack`], for a command that cannot create an empty cluster. A lost stack has no journal. If its Helm
+/// release has refused to create it again, this loads the release's stack file instead.
+async fn require_stack_or_refused(
+    named: &[PathBuf],
+    namespace: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<StackFile, Exit> {
+    match find_refused(named, namespace, global, output).await? {
+        Some(loaded) => Ok(loaded),
+        None => require_stack(named, namespace, global, output).await,
+    }
+}
+
+async fn find_refused(
+    named: &[PathBuf],
+    namespace: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<Option<StackFile>, Exit> {
+    let [name] = named else { return Ok(None) };
+    let name = require_valid_name(name, output)?;
+    require_valid_name(Path::new(namespace), output)?;
+    let reader = connect_reader(global, output).await?;
+    if !matches!(read_last_applied(&reader, namespace, &name).await, Ok(None)) {
+        return Ok(None);
+    }
+    let text = reader.read_refused_file(namespace, &name).await;
+    let Some(text) = text.map_err(|error| output.report_cluster_error(&error))? else { return Ok(None) };
+    let loaded = parse_stored_file(namespace, &name, text).map_err(|why| {
+        let what = format!("the record of the failed Helm Job of {namespace}/{name} {why}");
+        output.error(&what, Some("pass the path of a stack file instead"))
+    })?;
+    output.say("The stack has no journal. Using the values that its Helm release could not apply.");
+    Ok(Some(loaded))
+}
+
 /// Prints the failures that the Helm chart's Jobs recorded for one stack or the whole namespace. This includes
 /// stacks that were never created.
 pub async fn print_helm_failures(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
@@ -161,24 +214,26 @@ pub async fn read_last_applied(
         Lookup::Absent => return Ok(None),
         Lookup::Failed(reason) => return Err(reason),
     };
-    let file = format!("{namespace}/{name}");
-    let unusable =
-        |why: &str| format!("the journal of {file} {why}: pass the path of the stack file instead");
+    let unusable = |why: &str| {
+        format!("the journal of {namespace}/{name} {why}: pass the path of the stack file instead")
+    };
     let run = run.ok_or_else(|| unusable("contains no stack file"))?;
-    let mut checked = parse_stored(&file, &run.stack).map_err(|findings| {
-        unusable(&format!(
-            "contains a stack file that is not valid for this version of etcdctl-stack ({findings})"
-        ))
+    let loaded = parse_stored_file(namespace, name, run.stack.clone()).map_err(|why| unusable(&why))?;
+    Ok(Some((loaded, run)))
+}
+
+/// Parses a stack file that was stored in the cluster. The error completes a sentence about where it was stored.
+fn parse_stored_file(namespace: &str, name: &str, text: String) -> Result<StackFile, String> {
+    let file = format!("{namespace}/{name}");
+    let mut checked = parse_stored(&file, &text).map_err(|findings| {
+        format!("contains a stack file that is not valid for this version of etcdctl-stack ({findings})")
     })?;
     // A backup tool may have restored another stack's journal into this namespace.
     if (checked.stack.namespace.as_str(), checked.stack.name.as_str()) != (namespace, name) {
-        return Err(unusable(&format!(
-            "belongs to stack {}/{}",
-            checked.stack.namespace, checked.stack.name
-        )));
+        return Err(format!("belongs to stack {}/{}", checked.stack.namespace, checked.stack.name));
     }
     // Context names are local to a kubeconfig, so the stored name may be wrong on this machine.
     checked.stack.context = None;
     checked.stack.backup.iter_mut().for_each(|backup| backup.is_stored = true);
-    Ok(Some((StackFile { file, text: run.stack.clone(), checked }, run)))
+    Ok(StackFile { file, text, checked })
 }

@@ -58,7 +58,8 @@ pub async fn require_bucket_access(stack: &Stack) -> Result<(), String> {
 /// Returns the PVC for snapshots, or `None` outside the Helm chart's Jobs or if its free space is unknown.
 pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
     let name = env::var(CHART_PVC_VARIABLE).ok()?;
-    Some(ChartPvc { name, free: partial::room_in(&folder(None)?)?, must_fit })
+    let mount = folder(None)?;
+    Some(ChartPvc { name, free: partial::room_in(&mount)?, mount, must_fit })
 }
 
 fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {

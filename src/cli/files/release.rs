@@ -5,6 +5,7 @@ use std::{io, path::Path};
 
 use super::{
     recording,
+    snapshots::{Reads, with_reader_pod},
     stacks::{self, Reported},
 };
 use crate::{
@@ -15,7 +16,11 @@ use crate::{
     },
     clients::{input, kubernetes::Reader},
     desired::Names,
-    engine::{handle::Handle, stack_file::StackFile},
+    engine::{
+        handle::Handle,
+        observe::{Planned, Purpose},
+        stack_file::StackFile,
+    },
     plan::{Caller, Intent, helm},
     stack::helm::{Allow, Presence, RENDERED, Release},
     value::limit,
@@ -66,7 +71,8 @@ pub async fn read_from_stdin(
         release.after(last.as_deref(), presence)
     } else {
         let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
-        complete_from_cluster(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
+        let completed = complete_from_cluster(release, Purpose::Preview, &cluster, global).await;
+        completed.map_err(|reason| output.error(&reason, None))?.0
     };
     if let Some(settings) = &release.settings {
         settings.granted.iter().chain([&settings.allow]).for_each(|allowed| add_allowances(intents, allowed));
@@ -79,7 +85,9 @@ pub async fn read_from_stdin(
 /// returns the text of the last applied stack file.
 pub async fn complete_from_cluster(
     release: Release,
+    purpose: Purpose,
     cluster: &Handle,
+    global: &Global,
 ) -> Result<(Release, Option<String>), String> {
     let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
     let StackState { last_file, is_running } =
@@ -91,10 +99,7 @@ pub async fn complete_from_cluster(
         && !settings.allow.once.is_empty()
         && let Ok(loaded) = loaded
     {
-        let planned = cluster
-            .plan(&loaded, &Intent::default(), &Caller::default())
-            .await
-            .map_err(|error| error.to_string())?;
+        let planned = plan(&loaded, purpose, &Caller::default(), cluster, global).await?;
         settings.granted = helm::allowances_granted_by_token(
             &settings.allow.once,
             &loaded.checked.stack,
@@ -103,6 +108,19 @@ pub async fn complete_from_cluster(
         );
     }
     Ok((release, last_file))
+}
+
+/// Plans a release's stack file. A plan for a run may start a pod to read the backups, as the run itself does.
+pub async fn plan(
+    loaded: &StackFile,
+    purpose: Purpose,
+    caller: &Caller,
+    cluster: &Handle,
+    global: &Global,
+) -> Result<Planned, String> {
+    let intent = Intent::default();
+    let planned = cluster.plan_for(purpose, loaded, &intent, caller);
+    with_reader_pod(loaded, global, Reads::Names, planned).await.map_err(|error| error.to_string())
 }
 
 struct StackState {
@@ -137,4 +155,5 @@ pub fn add_allowances(intents: &mut Intents, allow: &Allow) {
         .allow_delete
         .extend(allow.delete.iter().filter_map(|object| object.parse::<crate::value::object::Named>().ok()));
     allowed.allow_downtime |= allow.downtime;
+    allowed.allow_rollback |= allow.empty_cluster;
 }

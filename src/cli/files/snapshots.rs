@@ -6,9 +6,10 @@ use jiff::Timestamp;
 
 use crate::{
     backup::{
-        asked::{self, Asked, Data, Finder},
+        asked::{self, Asked, Data, Finder, Snapshot},
         log::catalog::Catalog,
         store::{self, pod::Pods},
+        this_install,
     },
     cli::{
         arguments::{
@@ -22,6 +23,10 @@ use crate::{
     plan::{Intent, Warning},
     stack::{Stack, helm::Release},
     value::point::Point,
+    world::{
+        observed::{Lookup, Snapshots},
+        rules::way_back::OwnClusters,
+    },
 };
 
 /// Lists a stack's snapshots and change log timelines, newest first, from the store that `backup` writes to. Also
@@ -84,32 +89,73 @@ pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output
         now: output.now(),
         allows_bare: false,
         rescued: None,
+        own: None,
+        listed: None,
         notes: Vec::new(),
         unpacked_from: None,
     }
 }
 
-/// Resolves `--restore` to a specific backup. Returns the resulting intent and the warnings to add to the plan.
-/// `global` is `None` when planning against a recording.
+/// The one-time operations on the command line, with `--restore` resolved to a specific backup.
+#[derive(Default)]
+pub struct Resolved {
+    pub intent: Intent,
+    /// The warnings to add to the plan.
+    pub warnings: Vec<Warning>,
+    /// The backups in the bucket, if they had to be listed.
+    pub listed: Option<Snapshots>,
+}
+
+/// Resolves `--restore` to a specific backup. `global` is `None` when planning against a recording.
 pub async fn resolve_restore(
     intents: &Intents,
     loaded: &StackFile,
     snapshot_dir: Option<&Path>,
     global: Option<&Global>,
     output: &Output,
-) -> Result<(Intent, Vec<Warning>), asked::Error> {
-    let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
-    let rescued = match (asked, global) {
-        (Asked::Data(Data::Point(None, Point::End)), Some(global)) => {
-            restore_started_at(loaded, global).await
-        }
-        _ => None,
+) -> Result<Resolved, asked::Error> {
+    let Some(asked) = &intents.restore else {
+        return Ok(Resolved { intent: intents.intent(None), ..Resolved::default() });
     };
     let stack = &loaded.checked.stack;
-    let mut finder =
-        Finder { allows_bare: intents.skip_hash_check, rescued, ..finder(stack, snapshot_dir, output) };
-    let found = with_progress(finder.resolve(asked, intents.prefix.as_ref()), output).await;
-    Ok((intents.intent(Some(found?)), finder.notes))
+    let mut finder = Finder { allows_bare: intents.skip_hash_check, ..finder(stack, snapshot_dir, output) };
+    if let (Asked::Data(data), Some(global)) = (asked, global) {
+        add_journal_facts(&mut finder, data, loaded, global).await?;
+    }
+    let found = with_progress(finder.resolve(asked, intents.prefix.as_ref()), output).await?;
+    Ok(Resolved { intent: intents.intent(Some(found)), warnings: finder.notes, listed: finder.listed })
+}
+
+/// Tells the finder what it needs to know from the journal in order to locate `data`.
+pub async fn add_journal_facts(
+    finder: &mut Finder<'_>,
+    data: &Data,
+    loaded: &StackFile,
+    global: &Global,
+) -> Result<(), asked::Error> {
+    match data {
+        Data::Point(None, Point::End) => finder.rescued = restore_started_at(loaded, global).await,
+        Data::Snapshot(Snapshot::Latest) | Data::Point(Some(Snapshot::Latest), _) => {
+            finder.own = match own_clusters(loaded, global).await {
+                Lookup::Found(own) => Some(own),
+                Lookup::Absent => None,
+                Lookup::Failed(reason) => {
+                    let what = format!("cannot tell which snapshots are this stack's: {reason}");
+                    return Err(asked::Error::NoLatest(what));
+                }
+            };
+        }
+        Data::Snapshot(_) | Data::Point(..) => {}
+    }
+    Ok(())
+}
+
+/// Reads which clusters the stack's journal knows. The result is `Absent` if the stack has no cluster.
+async fn own_clusters(loaded: &StackFile, global: &Global) -> Lookup<OwnClusters> {
+    match global.cluster_for(loaded).await {
+        Ok(cluster) => this_install::read_own_clusters(&cluster.reader(), &loaded.names()).await,
+        Err(error) => Lookup::Failed(error.to_string()),
+    }
 }
 
 /// Returns when the unfinished restore was first attempted. Errors in reading the journal are ignored here, because

@@ -82,8 +82,12 @@ pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output)
     if missing.is_empty() {
         return Ok(());
     }
-    let advice = format!("To allow it, add {}", missing.join(" "));
-    output.say(&output.progress.wrap(&output.progress.bad("Nothing was changed. "), 2, &advice));
+    let flags = missing.join(" ");
+    let (start, advice) = match plan.lost_cluster_warning() {
+        Some(warning) => ("Nothing was changed: ", format!("{warning}. To start empty anyway, add {flags}")),
+        None => ("Nothing was changed. ", format!("To allow it, add {flags}")),
+    };
+    output.say(&output.progress.wrap(&output.progress.bad(start), 2, &advice));
     Err(Exit::Blocked)
 }
 
@@ -144,6 +148,11 @@ fn autoscaler_warning(claims: &[String]) -> String {
 /// Builds the prompt for a plan after which clients may see older data.
 fn rollback_prompt(plan: &Plan) -> String {
     let stack = &plan.stack;
+    if plan.replaces_lost_cluster() {
+        return format!(
+            "Clients get an EMPTY cluster, without the data of any earlier cluster. Type the stack's name, `{stack}`, to confirm:"
+        );
+    }
     format!(
         "Clients may see older data: recent writes may be missing. The members' current data stays on their volumes.{} Type the stack's name, `{stack}`, to \
          confirm:",

@@ -34,6 +34,11 @@ impl Reader {
         Ok(Target { context: self.context.clone(), cluster_uid: to_lookup_unless_fatal(found, uid)? })
     }
 
+    /// Returns the UID that identifies the Kubernetes cluster, or `None` if it cannot be read.
+    pub(crate) async fn cluster_uid(&self) -> Option<String> {
+        self.target().await.ok()?.cluster_uid.found().cloned()
+    }
+
     /// Lists a stack's pods by label, sorted by name.
     ///
     /// # Errors

@@ -19,8 +19,21 @@ use crate::{
 
 /// The label that identifies these ConfigMaps. Its value is the stack's name.
 const LABEL: &str = "etcdctl-stack/refused";
+/// The key of the refused stack file.
+const STACK_FILE: &str = "stack.toml";
 
 impl Reader {
+    /// Returns the stack file that a Job refused to apply because the stack may have been lost.
+    pub(crate) async fn read_refused_file(
+        &self,
+        namespace: &str,
+        stack: &str,
+    ) -> Result<Option<String>, Error> {
+        let body = self.get(&refusal_key(namespace, stack)).await?;
+        let body = body.filter(|body| body["metadata"]["labels"][LABEL] == stack).unwrap_or_default();
+        Ok(body["data"][STACK_FILE].as_str().map(str::to_owned))
+    }
+
     /// Returns the recorded reasons for one stack, or for every stack in the namespace. They only add detail to a
     /// status report, so errors give an empty list.
     pub(crate) async fn read_refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
@@ -42,21 +55,25 @@ impl Reader {
 }
 
 impl Writer {
-    /// Records why the file with this hash was not applied.
+    /// Records why the file with this hash was not applied. `file` is its text, if other commands need it.
     pub(crate) async fn record_refusal(
         &self,
         namespace: &str,
         stack: &str,
         hash: &str,
         reason: &str,
+        file: Option<&str>,
     ) -> Result<(), Error> {
         let key = refusal_key(namespace, stack);
-        let body = json!({
+        let mut body = json!({
             "apiVersion": "v1",
             "kind": "ConfigMap",
             "metadata": { "name": key.name, "labels": { LABEL: stack }, "annotations": protected(BTreeMap::new()) },
             "data": { "file": hash, "reason": reason },
         });
+        if let Some(file) = file {
+            body["data"][STACK_FILE] = json!(file);
+        }
         self.http.send(Method::PATCH, &path::patch(&key), Content::Apply(&body)).await.map(drop)
     }
 

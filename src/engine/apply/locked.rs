@@ -128,6 +128,10 @@ impl<'a> Locked<'a> {
         let options = Options { approved: digest.to_owned(), ..self.options.clone() };
 
         self.report_steps_before_lock(events);
+        if plan.bootstraps() {
+            // The pod that has searched for backups must not take a member's place in a quota.
+            self.world.end_relay_pod().await;
+        }
         if let Some(destination) = &self.approved.caller.destination {
             self.world.set_snapshot_route(destination.route(plan, &planned.desired, &planned.observed)).await;
         }

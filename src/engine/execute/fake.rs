@@ -457,6 +457,10 @@ impl World for Fake {
         Ok(())
     }
 
+    async fn mark_destroyed(&self) -> Result<(), Failure> {
+        Ok(())
+    }
+
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
         let marks = self.state().marks.get(&via).cloned().unwrap_or_default();
         Ok(marks.into_iter().filter(|id| among.contains(id)).collect())

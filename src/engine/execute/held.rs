@@ -99,6 +99,7 @@ impl<'a, W: World> Held<'a, W> {
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
         fn read_back(file: &SnapshotFile) -> ();
         fn record_choice(via: usize, source: Option<String>) -> ();
+        fn mark_destroyed() -> ();
         fn read_volume(pod: &Object, cluster: Id, above: i64) -> OnVolume;
         fn try_source(cluster_id: Id, pod: &Object) -> Object;
         fn save_source(cluster_id: Id) -> (SnapshotFile, DataHash);

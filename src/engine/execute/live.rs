@@ -25,7 +25,7 @@ use crate::{
         pki::{self, Signer},
         tunnel,
     },
-    desired::{Names, RECEIVER, fetching},
+    desired::{Names, RECEIVER, fetching, relay_pod_keys},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
@@ -350,8 +350,8 @@ impl World for LiveWorld {
     }
 
     async fn neighbours(&self) -> Lookup<Neighbours> {
-        // Pass an empty list of the stack's own objects, because the run has already deleted them.
-        match self.reader.neighbours(&self.names, &[]).await {
+        // The run has already deleted the stack's own objects. Only a relay pod may still be terminating.
+        match self.reader.neighbours(&self.names, &relay_pod_keys(&self.names)).await {
             Ok(neighbours) => Lookup::Found(neighbours),
             Err(error) => Lookup::Failed(error.to_string()),
         }
@@ -549,6 +549,10 @@ impl World for LiveWorld {
 
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
         Box::pin(self.store_data_choice(via, source)).await
+    }
+
+    async fn mark_destroyed(&self) -> Result<(), Failure> {
+        Box::pin(self.store_destroy_mark()).await
     }
 
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {

@@ -8,7 +8,7 @@ use super::{
     until::{Deadline, PollOutcome, Probe, SECOND},
 };
 use crate::{
-    plan::{Command, Intent, Restore, way_back::source},
+    plan::{Command, Intent, Restore},
     value::{object::Kind, streamer::is_rolled_out},
 };
 
@@ -50,7 +50,7 @@ impl<W: World> Run<'_, W> {
         let source = self.journal.run.as_ref().and_then(|run| {
             let is_recovery = run.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery());
             let saved = if is_recovery { run.snapshot.as_ref() } else { None };
-            source(&run.intended).or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
+            run.intended.restored_backup().or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
         });
         let via = self.answered.unwrap_or(0);
         match self.world.record_choice(via, source).await {
@@ -58,6 +58,20 @@ impl<W: World> Run<'_, W> {
             Err(why) => self.note(format!(
                 "could not record in the backup location that you chose to keep the cluster's current data \
                  ({why}). Later commands may wrongly suggest restoring a backup of the data that you discarded"
+            )),
+            Ok(()) => {}
+        }
+        Ok(())
+    }
+
+    /// Records next to the backups that their data was deleted on purpose, so that the stack can be created again
+    /// without an allowance. Failures only produce a note, unless the lock was lost.
+    pub(super) async fn record_destroy(&mut self) -> Result<(), Halt> {
+        match self.world.mark_destroyed().await {
+            Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
+            Err(why) => self.note(format!(
+                "could not record in the backup location that you deleted the data on purpose ({why}). To \
+                 create this stack again without its data, you may need `--allow-rollback`"
             )),
             Ok(()) => {}
         }

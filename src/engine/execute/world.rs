@@ -228,6 +228,8 @@ pub trait World {
     /// Records, next to the backups if there are any, that the user has chosen this voter's data. `source` is the
     /// origin of that data, if known.
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure>;
+    /// Records, next to the backups if there are any, that the stack's data was deleted on purpose.
+    async fn mark_destroyed(&self) -> Result<(), Failure>;
     /// Returns the IDs in `among` that the voter's database marks as removed.
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 

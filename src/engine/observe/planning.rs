@@ -1,10 +1,8 @@
 //! Gathers the inputs of a plan, from a cluster or from a recording, and hands them to the planner.
 
-use std::path::Path;
-
 use jiff::Timestamp;
 
-use super::{Planned, survey::Survey};
+use super::{Backups, Planned, survey::Survey};
 use crate::{
     clients::kubernetes::{Error, Reader},
     desired::{Desired, desired},
@@ -86,14 +84,14 @@ impl Gathered {
     }
 }
 
-/// Reads everything that the stack's plan depends on, including the snapshots in the local `folder`. The clock is only
-/// read after the API server has responded, because a caller might set the clock from that response.
+/// Reads everything that the stack's plan depends on, including its backups. The clock is only read
+/// after the API server has responded, because a caller might set the clock from that response.
 ///
 /// # Errors
 ///
 /// Fails only if the API server cannot be queried at all. Other failures are reported in the plan.
 pub async fn gather(
-    folder: Option<&Path>,
+    backups: Backups<'_>,
     purpose: Purpose,
     reader: &Reader,
     stack: &Stack,
@@ -101,7 +99,7 @@ pub async fn gather(
     clock: fn() -> Timestamp,
 ) -> Result<Gathered, Error> {
     let mut survey = Survey::new(reader, intent);
-    survey.folder = folder;
+    survey.backups = backups;
     survey.is_preview = purpose == Purpose::Preview;
     survey.clock = clock;
     let kept = gather_for_stack(&mut survey, reader, stack).await?;

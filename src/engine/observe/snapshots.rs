@@ -1,18 +1,41 @@
 //! Reads the snapshots that a plan relies on.
 
+use std::path::Path;
+
 use crate::{
     backup::{
         keys::{self, Purpose, Sources},
-        store::{self, Effort},
+        store::{self, Effort, search},
     },
     plan::Intent,
     stack::Stack,
     value::put_back::{KeyChanges, NotCompared, PutBack},
     world::observed::{
-        Live, Lookup,
+        Live, Lookup, Snapshots,
         journal::{Ending, Run},
     },
 };
+
+/// Where a plan finds the stack's backups.
+#[derive(Default)]
+pub struct Backups<'a> {
+    /// Where this machine keeps snapshots.
+    pub folder: Option<&'a Path>,
+    /// The backups in the bucket, if the command has already listed them.
+    pub in_bucket: Option<Snapshots>,
+}
+
+impl Backups<'_> {
+    /// Lists the backups on this machine and in the bucket. A backup PVC that does not exist has none.
+    pub(super) async fn list(&self, live: &Live, stack: &Stack, effort: Effort) -> Snapshots {
+        let in_bucket = match &self.in_bucket {
+            _ if live.lacks_backup_claim => Snapshots { is_thorough: true, ..Snapshots::default() },
+            Some(listed) => Snapshots { is_thorough: true, ..listed.clone() },
+            None => Box::pin(search::in_bucket(stack, effort)).await,
+        };
+        Box::pin(search::with_local_snapshots(in_bucket, stack, self.folder)).await
+    }
+}
 
 /// Compares the live keys with those that a partial or full restore would write.
 pub async fn compare_restored_keys(

@@ -23,14 +23,11 @@ use jiff::Timestamp;
 use super::{
     members::{self, ClientResponses, Clients, add_handshakes},
     setbacks::{evidence, read_pod_failures},
-    snapshots, vitals,
+    snapshots::{self, Backups},
+    vitals,
 };
 use crate::{
-    backup::{
-        keys::Sources,
-        snapshot,
-        store::{self, Effort},
-    },
+    backup::{keys::Sources, snapshot, store::Effort},
     clients::{
         etcd,
         kubernetes::{Error, Reader},
@@ -52,8 +49,8 @@ use crate::{
 pub struct Survey<'a> {
     reader: &'a Reader,
     intent: &'a Intent,
-    /// Where this machine keeps snapshots.
-    pub folder: Option<&'a Path>,
+    /// Where to find the stack's backups.
+    pub backups: Backups<'a>,
     /// Used to work out how long a pod has been unready. Only set when planning.
     pub clock: fn() -> Timestamp,
     /// Adjusts the desired state to the live objects.
@@ -77,7 +74,7 @@ impl<'a> Survey<'a> {
         Survey {
             reader,
             intent,
-            folder: None,
+            backups: Backups::default(),
             clock: Timestamp::default,
             settle,
             clients: Clients::new(),
@@ -172,6 +169,7 @@ impl<'a> Survey<'a> {
             let mut lacking = reads::missing_reads(&made, self.intent, desired, observed, &self.done);
             if self.is_preview {
                 lacking.remove(&Read::SavedSnapshotThoroughly);
+                lacking.remove(&Read::SnapshotsThoroughly);
             }
             if lacking.is_empty() {
                 return Ok(made);
@@ -206,7 +204,7 @@ impl<'a> Survey<'a> {
     }
 
     async fn fetch(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Update, Error> {
-        let Survey { reader, intent, folder, clock, ref clients, .. } = *self;
+        let Survey { reader, intent, ref backups, clock, ref clients, .. } = *self;
         let Desired { stack, names, .. } = desired;
         let live = &observed.live;
         Ok(match read {
@@ -309,9 +307,12 @@ impl<'a> Survey<'a> {
                     observed.live.saved_snapshot = Some(found);
                 })
             }
-            Read::Snapshots => deferred_update(store::list_all_backups(stack, folder).await, |to, value| {
-                to.live.snapshots = value
-            }),
+            Read::Snapshots | Read::SnapshotsThoroughly => {
+                let effort = if read == Read::Snapshots { Effort::Quick } else { Effort::Thorough };
+                deferred_update(backups.list(live, stack, effort).await, |to, value| {
+                    to.live.snapshots = value
+                })
+            }
             Read::Source => {
                 let journal = names.journal();
                 let target = reader.target().await?;
@@ -357,7 +358,11 @@ impl<'a> Survey<'a> {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(no_update()) };
                 let member = members::preferred_voter_client(observed, clients);
                 deferred_update(
-                    snapshots::compare_restored_keys(asked, Sources { member, stack, folder }).await,
+                    snapshots::compare_restored_keys(
+                        asked,
+                        Sources { member, stack, folder: backups.folder },
+                    )
+                    .await,
                     |to, value| to.live.keys = Some(value),
                 )
             }

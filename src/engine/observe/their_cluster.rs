@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{Purpose, gather, look};
+use super::{Backups, Purpose, gather, look};
 use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
@@ -104,7 +104,7 @@ pub(crate) async fn adoption_blockers(
     let stack = parse_and_check("the new file", file).ok()?.stack;
     let adopt = [Named { kind: Kind::StatefulSet, name: stack.name.clone() }].into();
     let intent = Intent { adopt, ..Intent::default() };
-    let gathered = gather(None, Purpose::Run, reader, &stack, &intent, clock).await.ok()?;
+    let gathered = gather(Backups::default(), Purpose::Run, reader, &stack, &intent, clock).await.ok()?;
     let plan = gathered.plan_without_file(&intent, reader.to_server_time(clock())).plan;
     // Ignore missing permissions, because another user may apply the plan.
     Some(plan.blocked.iter().filter(|blocked| !blocked.is(Code::MissingPermissions)).cloned().collect())

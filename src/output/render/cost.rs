@@ -118,6 +118,7 @@ pub fn summarize_impact(plan: &Plan) -> String {
         false => "The next scheduled backup may delete older backups.",
     });
     let data = match plan.needs().data_loss.len() {
+        0 if plan.replaces_lost_cluster() => "Clients get an EMPTY cluster; no backup is deleted.".to_owned(),
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
         0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)

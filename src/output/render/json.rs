@@ -209,7 +209,12 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         needs("plan::needs_downtime", "--allow-downtime", format!("the cluster will be unavailable {when}"));
     }
     if missing.rollback {
-        needs("plan::needs_rollback", "--allow-rollback", "clients may see older data".to_owned());
+        let what = if plan.replaces_lost_cluster() {
+            "clients get an empty cluster"
+        } else {
+            "clients may see older data"
+        };
+        needs("plan::needs_rollback", "--allow-rollback", what.to_owned());
     }
     all
 }

@@ -136,6 +136,9 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
     if !plan.needs().rollback {
         return None;
     }
+    if plan.replaces_lost_cluster() {
+        return Some("creates an empty cluster, without the data in the backups".to_owned());
+    }
     let writes =
         match (plan.intended.restore.as_ref().map(|restore| &restore.source), &plan.intended.put_back) {
             (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),

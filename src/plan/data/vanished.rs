@@ -1,17 +1,22 @@
 //! Uses backups to detect that a stack which looks new has existed before.
 //!
 //! For example, someone deletes the namespace, with the journal and all PVCs. The next plan looks like a first one,
-//! and would create an empty cluster. But the bucket has a snapshot at revision 5000, so the plan warns, and says
-//! how to restore it.
+//! and would create an empty cluster. But the bucket has a snapshot at revision 5000, so the plan says how to restore
+//! it, and needs `--allow-rollback`. The same holds if a run cannot find out whether there are backups.
+//!
+//! Two kinds of backup need no consent: those whose data a `destroy` has deleted on purpose, and local snapshots from
+//! another Kubernetes cluster.
 
 use crate::{
     desired::Desired,
     plan::{
-        Warning, WarningCode,
-        data::way_back,
-        model::{facts::recorded_cluster, given::Given},
+        Action, Cost, Draft, Ending, Step, Warning, WarningCode, data::way_back,
+        model::facts::recorded_cluster,
     },
-    world::observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
+    world::{
+        observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup, Snapshots},
+        rules::way_back::{Judge, Lineage},
+    },
 };
 
 /// Returns the backup with the newest writes, if the stack is known not to exist. Ignores backups of an empty
@@ -27,30 +32,118 @@ pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
 /// Returns true if the stack has no StatefulSet, no bootstrap in progress and no recorded cluster. Returns false if
 /// any of these could not be read.
 fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
-    let has_begun = live.journal.found().and_then(|journal| journal.founding.as_ref()).is_some();
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
         && live.has_read_pvcs_pods_and_journal()
-        && !has_begun
+        && !has_bootstrap_begun(live)
         && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
-/// Warns if a plan creates an empty cluster although an earlier cluster has backups, or the backups could not be
-/// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
-pub fn existing_backups_warning(given: Given<'_>) -> Option<Warning> {
-    let desired = given.desired;
-    let live = &given.observed.live;
-    if given.restore.is_some() || given.intended.put_back.is_some() || !is_stack_absent(desired, live) {
-        return None;
+fn has_bootstrap_begun(live: &Live) -> bool {
+    live.journal.found().is_some_and(|journal| journal.founding.is_some())
+}
+
+/// Returns true if the plan begins the bootstrap of a cluster, and restores no data into it.
+fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
+    let restores = plan.intended.restore.is_some() || plan.intended.put_back.is_some();
+    plan.bootstraps() && !restores && !has_bootstrap_begun(live)
+}
+
+/// Returns true if the plan may only be applied after every way to read the backups has been tried.
+pub fn needs_thorough_search(plan: &Draft, live: &Live) -> bool {
+    plan.is_applicable() && creates_empty_cluster(plan, live) && live.snapshots.unread.is_some()
+}
+
+/// Returns the backups that have data which this stack may have lost.
+fn backups_of_lost_data(live: &Live) -> Snapshots {
+    let Snapshots { ancestry, .. } = &live.snapshots;
+    let is_from_elsewhere = |backup: &KnownSnapshot| {
+        let both = ancestry.kubernetes_clusters.get(&backup.path).zip(live.target.cluster_uid.found());
+        both.is_some_and(|(saved_in, planned_in)| saved_in != planned_in)
+    };
+    let copies = Lineage::of(&live.snapshots, None).copies;
+    let not_destroyed = copies.iter().filter(|copy| !ancestry.destroyed.contains(copy.name));
+    let lost = not_destroyed
+        .filter_map(|copy| copy.known)
+        .filter(|backup| backup.revision > EMPTY_REVISION && !is_from_elsewhere(backup));
+    Snapshots { found: lost.cloned().collect(), ..live.snapshots.clone() }
+}
+
+/// Returns the newest backup that has data which this stack may have lost.
+pub fn newest_backup_of_lost_data(live: &Live) -> Option<KnownSnapshot> {
+    backups_of_lost_data(live).found.into_iter().max_by_key(|backup| (backup.saved_at, backup.revision))
+}
+
+/// Requires `--allow-rollback` if the plan creates an empty cluster in place of one that may have been lost. Clients
+/// would find a healthy cluster without their keys.
+pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
+    if !creates_empty_cluster(plan, live) {
+        return;
     }
-    Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {
-        Some(help) => WarningCode::EmptyClusterDespiteBackups.warning(format!(
+    let Some(warning) = lost_data_warning(live) else {
+        plan.warnings.extend(unchecked_warning(live).or_else(|| other_backups_warning(desired, live)));
+        return;
+    };
+    plan.warnings.push(warning);
+    if let Some(step) = plan.steps.iter_mut().find(|step| step.begins_bootstrap()) {
+        step.costs.push(Cost::Rollback);
+    }
+}
+
+impl Draft {
+    /// Returns true if a `destroy` deletes the stack's data and all its PVCs, but not its namespace.
+    pub(crate) fn destroys_data_and_keeps_namespace(&self) -> bool {
+        first_step_after_data_is_destroyed(self)
+            .is_some_and(|index| self.steps[index].actions.contains(&Action::DeleteRecords))
+    }
+
+    /// Returns the warning that says how to avoid an empty cluster in place of a lost one.
+    pub(crate) fn lost_cluster_warning(&self) -> Option<&Warning> {
+        self.warnings.iter().find(|warning| warning.code == WarningCode::EmptyClusterDespiteBackups)
+    }
+}
+
+fn lost_data_warning(live: &Live) -> Option<Warning> {
+    let lost = backups_of_lost_data(live);
+    let message = match way_back::help_for_choices(&Judge::of(&lost)) {
+        Some(help) => format!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
              that data back, {help}"
-        )),
-        None => WarningCode::EmptyClusterBackupsUnchecked.warning(format!(
-            "this plan creates an empty cluster. If this stack existed before, it may have snapshots, \
-             but this tool could not check for them: {}",
-            live.snapshots.unread.as_ref()?
-        )),
-    })
+        ),
+        None => format!(
+            "this plan creates an EMPTY cluster, and cannot tell whether an earlier cluster has snapshots: \
+             {}. Once that is fixed, a new stack needs no allowance",
+            lost.unread.as_ref().filter(|_| lost.is_thorough)?
+        ),
+    };
+    Some(WarningCode::EmptyClusterDespiteBackups.warning(message))
+}
+
+fn unchecked_warning(live: &Live) -> Option<Warning> {
+    Some(WarningCode::EmptyClusterBackupsUnchecked.warning(format!(
+        "this plan creates an empty cluster. `apply` first looks for snapshots of an earlier cluster, and \
+         stops if it finds any or cannot look. {}",
+        live.snapshots.unread.as_ref()?
+    )))
+}
+
+/// Mentions the backups that need no consent, in case the user wants their data after all.
+fn other_backups_warning(desired: &Desired, live: &Live) -> Option<Warning> {
+    snapshot(desired, live)?;
+    Some(WarningCode::EmptyClusterAfterDestroy.warning(format!(
+        "this plan creates an empty cluster. There are snapshots of a stack with this name that was \
+         destroyed, or is in another Kubernetes cluster. To start with that data instead, {}",
+        way_back::help(desired, live)?
+    )))
+}
+
+/// If a `destroy` deletes the stack's data and keeps no PVC, returns the index of the first step at which the data is
+/// gone. The run then records this next to the backups, while the namespace can still run a pod.
+pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
+    let ends_install = |step: &Step| {
+        step.actions
+            .iter()
+            .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
+    };
+    let deletes_data = plan.intended.end == Some(Ending::Destroy) && !plan.needs().data_loss.is_empty();
+    plan.steps.iter().position(ends_install).filter(|_| deletes_data)
 }

@@ -13,9 +13,9 @@ use crate::{
         Action, Blocked, Code, Command, Draft, Expects, Warning, WarningCode,
         model::{facts::recorded_cluster, given::Given},
     },
-    value::{member::Id, object::Object, put_back::Origin},
+    value::{member::Id, object::Object},
     world::{
-        observed::{Intended, Journal, KnownSnapshot, Live, journal::Source},
+        observed::{Journal, KnownSnapshot, Live},
         roster::Known,
         rules::way_back::{Judge, describe_writes_in},
     },
@@ -63,7 +63,11 @@ pub fn block_if_backup_is_newer(Given { desired, observed, .. }: Given<'_>, best
 /// Returns advice with a restore command for each candidate backup. If the user has to choose, the advice explains
 /// why. Returns `None` if there are no backups.
 pub fn help(desired: &Desired, live: &Live) -> Option<String> {
-    let judge = judge(desired, live);
+    help_for_choices(&judge(desired, live))
+}
+
+/// Like [`help`], for the candidates of this judge.
+pub fn help_for_choices(judge: &Judge<'_>) -> Option<String> {
     let options = judge
         .choices
         .iter()
@@ -87,16 +91,6 @@ pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'
     judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()
 }
 
-/// Returns the path of the snapshot or point in time that replaces all of the cluster's data. The data can be restored
-/// onto volumes or key by key. Returns `None` for all other plans, including plans with `--prefix`.
-pub fn source(intended: &Intended) -> Option<&str> {
-    let keys = intended.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
-    match (intended.restore.as_ref().map(|restored| &restored.source), keys) {
-        (Some(Source::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => Some(path),
-        _ => None,
-    }
-}
-
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
 pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
@@ -105,7 +99,7 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
     }
     let judge = judge(desired, &observed.live);
     let beyond = backups_ahead_of_members(given);
-    let left_out = match (source(intended), &intended.restore) {
+    let left_out = match (intended.restored_backup(), &intended.restore) {
         (Some(path), _) => judge.candidates_not_contained_in(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
         _ => beyond.iter().collect(),

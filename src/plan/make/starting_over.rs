@@ -235,7 +235,7 @@ fn teardown_steps(
     };
     let ordinals = Vec::from_iter(given.ordinals_where(can_send));
     if !ordinals.is_empty() {
-        let then = if way_back::source(intended).is_some() { "verify it" } else { "use the newest" };
+        let then = if intended.restored_backup().is_some() { "verify it" } else { "use the newest" };
         let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }

@@ -13,7 +13,7 @@ use crate::{
         Action, BeforeAfter, Blocked, Change, Code, Warning, WarningCode,
         actions::Inputs,
         compare::{self, Comparison},
-        data::{lost_in_pods, restore, vanished},
+        data::{lost_in_pods, restore},
         model::{facts, given::Given},
         objects::between_moves::with_data_directory,
         ownership::{adopt_cluster, field_owner},
@@ -69,7 +69,6 @@ pub fn plan_member_changes(
     let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let warnings = [
         cluster_health::first_member_down_warning(given),
-        vanished::existing_backups_warning(given),
         is_locked_out.then(|| lost_authority::new_client_ca_warning(given.desired)),
         draft.revert_advice(),
     ];

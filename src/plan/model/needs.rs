@@ -179,6 +179,16 @@ impl Draft {
         all
     }
 
+    /// Returns true if the plan bootstraps a cluster.
+    pub(crate) fn bootstraps(&self) -> bool {
+        self.steps.iter().any(Step::begins_bootstrap)
+    }
+
+    /// Returns true if the plan needs `--allow-rollback` because it creates an empty cluster in place of a lost one.
+    pub fn replaces_lost_cluster(&self) -> bool {
+        self.steps.iter().any(|step| step.begins_bootstrap() && step.costs.contains(&Cost::Rollback))
+    }
+
     /// Returns true if this is a `destroy` plan that stops members or deletes the StatefulSet.
     pub fn shuts_down(&self) -> bool {
         let stops = self.steps.iter().any(Step::stops_all_members);

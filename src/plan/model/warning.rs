@@ -98,7 +98,7 @@ warning_codes! {
         EmptyClusterBesideAdopted,
         /// A new stack is created beside the data of a stack that may have been renamed.
         EmptyClusterBesideOtherData,
-        /// An empty cluster is bootstrapped although snapshots of an earlier cluster exist.
+        /// An empty cluster is bootstrapped although snapshots of an earlier cluster exist, or cannot be ruled out.
         EmptyClusterDespiteBackups,
         /// Clients are let into a new cluster before all of its keys are restored.
         KeyRestoreUnfinished,
@@ -350,6 +350,8 @@ warning_codes! {
         AdoptionChangesUser,
         CaRotationInProgress,
         ClusterTokenIgnored,
+        /// An empty cluster is bootstrapped beside the snapshots of a destroyed stack, or of another Kubernetes cluster.
+        EmptyClusterAfterDestroy,
         FinalSnapshotSaved,
         GeneratedPasswordKept,
         /// Which empty volumes the guard repairs.

@@ -1,6 +1,6 @@
 //! Describes where the data in a stack's backups came from. This metadata is stored next to the backups.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,12 @@ pub struct Ancestry {
     /// Which installs saved each snapshot or timeline, by its name. Unmarked backups are left out.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) marks: BTreeMap<String, Vec<InstallMark>>,
+    /// The names of the snapshots and timelines whose data a `destroy` has since deleted on purpose.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub destroyed: BTreeSet<String>,
+    /// The UID of the Kubernetes cluster that each local snapshot came from, by its path, if that was recorded.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub kubernetes_clusters: BTreeMap<String, String>,
 }
 
 /// A period in which the streamer missed revisions.

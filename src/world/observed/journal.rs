@@ -29,7 +29,7 @@ use crate::value::{
     member::{Contents, DataPlace, Id},
     object::{Kind, ObjectKey},
     point,
-    put_back::PutBack,
+    put_back::{Origin, PutBack},
     snapshot_name::is_compressed,
     source::Moving,
 };
@@ -433,6 +433,18 @@ impl Intended {
         self.restore.is_some()
             || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
             || self.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim)
+    }
+
+    /// Returns the path of the snapshot or point in time that replaces all of the cluster's data. The data can be
+    /// restored onto volumes or key by key. Returns `None` for all other plans, including plans with `--prefix`.
+    pub fn restored_backup(&self) -> Option<&str> {
+        let keys = self.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
+        match (self.restore.as_ref().map(|restored| &restored.source), keys) {
+            (Some(Source::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => {
+                Some(path)
+            }
+            _ => None,
+        }
     }
 
     /// Whether `self` and `other` request the same operations, ignoring the snapshot's path.

@@ -18,6 +18,9 @@ pub struct Snapshots {
     pub places: Vec<String>,
     /// The error message, if a location could not be listed.
     pub unread: Option<String>,
+    /// Whether every way to read the bucket was tried, including a pod.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_thorough: bool,
     /// Where the snapshots' data came from.
     #[serde(default)]
     pub ancestry: Ancestry,
@@ -49,13 +52,16 @@ pub struct FailedTest {
 
 impl Snapshots {
     /// Merges in the results from another location.
-    pub(crate) fn add(&mut self, Snapshots { found, places, unread, ancestry }: Snapshots) {
+    pub(crate) fn add(&mut self, Snapshots { found, places, unread, is_thorough, ancestry }: Snapshots) {
+        self.is_thorough |= is_thorough;
         self.found.extend(found);
         self.places.extend(places);
         self.unread =
             self.unread.take().into_iter().chain(unread).reduce(|first, second| format!("{first}; {second}"));
         self.ancestry.timelines.extend(ancestry.timelines);
         self.ancestry.marks.extend(ancestry.marks);
+        self.ancestry.destroyed.extend(ancestry.destroyed);
+        self.ancestry.kubernetes_clusters.extend(ancestry.kubernetes_clusters);
         let choices = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
         self.ancestry.choice = choices.max_by_key(|choice| (choice.at, choice.left.len()));
     }

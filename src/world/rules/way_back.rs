@@ -27,6 +27,7 @@
 
 mod installs;
 mod lineage;
+mod own;
 mod rehearsal;
 
 use std::cmp::Reverse;
@@ -41,6 +42,7 @@ use crate::{
     },
 };
 pub use lineage::{Lineage, snapshot_base_name};
+pub use own::OwnClusters;
 
 /// A restore raises the revision by a multiple of this number, so that no revision is used twice.
 pub const JUMP: i64 = 1_000_000_000;

@@ -197,7 +197,12 @@ fn only_an_obstacle_on_the_route_of_the_snapshot_blocks_the_plan() {
 #[test]
 fn full_pvc_of_the_chart_blocks_the_plan() {
     for (free, is_applicable) in [(0, false), (1 << 30, true)] {
-        let chart_pvc = Some(ChartPvc { name: "snapshots".into(), free, must_fit: Database::Smallest });
+        let chart_pvc = Some(ChartPvc {
+            name: "snapshots".into(),
+            mount: "/snapshots".into(),
+            free,
+            must_fit: Database::Smallest,
+        });
         assert_eq!(hibernation(&Caller { chart_pvc, ..Caller::default() }).is_applicable(), is_applicable);
     }
 }

@@ -90,17 +90,6 @@ fn advice_reports_no_backup_only_after_checking_every_location() {
 }
 
 #[test]
-fn bootstrapping_an_empty_cluster_warns_if_the_stack_has_snapshots() {
-    let mut world = World::with_namespace();
-    assert_eq!((world.plan().warnings.len(), advice(&world).as_str()), (0, "None"));
-    has_snapshot(&mut world, Id(7), 40);
-    warns_of(&world.plan(), "EMPTY cluster");
-    assert_eq!(advice(&world), "--restore /backups/monday.db");
-    world.intent.restore = snapshot();
-    warns_of(&world.plan(), "clients need new certificates");
-}
-
-#[test]
 fn replacing_a_lost_ca_requires_allow_new_certificates() {
     let mut world = World::founded();
     world.intent.allow_new_certificates = true;

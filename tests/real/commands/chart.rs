@@ -21,6 +21,7 @@ mod required;
 mod rolling_back;
 mod safety;
 mod snapshots;
+mod vanished;
 
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/chart");
 const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));

@@ -96,7 +96,7 @@ fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
     streamed.is_up_to_date();
     streamed.loses_its_namespace();
     streamed.namespace_with_keys();
-    says(&place.apply(&[]), &["EMPTY cluster", "--restore @end"]);
+    says(&place.apply(&["--allow-rollback"]), &["EMPTY cluster", "--restore @end"]);
     for _ in 0..3 {
         place.put(&["key", "other"]);
     }

@@ -24,6 +24,8 @@ pub const IMAGE: &str = match option_env!("TOOL_IMAGE") {
     None => concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION")),
 };
 
+const ACCESS_LOG: &str = "access.log";
+
 /// The server, at an address that pods and this process reach, with a bucket `backups`.
 pub struct Server {
     process: Process,
@@ -50,6 +52,12 @@ impl Server {
         self.listens();
     }
 
+    /// One line for each request since the server started.
+    pub fn requests(&self) -> Vec<String> {
+        let log = fs::read_to_string(self.folder.path().join(ACCESS_LOG)).expect("a log");
+        log.lines().map(str::to_owned).collect()
+    }
+
     fn listens(&self) {
         wait_until("the server listens", 20, || TcpStream::connect(&self.address).is_ok());
     }
@@ -57,7 +65,9 @@ impl Server {
 
 fn started(address: &str, folder: &Path, secret: &str) -> Process {
     let child = Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
-        .args(["--port", address, "--access", "test", "--secret", secret, "posix"])
+        .args(["--port", address, "--access", "test", "--secret", secret, "--access-log"])
+        .arg(folder.join(ACCESS_LOG))
+        .arg("posix")
         .arg(folder)
         .stdout(Stdio::null())
         .stderr(Stdio::null())

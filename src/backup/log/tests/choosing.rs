@@ -15,10 +15,17 @@ use crate::{
         },
         snapshot::Kept,
     },
-    value::{install::Install, member::Id, point::Point},
+    value::{
+        install::{Install, InstallMark},
+        member::Id,
+        point::Point,
+    },
     world::{
-        observed::ancestry::{Choice, Origin},
-        rules::way_back::{JUMP, Judge},
+        observed::{
+            Journal,
+            ancestry::{Choice, Origin},
+        },
+        rules::way_back::{JUMP, Judge, OwnClusters},
     },
 };
 
@@ -268,4 +275,26 @@ fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
         Catalog::new(snapshots, timelines, choice_after_restore(&[snapshot(1, 2)], &[timeline(1, 1, 5)]));
     let remark = only_of(&settled, 400).expect("the other one was given up").expect("a remark");
     assert!(remark.contains("1-2@400"), "{remark}");
+}
+
+#[test]
+fn latest_of_a_running_stack_ignores_the_snapshots_and_choices_of_other_clusters() {
+    let marked = |snapshot: Kept, install: &str| {
+        let mark = InstallMark { install: install.to_owned(), has_random_cluster_id: false };
+        Kept { marks: vec![mark], ..snapshot }
+    };
+    let own = OwnClusters::of(&Journal { cluster_id: Some(Id(1)), ..Journal::default() }, "ours").unwrap();
+    let latest = |snapshots: &[Kept]| {
+        let left = [("1-1".to_owned(), 100)].into();
+        let their_choice = Choice { at: at(2), cluster_id: Id(2), revision: 200, source: None, left };
+        let catalog = Catalog::new(snapshots.to_vec(), Vec::new(), Some(their_choice));
+        catalog.restricted_to(&own).resolve_latest().unwrap().map(|latest| latest.path)
+    };
+    assert_eq!(latest(&[snapshot(2, 2)]), None);
+    assert_eq!(latest(&[snapshot(2, 2), snapshot(1, 1)]).unwrap(), "1-1");
+    // A fixed token gives another install the same cluster ID.
+    assert_eq!(latest(&[marked(snapshot(1, 3), "theirs"), snapshot(1, 1)]).unwrap(), "1-1");
+    // The journal does not list every cluster that the install has had.
+    assert_eq!(latest(&[marked(snapshot(3, 3), "ours")]).unwrap(), "3-3");
+    assert_eq!(OwnClusters::of(&Journal::default(), "ours"), None);
 }

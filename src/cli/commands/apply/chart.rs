@@ -16,9 +16,13 @@ use crate::{
         terminal::{commands, consent, output::Output},
     },
     clients::input,
-    engine::{handle::Handle, observe::Planned, stack_file::StackFile},
+    engine::{
+        handle::Handle,
+        observe::{Planned, Purpose},
+        stack_file::StackFile,
+    },
     output::render::when,
-    plan::{Caller, Intent, destination::Database, helm},
+    plan::{Caller, destination::Database, helm},
     report::{unfinished, unread},
     stack::helm::{IN_JOBS, Release},
     value::{
@@ -48,7 +52,7 @@ pub async fn apply(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
-    let (release, last) = release::complete_from_cluster(rendered, &cluster)
+    let (release, last) = release::complete_from_cluster(rendered, Purpose::Run, &cluster, global)
         .await
         .map_err(|reason| output.error(&reason, None))?;
     // Require the upload, because a local snapshot would be deleted with the Job's pod.
@@ -62,7 +66,7 @@ pub async fn apply(
                 let messages = errors
                     .flat_map(|error| [&error["summary"], &error["detail"]])
                     .filter_map(|text| text.as_str());
-                (Exit::Error, Some(Vec::from_iter(messages).join("; ")))
+                (Exit::Error, Some(Refusal::from(Vec::from_iter(messages).join("; "))))
             }
             Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
                 .await
@@ -84,7 +88,7 @@ pub async fn apply(
     let writer = cluster.writer();
     let hash = release.hash();
     let written = match reason {
-        Some(reason) => {
+        Some(Refusal { reason, offers_restore }) => {
             let reason = format!(
                 "Helm release {} could not apply its values to {stack} at {}: {reason}. If your next Helm \
                  command reports another operation in progress, the release may be stuck in \
@@ -94,7 +98,8 @@ pub async fn apply(
                 when(cluster.now())
             );
             output.say(&format!("\n{reason}"));
-            writer.record_refusal(&namespace, &stack, &hash, &reason).await
+            let file = offers_restore.then(|| release.text());
+            writer.record_refusal(&namespace, &stack, &hash, &reason, file.as_deref()).await
         }
         None => {
             // A rollback after a failure applies the previous values again. Keep the recorded failure in that case,
@@ -111,6 +116,19 @@ pub async fn apply(
     Ok(exit)
 }
 
+/// Why a Job could not apply its stack file.
+struct Refusal {
+    reason: String,
+    /// Whether the stack may have been lost. It then has no journal, so a restore needs the refused stack file.
+    offers_restore: bool,
+}
+
+impl From<String> for Refusal {
+    fn from(reason: String) -> Self {
+        Refusal { reason, offers_restore: false }
+    }
+}
+
 /// Plans again to explain why the stack file could not be applied.
 async fn explain_failure(
     loaded: &StackFile,
@@ -118,23 +136,24 @@ async fn explain_failure(
     values: &str,
     cluster: &Handle,
     global: &Global,
-) -> String {
+) -> Refusal {
     let commands = commands::for_stack(loaded, global);
     let caller = Caller {
         chart_pvc: destination::chart_pvc(Database::Largest),
         commands: Some(commands.clone()),
         ..Caller::default()
     };
-    let planned = match cluster.preview(loaded, &Intent::default(), &caller).await {
+    let planned = match release::plan(loaded, Purpose::Run, &caller, cluster, global).await {
         Ok(planned) => planned,
-        Err(error) => return error.to_string(),
+        Err(reason) => return reason.into(),
     };
     if required_digest::is_missing(loaded, arguments, planned.observed.live.journal.found()) {
-        return format!("{}; {}", required_digest::MISSING, required_digest::HELP);
+        return format!("{}; {}", required_digest::MISSING, required_digest::HELP).into();
     }
-    if planned.plan.is_applicable() && planned.plan.needs().rollback {
+    let offers_restore = planned.plan.replaces_lost_cluster();
+    if planned.plan.is_applicable() && planned.plan.needs().rollback && !offers_restore {
         let reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
-        return commands.complete_in_text(&reason, Some(planned.found(cluster.now())));
+        return commands.complete_in_text(&reason, Some(planned.found(cluster.now()))).into();
     }
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
@@ -155,6 +174,7 @@ async fn explain_failure(
         reasons.push(format!("{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`"));
     }
     if plan.is_applicable() && !given.missing(&plan).is_empty() {
+        reasons.extend(plan.lost_cluster_warning().map(ToString::to_string));
         reasons.extend(
             helm::required_helm_allowances(&loaded.checked.stack, &plan, live)
                 .map(|allow| helm::how_to_allow(&allow, values)),
@@ -169,7 +189,7 @@ async fn explain_failure(
              for the cause in `etcdctl-stack history {IN_JOBS}`"
         ));
     }
-    reasons.join("; ").replace(IN_JOBS, &desired.names.as_cli_arguments())
+    Refusal { reason: reasons.join("; ").replace(IN_JOBS, &desired.names.as_cli_arguments()), offers_restore }
 }
 
 /// Destroys a stack, but only if the Helm release `name` created the stack and has since been uninstalled.

@@ -1,11 +1,15 @@
-//! Lets `backups` reach the PVC on which the Helm chart's Jobs save their snapshots if the release has no `[backup]`.
+//! Lets `backups` and `destroy` reach the PVC on which the Helm chart's Jobs save their snapshots if the release has no
+//! `[backup]`.
 //!
 //! Commands on the user's machine save the same stack's snapshots in a local directory, so `backups` covers both.
+
+use jiff::Timestamp;
 
 use super::cluster;
 use crate::{
     backup::{
         log::catalog::{Catalog, name},
+        snapshot::destroyed::DestroyMark,
         store::Store,
     },
     cli::{
@@ -27,15 +31,10 @@ pub struct ChartPvc {
 }
 
 impl ChartPvc {
-    /// Returns the PVC, unless it does not exist or the user has chosen a directory. Warns if that cannot be told.
-    pub async fn find(
-        arguments: &Backups,
-        loaded: &StackFile,
-        global: &Global,
-        output: &Output,
-    ) -> Option<Self> {
+    /// Returns the PVC, unless it does not exist. Warns if that cannot be told.
+    pub async fn find(loaded: &StackFile, global: &Global, output: &Output) -> Option<Self> {
         let stack = &loaded.checked.stack;
-        if stack.backup.is_some() || arguments.folder.snapshot_dir.is_some() || arguments.timelines {
+        if stack.backup.is_some() {
             return None;
         }
         let image = Release::of(&loaded.text)?.settings?.image?;
@@ -58,6 +57,17 @@ impl ChartPvc {
         stack.placement.node_selector.clear();
         stack.placement.affinity = None;
         Some(ChartPvc { address, as_backup_claim })
+    }
+
+    /// Records on the PVC that the stack's data was deleted on purpose, so that a new release needs no token.
+    pub async fn mark_destroyed(&self, at: Timestamp, global: &Global, output: &Output) {
+        let Some(store) = Store::in_bucket(&self.as_backup_claim.checked.stack) else { return };
+        let mark = DestroyMark { at, kubernetes_cluster: None };
+        let marked = with_progress(store.mark_destroyed(&mark), output);
+        if let Err(error) = with_reader_pod(&self.as_backup_claim, global, Reads::Names, marked).await {
+            let what = format!("could not record in `{}` that you deleted the data: {error}", self.address);
+            output.warning(&what, "to install the release again, you may need the token that its Job prints");
+        }
     }
 
     /// Lists the PVC through a pod. If that fails, warns and returns `None`.

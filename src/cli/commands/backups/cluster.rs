@@ -13,7 +13,10 @@ use crate::{
         install::Install,
         object::{Object, ObjectKey},
     },
-    world::observed::{Lookup, journal::Source},
+    world::{
+        observed::{Lookup, journal::Source},
+        rules::way_back::OwnClusters,
+    },
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -23,6 +26,14 @@ pub async fn install(loaded: &StackFile, global: &Global) -> Option<Install> {
     let desired = desired(&loaded.checked.stack);
     let install = read(loaded, global, async |reader| this_install::read(reader, &desired).await).await?;
     install.id.is_some().then_some(install)
+}
+
+/// Reads which clusters the stack's journal knows. The result is `Absent` if the stack has no cluster.
+pub async fn own_clusters(loaded: &StackFile, global: &Global) -> Lookup<OwnClusters> {
+    let names = loaded.names();
+    let own =
+        read(loaded, global, async |reader| this_install::read_own_clusters(reader, &names).await).await;
+    own.unwrap_or_else(unreachable)
 }
 
 /// Returns the paths of the snapshots that an unfinished run has saved or is restoring. Returns `None` if the journal
@@ -45,7 +56,11 @@ pub async fn snapshots_of_unfinished_run(loaded: &StackFile, global: &Global) ->
 /// Reads one object.
 pub async fn object(key: &ObjectKey, loaded: &StackFile, global: &Global) -> Lookup<Object> {
     let found = read(loaded, global, async |reader| reader.object(key).await).await;
-    found.unwrap_or_else(|| Lookup::Failed("Kubernetes cannot be reached".to_owned()))
+    found.unwrap_or_else(unreachable)
+}
+
+fn unreachable<T>() -> Lookup<T> {
+    Lookup::Failed("Kubernetes cannot be reached".to_owned())
 }
 
 async fn read<T>(loaded: &StackFile, global: &Global, request: impl AsyncFnOnce(&Reader) -> T) -> Option<T> {

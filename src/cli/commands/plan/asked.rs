@@ -172,7 +172,7 @@ impl<'a> PlanOptions<'a> {
     ) -> Result<PlanOfFile<'e>, PlanError> {
         let global = if self.against.is_none() { Some(self.global) } else { None };
         let resolved = snapshots::resolve_restore(&self.intents, loaded, None, global, output).await;
-        let (mut intent, notes) = resolved.map_err(|error| {
+        let snapshots::Resolved { mut intent, warnings, listed } = resolved.map_err(|error| {
             snapshots::report_backup_not_found(&error, output);
             PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
         })?;
@@ -182,7 +182,8 @@ impl<'a> PlanOptions<'a> {
             chart_pvc: None,
             commands: Some(commands.clone()),
             helm_allowances: loaded.is_from_helm_template().then(|| self.allowances.clone()),
-            warnings: notes,
+            warnings,
+            listed_backups: listed,
         };
         let (planned, now) = match self.against {
             Some(path) => {

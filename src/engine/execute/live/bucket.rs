@@ -1,4 +1,4 @@
-//! Records which data the user chose to restore, and tests that backups work.
+//! Records which data the user chose to restore or delete, and tests that backups work.
 
 use std::time::Duration;
 
@@ -8,7 +8,8 @@ use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self,
-        store::{self, Store},
+        snapshot::destroyed::DestroyMark,
+        store::{self, Effort, Store, search},
     },
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
@@ -19,7 +20,7 @@ use crate::{
         transfer::Update,
     },
     world::{
-        observed::{FailedTest, ancestry::Choice},
+        observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
             restorer::{OLDER_IMAGE, Progress, progress},
             way_back::Judge,
@@ -57,7 +58,8 @@ impl LiveWorld {
         let stack = &self.helper_pod_runner()?.desired.stack;
         let folder = self.snapshot_folder().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
-            let backups = store::list_all_backups(stack, folder).await;
+            let in_bucket = search::in_bucket(stack, Effort::Quick).await;
+            let backups = search::with_local_snapshots(in_bucket, stack, folder).await;
             // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
             // revision.
             let (cluster_id, revision) = self.client(via).await?.cluster_id_and_revision().await?;
@@ -97,6 +99,33 @@ impl LiveWorld {
                 }
             }
         }
+    }
+
+    /// Leaves the mark of a `destroy` next to the backups on this machine and in the bucket.
+    pub(super) async fn store_destroy_mark(&self) -> Result<(), Failure> {
+        let stack = &self.helper_pod_runner()?.desired.stack;
+        let folders = self.snapshot_folder().into_iter();
+        let folders = folders.flat_map(|folder| [folder.to_owned(), folder.join(KnownSnapshot::MOVED)]);
+        let stores: Vec<Store<'_>> =
+            folders.map(|folder| Store::in_folder(stack, folder)).chain(Store::in_bucket(stack)).collect();
+        let marked = self.while_renewing_lock(async {
+            let mark = DestroyMark { at: self.now(), kubernetes_cluster: self.reader.cluster_uid().await };
+            for store in stores {
+                match store.mark_destroyed(&mark).await {
+                    Err(error) if !error.is_missing_bucket() => return Err(refused(error)),
+                    _ => {}
+                }
+            }
+            Ok(())
+        });
+        let marked = marked.await;
+        self.end_relay_pod().await;
+        marked
+    }
+
+    /// Deletes the pod through which this command has read the backups, if there is one.
+    pub(crate) async fn end_relay_pod(&self) {
+        store::pod::end().await;
     }
 
     /// Tests the backup for at most six minutes, or until `stop`, and records the result for `status`.

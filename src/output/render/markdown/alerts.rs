@@ -119,7 +119,9 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
             format_names(&needed.downtime)
         ));
     }
-    if needed.rollback {
+    if plan.replaces_lost_cluster() {
+        items.push("**Clients get an empty cluster**, without the data of any earlier cluster.".to_owned());
+    } else if needed.rollback {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
     }
     let snapshot_step = plan.steps.iter().position(Step::saves_snapshot);

@@ -51,7 +51,7 @@ impl Delivery {
         let is_snapshot =
             given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
-            snapshot_staging_pod(desired, &observed.live, intent, way_back::source(given.intended))
+            snapshot_staging_pod(desired, &observed.live, intent, given.intended.restored_backup())
         } else {
             None
         };

@@ -222,7 +222,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let desired = inputs.desired;
     let names = &inputs.desired.names;
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
-    let pod = way_back::restore_pod(desired, inputs.live, way_back::source(inputs.intended));
+    let pod = way_back::restore_pod(desired, inputs.live, inputs.intended.restored_backup());
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
     switch_directory_step(
         inputs,

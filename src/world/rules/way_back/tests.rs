@@ -34,7 +34,7 @@ fn backups(snapshots: &[KnownSnapshot], timelines: &[KnownTimeline]) -> Snapshot
     };
     Snapshots {
         found: snapshots.iter().cloned().chain(timelines.iter().filter_map(end)).collect(),
-        ancestry: Ancestry { timelines: timelines.to_vec(), choice: None, marks: Default::default() },
+        ancestry: Ancestry { timelines: timelines.to_vec(), ..Ancestry::default() },
         ..Snapshots::default()
     }
 }

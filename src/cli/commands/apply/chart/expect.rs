@@ -83,7 +83,7 @@ async fn wait_until_idle(
     let mut was_locked = false;
     loop {
         let Planned { plan, observed, .. } =
-            cluster.plan(loaded, &Intent::default(), &Caller::default()).await?;
+            cluster.preview(loaded, &Intent::default(), &Caller::default()).await?;
         let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if is_locked && Instant::now() >= deadline {
             return Ok(None);

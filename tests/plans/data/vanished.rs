@@ -1,0 +1,126 @@
+//! Plans that would create an empty cluster, although an earlier cluster may have left backups.
+
+use etcdctl_stack::{
+    plan::{Allowances, Caller, PlanInputs, PlannedFile, WarningCode, plan},
+    stack::parse_and_check,
+    value::member::Id,
+    world::observed::{KnownSnapshot, Lookup},
+};
+use jiff::SignedDuration;
+use serde_json::json;
+
+use crate::harness::{
+    records::snapshot,
+    warnings::warns_of,
+    worlds::{NOW, World, stack_file},
+};
+
+const MONDAY: &str = "/backups/monday.db";
+
+/// A new namespace, and a snapshot of an earlier cluster.
+fn lost(revision: i64) -> World {
+    let mut world = World::with_namespace();
+    let path = MONDAY.to_owned();
+    world.live.snapshots.found.push(KnownSnapshot {
+        path,
+        cluster_id: Id(7),
+        revision,
+        saved_at: NOW,
+        bytes: 9,
+    });
+    world
+}
+
+fn needs_consent(world: &World) -> bool {
+    world.applicable_plan().needs().rollback
+}
+
+#[test]
+fn empty_cluster_needs_consent_if_an_earlier_cluster_has_a_snapshot_with_data() {
+    let first_install = World::with_namespace().applicable_plan();
+    assert!(first_install.warnings.is_empty() && !first_install.needs().rollback);
+    assert!(!needs_consent(&lost(1)));
+
+    let mut world = lost(40);
+    let empty = world.applicable_plan();
+    assert!(empty.replaces_lost_cluster() && empty.needs().rollback);
+    assert_eq!(empty.digest, first_install.digest, "a machine that sees no backups approves the same steps");
+    warns_of(&empty, "`etcdctl-stack apply FILE --restore /backups/monday.db`");
+
+    world.intent.restore = snapshot();
+    assert!(!needs_consent(&world));
+    warns_of(&world.plan(), "clients need new certificates");
+}
+
+#[test]
+fn snapshot_of_destroyed_data_needs_no_consent_but_a_later_snapshot_does() {
+    let mut world = lost(40);
+    world.live.snapshots.ancestry.destroyed.insert("monday".to_owned());
+    assert!(!needs_consent(&world));
+    warns_of(&world.plan(), "--restore /backups/monday.db");
+
+    let monday = world.live.snapshots.found[0].clone();
+    let tuesday = KnownSnapshot { path: "/backups/tuesday.db".to_owned(), cluster_id: Id(8), ..monday };
+    world.live.snapshots.found.push(tuesday);
+    assert!(needs_consent(&world));
+    let warning = world.plan().warnings[0].message.clone();
+    assert!(warning.contains("tuesday") && !warning.contains("monday"), "{warning}");
+}
+
+#[test]
+fn local_snapshot_needs_consent_unless_it_is_known_to_be_from_another_kubernetes_cluster() {
+    let needs_consent_in = |cluster_uid: Lookup<String>| {
+        let mut world = lost(40);
+        world.live.snapshots.ancestry.kubernetes_clusters.insert(MONDAY.to_owned(), "staging".to_owned());
+        world.live.target.cluster_uid = cluster_uid;
+        needs_consent(&world)
+    };
+    assert!(needs_consent_in(Lookup::Found("staging".to_owned())));
+    assert!(needs_consent_in(Lookup::Failed("forbidden".to_owned())));
+    assert!(!needs_consent_in(Lookup::Found("production".to_owned())));
+}
+
+#[test]
+fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
+    let mut world = World::with_namespace();
+    world.live.snapshots.unread = Some("the bucket refuses the key".to_owned());
+    assert!(!needs_consent(&world));
+    warns_of(&world.plan(), "`apply` first looks for snapshots");
+
+    world.live.snapshots.is_thorough = true;
+    assert!(needs_consent(&world));
+    warns_of(&world.plan(), "the bucket refuses the key");
+}
+
+/// Returns the warning that names the Helm token for the plan.
+fn helm_token(world: &World) -> String {
+    let text = format!("# Applied by the Helm release shop.\n# {{}}\n{}", stack_file(""));
+    let checked = parse_and_check("helm:etcd-orders/orders", &text).unwrap();
+    let file =
+        PlannedFile { path: "helm:etcd-orders/orders", text: &text, checked: &checked, sibling_stacks: None };
+    let caller = Caller { helm_allowances: Some(Allowances::default()), ..Caller::default() };
+    let observed = world.observed();
+    let inputs = PlanInputs::new(&world.desired, &observed, &world.intent, NOW);
+    let planned = plan(PlanInputs { file: Some(file), caller: Some(&caller), ..inputs });
+    let warning = planned.warnings.iter().find(|warning| warning.code == WarningCode::HelmNeedsAllowance);
+    warning.expect("a token").message.clone()
+}
+
+#[test]
+fn helm_token_for_an_empty_cluster_fits_no_other_namespace_and_no_newer_snapshot() {
+    let token = helm_token(&lost(40));
+    assert!(token.contains("tool.allow.once=empty-"), "{token}");
+    assert_eq!(helm_token(&lost(40)), token);
+
+    let mut recreated = lost(40);
+    let namespace = recreated.desired.namespace.key.clone();
+    recreated.body(&namespace)["metadata"]["uid"] = json!("another");
+    assert_ne!(helm_token(&recreated), token);
+
+    let mut backed_up_since = lost(40);
+    let monday = backed_up_since.live.snapshots.found[0].clone();
+    let saved_at = NOW + SignedDuration::from_hours(24);
+    let tuesday = KnownSnapshot { path: "/backups/tuesday.db".to_owned(), revision: 2, saved_at, ..monday };
+    backed_up_since.live.snapshots.found.push(tuesday);
+    assert_ne!(helm_token(&backed_up_since), token);
+}

@@ -1,0 +1,142 @@
+//! Tests stacks whose backups outlive them: a lost stack never comes back empty unasked, and another cluster's
+//! snapshots never pass for the stack's own.
+
+use std::fs;
+
+use jiff::{SignedDuration, Timestamp};
+
+use crate::harness::{
+    kubernetes::{Place, kubectl, run, says, skip_unless_may_break},
+    s3::{IMAGE, KEYS, SECRET, Server, place_with_keys, server, store_keys, with_keys},
+    snapshots::{has, saved},
+    typing::quoted,
+};
+
+const ONE_MEMBER: &str = "[cluster]\nmembers = 1\n[storage]\nsize = '1Gi'\non_destroy = 'delete'\n";
+
+fn with_bucket(server: &Server, rest: &str) -> String {
+    format!("{ONE_MEMBER}[backup]\nbucket = 's3://backups'\nendpoint = 'http://{}'\n{rest}", server.address)
+}
+
+impl Place {
+    pub fn deletes_its_namespace(&self) {
+        kubectl(&["delete", "namespace", &self.namespace]).expect(0);
+    }
+
+    /// Expects `apply` to refuse an empty cluster, and returns the restore command that it prints.
+    #[track_caller]
+    fn refuses_to_start_empty(&self) -> Option<String> {
+        let refused = self.types(&format!("etcdctl-stack apply {}", self.file.display())).expect(3);
+        says(&refused, &["EMPTY cluster", "--allow-rollback"]);
+        quoted(&refused.stderr, "etcdctl-stack apply").pop()
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn lost_stack_starts_empty_only_with_consent_and_does_not_count_the_old_snapshot() {
+    let place = Place::new("lost", ONE_MEMBER);
+    place.apply(&[]);
+    place.put(&["who", "first"]);
+    saved(&place);
+    place.deletes_its_namespace();
+    place.refuses_to_start_empty().expect("a restore command");
+
+    place.apply(&["--allow-rollback"]);
+    let listed = place.types(&format!("etcdctl-stack backups {} --max-age 1h", place.file.display()));
+    says(&listed.expect(2), &["of another cluster"]);
+    let latest =
+        place.types(&format!("etcdctl-stack plan {} --restore latest", place.file.display())).expect(1);
+    let restore = quoted(&latest.stderr, "etcdctl-stack apply").pop().expect("a restore command");
+    place.types(&restore).expect(0);
+    assert_eq!(has(&place, "who"), "first");
+
+    place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
+    let after_destroy = place.types(&format!("etcdctl-stack plan {}", place.file.display())).expect(0);
+    says(&after_destroy, &["was destroyed"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_bucket_that_only_a_pod_can_read_is_searched_before_an_empty_bootstrap() {
+    skip_unless_may_break!("a bucket");
+    let server = server();
+    let place = place_with_keys(
+        "vanished",
+        &with_bucket(&server, &format!("image = '{IMAGE}'\nsecret = 'bucket'\n")),
+    );
+    place.apply(&[]);
+    place.put(&["who", "first"]);
+    saved(&place);
+    place.deletes_its_namespace();
+    assert_eq!(place.refuses_to_start_empty(), None, "there is no namespace for a pod");
+    place.create_namespace();
+    assert_eq!(place.refuses_to_start_empty(), None, "the pod lacks its Secret");
+    store_keys(&place, SECRET);
+    place.types(&place.refuses_to_start_empty().expect("a restore command")).expect(0);
+    assert_eq!(has(&place, "who"), "first");
+
+    place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
+    place.apply(&[]);
+    assert_eq!(has(&place, "who"), "");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_bucket_that_does_not_exist_counts_as_empty() {
+    skip_unless_may_break!("a bucket");
+    let server = server();
+    fs::remove_dir(server.folder.path().join("backups")).expect("an empty bucket");
+    let place = Place::new("bucketless", &with_bucket(&server, ""));
+    says(&with_keys(&place, "apply", &["--auto-approve"]).expect(0), &["NoSuchBucket"]);
+}
+
+/// Copies the bucket's only snapshot, with its proof and its mark, under `count` older names.
+fn add_older_copies(server: &Server, snapshot: &str, count: i64) {
+    let bucket = server.folder.path().join("backups");
+    let stem = snapshot.trim_start_matches("s3://backups/").trim_end_matches(".db");
+    let (start, _) = stem.rsplit_once('-').expect("a time");
+    let names = fs::read_dir(&bucket).expect("a bucket").flatten().map(|file| file.file_name());
+    let endings: Vec<String> =
+        names.filter_map(|name| Some(name.to_str()?.strip_prefix(stem)?.to_owned())).collect();
+    let now = Timestamp::now();
+    for hours in 1..=count {
+        let time = (now - SignedDuration::from_hours(hours)).strftime("%Y%m%dT%H%M%SZ");
+        for ending in &endings {
+            let copy = bucket.join(format!("{start}-{time}{ending}"));
+            fs::hard_link(bucket.join(format!("{stem}{ending}")), copy).expect("a new name");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_requests_of_a_restore_plan_do_not_grow_with_the_number_of_snapshots() {
+    skip_unless_may_break!("a bucket");
+    let [few, many] = [50, 5000].map(|count| {
+        let server = server();
+        let mut place = Place::new("many", &with_bucket(&server, ""));
+        place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
+        place.apply(&[]);
+        place.put(&["who", "first"]);
+        add_older_copies(&server, &saved(&place), count - 1);
+        let before = server.requests().len();
+        let began = std::time::Instant::now();
+        let planned = run(&mut place.command("plan", &["--restore", "latest"])).expect(3);
+        assert!(!planned.stdout.contains("was not searched"), "{}", planned.stdout);
+        let requests = server.requests().split_off(before);
+        let pages = requests.iter().filter(|line| line.contains("list-type=2")).count();
+        println!(
+            "{count} snapshots: {} requests, {pages} of them pages, in {:?}",
+            requests.len(),
+            began.elapsed()
+        );
+        // Each snapshot has three files, a page has 1,000, and the change log's folder is listed too.
+        assert!((2..=usize::try_from(count).expect("few") * 3 / 1000 + 2).contains(&pages), "listed twice");
+
+        place.deletes_its_namespace();
+        place.sees(&["GONE", "--restore"]);
+        requests.len() - pages
+    });
+    assert!(many <= 2 * few, "{many} requests with 5,000 snapshots, and {few} with 50");
+}
