@@ -14,7 +14,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    desired::{Desired, enables_auth},
+    desired::{Desired, enables_auth, parse_applied_stack},
     plan::{
         Action, Blocked, Code, Command, Cost, Intent, Step, Verb, Warning, WarningCode,
         model::facts::certificate_in,
@@ -131,7 +131,9 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             } else {
                 "created by others"
             };
+            let applied = journal.and_then(|journal| parse_applied_stack(&journal.run.as_ref()?.stack)?.auth);
             let comparison = AuthComparison {
+                applied: applied.as_ref(),
                 wanted: &wanted,
                 current: &current,
                 made: &made,
@@ -168,8 +170,14 @@ pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &A
     let made = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
     let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
     let mut changes = Changes::default();
-    let compared =
-        AuthComparison { wanted: &wanted, current, made: &made, delete: &BTreeSet::new(), origin: "" };
+    let compared = AuthComparison {
+        wanted: &wanted,
+        applied: None,
+        current,
+        made: &made,
+        delete: &BTreeSet::new(),
+        origin: "",
+    };
     compared.subject_changes(&passwords_with_placeholders(desired, live, current, &made), &mut changes);
     changes.blocked
 }
@@ -313,6 +321,8 @@ fn auth_action(change: Change) -> Action {
 /// The inputs for comparing the desired users and roles with those in etcd.
 struct AuthComparison<'a> {
     wanted: &'a Auth,
+    /// The users and roles in the last run's stack file, if it is known.
+    applied: Option<&'a Auth>,
     current: &'a Auth,
     made: &'a Made,
     delete: &'a BTreeSet<Named>,
@@ -362,7 +372,7 @@ impl AuthComparison<'_> {
                     quoted(name)
                 )));
             }
-            let edits = self::compare_user(name, user, existing, made.users.get(name), passwords, changes);
+            let edits = compare_user(name, user, self, passwords, changes);
             add(Subject::User(name.clone()), verb(existing.is_some()), edits, changes);
         }
         for name in current.users.keys().filter(|name| !wanted.users.contains_key(*name)) {
@@ -442,22 +452,27 @@ fn compare_role(
 
 /// Plans the changes to one user.
 ///
-/// `recorded` is the journal's entry for the user. If the user has a password, the entry holds the version of the
-/// password Secret. etcd cannot add or remove an existing user's password, so either change recreates the user.
+/// If the user has a password, its entry in the journal holds the version of the password Secret. etcd cannot add or
+/// remove an existing user's password, so either change recreates the user.
 fn compare_user(
     name: &str,
     wanted: &User,
-    existing: Option<&User>,
-    recorded: Option<&Option<SecretVersion>>,
+    AuthComparison { applied, current, made, .. }: &AuthComparison<'_>,
     passwords: &BTreeMap<String, Lookup<Password>>,
     changes: &mut Changes,
 ) -> SubjectChanges {
     let user = || name.to_owned();
+    let existing = current.users.get(name);
+    let recorded = made.users.get(name);
     let secret = wanted.password_secret.as_ref();
     let had_password = recorded.is_some_and(Option::is_some);
     let may_stay = if had_password == secret.is_some() { existing } else { None };
+    // Someone who names another Secret may be replacing a leaked password, which must not stay valid.
+    let applied_secret = applied.and_then(|applied| applied.users.get(name)?.password_secret.as_ref());
+    let may_keep_password =
+        may_stay.is_some() && applied_secret.is_none_or(|applied| Some(applied) == secret);
     let version = secret.and_then(|secret| {
-        changes.password_secret_version(name, secret, passwords.get(secret)?, may_stay.is_some())
+        changes.password_secret_version(name, secret, passwords.get(secret)?, may_keep_password)
     });
     // A restored user may have no password. etcd would then silently ignore a password change, so recreate the user.
     let is_restored = recorded == Some(&Some(SecretVersion::UNKNOWN));
@@ -515,14 +530,14 @@ fn compare_user(
 impl Changes {
     /// Returns the version of the Secret that holds a user's password.
     ///
-    /// Returns `None` if the Secret has no usable password. That adds a warning if the user already exists, and blocks
-    /// the plan if the user is new.
+    /// Returns `None` if the Secret has no usable password. That blocks the plan, unless the user may keep the password
+    /// that it has.
     fn password_secret_version(
         &mut self,
         user: &str,
         name: &str,
         secret: &Lookup<Password>,
-        exists: bool,
+        may_keep_password: bool,
     ) -> Option<SecretVersion> {
         let lacks = match secret {
             Lookup::Found(Password { is_too_long: true, .. }) => {
@@ -536,7 +551,7 @@ impl Changes {
             Lookup::Found(_) => "has no key `password`",
             Lookup::Absent => "does not exist",
         };
-        if exists {
+        if may_keep_password {
             self.warnings.push(WarningCode::OldPasswordKept.warning(format!(
                 "`Secret/{name}` {lacks}, so the user {} keeps its old password",
                 backquoted(user)

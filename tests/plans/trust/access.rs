@@ -19,7 +19,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     warnings::{WarningTexts, first_warning_starts, warns_of},
-    worlds::{NOW, World, codes, reasons, titles},
+    worlds::{NOW, World, codes, reasons, stack_file, titles},
 };
 
 pub const ORDERS: &str = r#"
@@ -229,6 +229,16 @@ fn new_secret_version_changes_the_password_of_the_etcd_user() {
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Absent);
     let plan = world.plan();
     assert!(plan.is_empty() && plan.warning_texts().concat().contains("keeps its old password"));
+}
+
+#[test]
+fn naming_another_password_secret_is_blocked_until_that_secret_has_a_password() {
+    let mut world = after(&ORDERS.replace("legacy-etcd", "mistyped"));
+    let finished = Run { stack: stack_file(ORDERS), finished_at: Some(NOW), ..Run::started(NOW) };
+    world.journal().run = Some(finished);
+    world.live.passwords.insert("mistyped".into(), Lookup::Absent);
+    // A recording lacks the last stack file, so only a live plan can tell.
+    assert_eq!(codes(&world.unchecked_plan()), ["plan::no_password"]);
 }
 
 #[test]
