@@ -88,7 +88,7 @@ impl Destination {
             Fallback::StopAtRisk
         } else if self.is_folder_too_short_lived(plan, desired, observed) {
             Fallback::StopOnCiRunner
-        } else if self.is_strict {
+        } else if self.is_strict_for(plan, desired, observed) {
             Fallback::Stop
         } else {
             Fallback::Folder
@@ -102,6 +102,13 @@ impl Destination {
         plan.steps.iter().any(Step::saves_snapshot)
             && matches!(route, Route::ThroughHere(fallback) if fallback != Fallback::Folder)
             && !resumes_with_stopped_members(plan, desired, &observed.live)
+    }
+
+    /// Returns true if `--strict-snapshot` applies to this plan. Without `backup.image`, the upload needs this machine's
+    /// credentials, which a workflow must not need for an ordinary scale-down.
+    fn is_strict_for(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+        self.is_strict
+            && (desired.stack.bucket_for_pods().is_some() || needs_lasting_snapshot(plan, desired, observed))
     }
 
     /// Returns true if a snapshot in the folder does not count as saved for this plan.
@@ -258,7 +265,7 @@ impl Destination {
         let what = format!(
             "the snapshot of the unfinished run is not in the bucket. It was saved locally to {shown}"
         );
-        if self.is_strict && !resumes_with_stopped_members(plan, desired, live) {
+        if self.is_strict_for(plan, desired, observed) && !resumes_with_stopped_members(plan, desired, live) {
             let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
         } else {

@@ -112,6 +112,14 @@ fn ci_runner_allows_a_plan_that_keeps_every_pvc_and_the_version() {
 }
 
 #[test]
+fn strict_scale_down_does_not_depend_on_an_upload_from_this_machine() {
+    let world = World::of(5, &format!("{SCALE_DOWN}[backup]\nbucket = 's3://backups'\n"));
+    let strict = Destination { is_strict: true, ..runner() };
+    let plan = planned_for(&world, strict.clone());
+    assert_eq!(strict.route(&plan, &world.desired, &world.observed()), Route::ThroughHere(Fallback::Folder));
+}
+
+#[test]
 fn failed_upload_only_falls_back_to_the_folder_of_a_ci_runner_if_the_pvcs_are_kept() {
     let without_image = "[backup]\nbucket = 's3://backups'\n";
     for (file, route, must_upload) in [
