@@ -93,7 +93,7 @@ pub use compare::predict::predict;
 pub use data::folders::in_its_folder;
 pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
-pub(crate) use data::restore::{recovering_pod, snapshot_objects_to_dry_run};
+pub(crate) use data::restore::{rebuild, recovering_pod, snapshot_objects_to_dry_run};
 pub(crate) use data::{backup_test, folders, missing_keys, move_in, reconcile, served, vanished, way_back};
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;

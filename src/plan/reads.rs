@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use self::Read::*;
 use super::{
     Check, Draft, Ending, Intent, Restore, applications, check,
-    data::vanished,
+    data::{restore::rebuild, vanished},
     deletes,
     ending::has_foreign_pods,
     model::facts::is_scaled_to_zero,
@@ -186,6 +186,7 @@ pub(crate) fn reads_due_at(
                 || !restored::claims(desired, live).is_empty();
             (chooses_data || is_unexpectedly_without_quorum(desired, observed)) && intent.end.is_none()
         }
+        FreeSpace if rebuild::is_next(desired, live, intent) => true,
         FreeSpace | SnapshotAuth => {
             matches!(intent.restore, Some(Restore::Snapshot { .. }))
                 && intent.prefix.is_none()

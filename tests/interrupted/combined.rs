@@ -24,7 +24,7 @@ use crate::{
 const PEERS_WITHOUT_TLS: &str = "[tls.peer]\nmode = \"off\"\n";
 
 /// Carries out a plan as far as the first step with such an action, and leaves the run unfinished.
-fn interrupted_after(world: &Simulator, intent: &Intent, is_last: fn(&Action) -> bool) {
+pub fn interrupted_after(world: &Simulator, intent: &Intent, is_last: fn(&Action) -> bool) {
     world.state.borrow_mut().rules.downtime = true;
     world.state.borrow_mut().rules.restores = true;
     world.let_time_pass(10);
@@ -37,7 +37,7 @@ fn interrupted_after(world: &Simulator, intent: &Intent, is_last: fn(&Action) ->
     assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
 }
 
-fn half_restored(world: &Simulator) {
+pub fn half_restored(world: &Simulator) {
     save(world);
     interrupted_after(world, &restoring(snapshot(), 3).intent, |action| {
         matches!(action, Action::Restore { .. })

@@ -162,7 +162,10 @@ impl Goal {
     fn is_approved(&self, plan: &Plan, world: &Simulator) -> Result<(), String> {
         let journal = world.read().journal.clone();
         let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished()) else { return Ok(()) };
+        // A run goes on to its rebuild by itself, but a new run needs an approval for it.
+        let starts_rebuild = run.intended.owes_rebuild() && plan.intended.is_rebuild();
         if self.undisturbed
+            && !starts_rebuild
             && !resumes(&run.actions, &action_hashes(&plan.steps))
             && !is_left_of(run, plan, false)
         {

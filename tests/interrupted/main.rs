@@ -94,6 +94,7 @@ mod operations;
 mod peers;
 mod physics;
 mod platform;
+mod rebuilding;
 mod refusals;
 mod remade;
 mod restoring;

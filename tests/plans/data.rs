@@ -7,6 +7,7 @@ pub mod keys;
 pub mod moving;
 mod own_folder;
 pub mod pod_progress;
+mod rebuilding;
 pub mod recovering;
 pub mod remains;
 pub mod restoring;

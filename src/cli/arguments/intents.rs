@@ -197,6 +197,7 @@ impl Intents {
             stop_first: self.stop_first,
             abandon: self.abandon,
             verify: self.verify,
+            postpones_rebuild: false,
             scope: None,
         }
     }

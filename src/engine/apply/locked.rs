@@ -22,6 +22,8 @@ use crate::{
     report::{Event, Outcome, Report, reasons, unfinished},
 };
 
+mod rebuild;
+
 /// How long to wait for a run's changes to take effect, while a fresh plan still has steps.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to keep replanning after a problem that may be transient, such as a blocked plan or a failed
@@ -132,23 +134,18 @@ impl<'a> Locked<'a> {
             // The pod that has searched for backups must not take a member's place in a quota.
             self.world.end_relay_pod().await;
         }
-        if let Some(destination) = &self.approved.caller.destination {
-            self.world.set_snapshot_route(destination.route(plan, &planned.desired, &planned.observed)).await;
-        }
-        let reader = self.handle.reader();
-        let replan = async |desired: &Desired| {
-            observe_settled(&reader, desired, self.handle.machine_clock())
-                .await
-                .map_err(|error| error.to_string())
-        };
-        let report = Box::pin(rollback::execute(planned, &self.world, &options, stop, replan, events)).await;
+        let report = Box::pin(self.execute_or_postpone_rebuild(planned, &options, stop, events)).await;
         // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
         // below do not apply.
         if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
             return report;
         }
 
-        let mut report = self.finish_and_verify(planned, report, &options, stop, events).await;
+        let mut report = if plan.intended.owes_rebuild() && report.outcome == Outcome::Completed {
+            Box::pin(self.rebuild_and_verify(report.done, &options, stop, events)).await
+        } else {
+            self.finish_and_verify(planned, report, &options, stop, events).await
+        };
         self.test_backup_if_due(planned, &report, stop, events).await;
         let total_steps = self.steps_before() + plan.steps.len();
         Box::pin(old_source::check_source_stays_stopped(
@@ -162,6 +159,28 @@ impl<'a> Locked<'a> {
         self.warn_of_stray_snapshots(events).await;
         self.warn_to_restart_clients(planned, &report, events);
         report
+    }
+
+    /// Executes one plan, and rolls back its pod template if a member cannot start with it.
+    async fn execute_plan(
+        &self,
+        planned: &Planned,
+        options: &Options,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Report {
+        if let Some(destination) = &self.approved.caller.destination {
+            self.world
+                .set_snapshot_route(destination.route(&planned.plan, &planned.desired, &planned.observed))
+                .await;
+        }
+        let reader = self.handle.reader();
+        let replan = async |desired: &Desired| {
+            observe_settled(&reader, desired, self.handle.machine_clock())
+                .await
+                .map_err(|error| error.to_string())
+        };
+        Box::pin(rollback::execute(planned, &self.world, options, stop, replan, events)).await
     }
 
     /// Reports the creation of the namespace, if the run had to do that before it could acquire the lock.

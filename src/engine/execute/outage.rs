@@ -51,6 +51,8 @@ impl<W: World> Run<'_, W> {
         let has_switched = self.journal.folder.is_some() && instead_of != Some(active);
         let way_back = match instead_of {
             None => lacks_image.then_some(WayBack::Revert),
+            // `--restore previous` would resume this run.
+            Some(_) if has_switched && plan.intended.is_rebuild() => None,
             Some(_) if has_switched || has_left_served_data => {
                 self.journal.previous().map(|_| WayBack::Previous)
             }

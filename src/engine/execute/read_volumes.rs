@@ -6,6 +6,9 @@
 //! For example, a survivor's snapshot is at revision 500. The volume of `orders-1` is at 480, so it is skipped. The
 //! volume of `orders-2` is at 520, so it is saved and used for the recovery. If there is a newer backup, say at 600,
 //! the run fails instead and points to that backup.
+//!
+//! The rebuild after `--restore previous` reads the volumes of cleanly stopped members in the same way. It must lose no
+//! write, so it fails if any volume has no usable database.
 
 use std::collections::BTreeMap;
 
@@ -46,22 +49,29 @@ impl<W: World> Run<'_, W> {
         let cluster = self.journal.cluster_id.unwrap_or(Id(0));
         let saved = self.journal.run.as_ref().and_then(|run| run.snapshot.clone());
         let mut best = if after_survivors { saved } else { None };
+        let is_rebuild = self.journal.unfinished().is_some_and(|run| run.intended.is_rebuild());
+        // An empty database is of no use to a recovery, but a rebuild takes the data as it is.
+        let too_old = if is_rebuild { i64::MIN } else { EMPTY_REVISION };
         let mut read = BTreeMap::new();
         for (name, pod) in pods {
-            let above = best.as_ref().map_or(EMPTY_REVISION, |best| best.revision);
+            let above = best.as_ref().map_or(too_old, |best| best.revision);
             let on_volume =
                 self.run_with_progress(async |world| world.read_volume(pod, cluster, above).await).await?;
-            let (revision, what) =
-                match on_volume.map_err(|failure| self.explain_unread_volume(name, failure.into()))? {
-                    OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
-                    OnVolume::Older(..=EMPTY_REVISION) => (None, "an empty database".to_owned()),
-                    OnVolume::Older(revision) => (Some(revision), format!("revision {revision}")),
-                    OnVolume::Saved(saved) => {
-                        (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
-                        let revision = best.insert(saved).revision;
-                        (Some(revision), format!("revision {revision}"))
-                    }
-                };
+            let (revision, what) = match on_volume
+                .map_err(|failure| self.explain_unread_volume(name, failure.into(), is_rebuild))?
+            {
+                OnVolume::Nothing(why) if is_rebuild => {
+                    return Err(Halt::because(format!("the volume of {name} has no usable database: {why}")));
+                }
+                OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
+                OnVolume::Older(..=EMPTY_REVISION) => (None, "an empty database".to_owned()),
+                OnVolume::Older(revision) => (Some(revision), format!("revision {revision}")),
+                OnVolume::Saved(saved) => {
+                    (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
+                    let revision = best.insert(saved).revision;
+                    (Some(revision), format!("revision {revision}"))
+                }
+            };
             self.note(format!("the volume of {name} has {what}"));
             read.insert(name.clone(), revision);
         }
@@ -70,6 +80,9 @@ impl<W: World> Run<'_, W> {
             run.snapshot.clone_from(&best);
         }
         self.write_journal().await?;
+        if is_rebuild {
+            return Ok(());
+        }
         self.require_newest_data(best.map(|best| best.revision), newest)
     }
 
@@ -100,13 +113,17 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Adds the member's name and advice to an error from reading its volume. The run cannot skip the volume, because
-    /// it may have the newest data.
-    fn explain_unread_volume(&self, name: &str, halt: Halt) -> Halt {
+    /// it may have the newest data. A rebuild gets no advice, because the members can simply start again.
+    fn explain_unread_volume(&self, name: &str, halt: Halt, is_rebuild: bool) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };
+        let reason = format!("the volume of {name} could not be read: {reason}");
+        if is_rebuild {
+            return Halt::because(reason);
+        }
         let claim =
             self.names.ordinal_named(name).map(|ordinal| self.names.claim(ordinal).name).unwrap_or_default();
         Halt::Stopped {
-            reason: format!("the volume of {name} could not be read: {reason}"),
+            reason,
             details: vec![format!(
                 "that volume may have the newest data, so first try to make it readable. Only if it is \
                  permanently lost, delete PVC {claim} and pod {name}, and apply again"

@@ -247,7 +247,9 @@ fn starting_etcd_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<Strin
 fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
-        let resumes = last.finished_at.is_none() && last.digest == run.digest;
+        // The two phases of `--restore previous` share a digest, but each has its own actions and snapshot.
+        let is_same_phase = last.intended.is_rebuild() == run.intended.is_rebuild();
+        let resumes = last.finished_at.is_none() && last.digest == run.digest && is_same_phase;
         if resumes && run.intended.end != Some(Ending::Destroy) {
             run.snapshot.clone_from(&last.snapshot);
         }

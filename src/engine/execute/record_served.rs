@@ -127,6 +127,7 @@ impl<W: World> Run<'_, W> {
             return Ok(false);
         }
         let last = self.volumes.record.served.last.clone();
+        self.journal.set_previous_to_undone_directory();
         self.update_volume_record(RecordUpdate::Serves).await?;
         Ok(last.is_some_and(|last| last != self.active_data_dir()))
     }

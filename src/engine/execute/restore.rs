@@ -45,8 +45,10 @@ impl<W: World> Run<'_, W> {
         }
         // The leader would spend seven seconds trying to transfer leadership to a member that is also stopping, so a
         // restore deletes the pods with a short grace period. This must happen before scaling down, because the
-        // kubelet uses the first grace period that it is given.
-        if self.journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some()) {
+        // kubelet uses the first grace period that it is given. A rebuild reads the members' databases, so it gives
+        // etcd the time to write everything to them.
+        let restore = self.journal.run.as_ref().and_then(|run| run.intended.restore.as_ref());
+        if restore.is_some_and(|restore| !restore.is_rebuild()) {
             self.read_expected_object(object, expects).await?;
             drop(self.world.hurry_members().await);
         }

@@ -76,6 +76,14 @@ pub enum Hint<'a> {
 
 /// Returns a label and a sentence that explain what happens after an incomplete plan is applied.
 fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
+    if plan.intended.owes_rebuild() {
+        return [
+            "Afterwards: ",
+            "`apply` raises the revision, so that clients' watches fail instead of missing changes. To do so, \
+             it stops the members again and restores a copy of their data, which needs room on each volume. \
+             That loses no writes, and the cluster gets a new ID.",
+        ];
+    }
     match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
         true => [
             "Afterwards: ",

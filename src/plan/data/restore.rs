@@ -1,11 +1,13 @@
 //! Works out which data a restore loads, and checks that the restore can start.
 //!
 //! The data comes from a snapshot, the data directory from before the last restore (`--restore previous`), the
-//! surviving members (a *recovery*, `--recover`), or the source cluster of a move.
+//! surviving members (a *recovery*, `--recover`), or the source cluster of a move. `--restore previous` is usually
+//! followed by a *rebuild*, which raises the revision.
 //!
 //! ```text
 //! snapshot   upload it · save the current data · stop all members · restore into a new directory · bootstrap
 //! previous   save the current data · stop all members · switch to the previous directory · start all members
+//! rebuild    save the current data · stop all members · restore their data into a new directory · bootstrap
 //! ```
 //!
 //! The old data is kept: members just switch to another data directory on their volumes. If there is no cluster yet,
@@ -47,6 +49,7 @@ use crate::{
 mod larger;
 mod lost;
 pub mod previous;
+pub mod rebuild;
 mod recover;
 mod room;
 mod saving;
@@ -61,8 +64,8 @@ use recover::describe_recoverable_data;
 pub use recover::{
     Remains, describe_writes_only_in_wal, recoverable_data, recoverable_data_on_request, recovery_advice,
 };
-use room::check_volume_capacity;
 pub use room::{check_free_space, required_space_warning};
+use room::{check_rebuild_size, check_volume_capacity};
 pub use saving::{data_to_rescue, has_read_write_once_pod_pvc, needs_new_snapshot, reusable_snapshot};
 use staging::largest_database_bytes;
 pub use staging::{Delivery, recovering_pod, snapshot_objects_to_dry_run};
@@ -88,6 +91,7 @@ pub fn resolve(
     }
     let mut blocked;
     (intended.restore, blocked) = requested_restore(desired, live, roster, intent);
+    rebuild::resolve(desired, live, roster, intent, intended);
     // Record which volumes hold another cluster's data. Once the pods are gone, a recovery has no other way to tell.
     if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
         let foreign = roster.members().filter(|member| member.has_other_cluster_data());
@@ -96,8 +100,8 @@ pub fn resolve(
     if pending(desired, live, intended).is_some() {
         blocked.extend(check_conflicting_flags(intent));
         // The other operations apply to members that will not exist in the restored cluster.
-        let Intended { rotate, take, adopt, restore, read, reissue, .. } = std::mem::take(intended);
-        *intended = Intended { rotate, take, adopt, restore, read, reissue, ..Intended::default() };
+        let Intended { rotate, take, adopt, restore, undone, read, reissue, .. } = std::mem::take(intended);
+        *intended = Intended { rotate, take, adopt, restore, undone, read, reissue, ..Intended::default() };
     }
     blocked
 }
@@ -111,7 +115,7 @@ fn requested_restore(
     intent: &Intent,
 ) -> (Option<Restored>, Vec<Blocked>) {
     let begun = intent.unfinished_run(live).and_then(|run| run.intended.restore.clone());
-    let is_returning = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
+    let is_returning = begun.as_ref().is_some_and(Restored::is_undo);
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None | Some(Restore::Revision(_)) => {
@@ -265,7 +269,7 @@ pub(super) fn active_folder(desired: &Desired, live: &Live) -> Option<String> {
 /// bootstraps a new cluster.
 pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
+        Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
     }
 }
@@ -283,7 +287,9 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
-    if let Some(member) = roster.members().find(|member| member.is_pvc_terminating()) {
+    if let Some(member) = roster.members().find(|member| member.is_pvc_terminating())
+        && !restored.is_rebuild()
+    {
         let name = &member.name;
         let first = if restored.is_recovery() || saves_snapshot {
             "Once a snapshot is saved".to_owned()
@@ -306,7 +312,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
         {
             return None;
         }
-        Source::Cluster(_) => return None,
+        Source::Folder(_) | Source::Cluster(_) => return None,
         Source::Survivors => {
             let lost = match may_revive(given.desired, live, roster) {
                 true => "writes will be lost unless at least one member has saved them to its database",
@@ -358,10 +364,12 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
              until its member is replaced",
             backquoted(folder)
         )),
-        Source::Folder(_) => WarningCode::RevisionMayDecrease.warning(
-            "the cluster's revision may decrease: restart every client that watches keys, or it will \
-             silently miss changes",
-        ),
+        Source::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
+            "this plan finishes `--restore previous`: it raises the revision, so that clients' watches fail \
+             instead of missing changes. No write is lost, and the cluster gets a new ID. The members' \
+             current data also stays on their volumes, in the directory {}",
+            backquoted(folder)
+        )),
     })
 }
 
@@ -389,6 +397,7 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
         adopt_cluster::missing_volume_blocker(desired, live)
     });
     blocked.extend(check_restore_version(given));
+    blocked.extend(rebuild::check_preconditions(given).or_else(|| check_rebuild_size(given)));
     let set = desired.names.stateful_set();
     let has_pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {

@@ -13,7 +13,7 @@
 use super::{
     folders::{self, reconciled_volume_record},
     missing_keys, move_in,
-    restore::{self, previous},
+    restore::{self, previous, rebuild},
 };
 use crate::{
     desired::Desired,
@@ -104,6 +104,9 @@ pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<
     let gap = find_missing_writes(desired, observed).map(|gap| gap.of("the next start would serve"));
     let restore = live.journal.found().and_then(Journal::unfinished_restore);
     let roster = Roster::of(&desired.names, observed);
+    if roster.has_quorum() && rebuild::is_outstanding(desired, live) {
+        return Some(rebuild::describe_unraised_revision());
+    }
     if restore.is_none_or(|restore| restore.instead_of.is_none()) || roster.has_quorum() {
         return gap;
     }
@@ -146,7 +149,7 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
             (Some(Source::Cluster(_)), _) => {
                 "any writes that were not copied from the source cluster".to_owned()
             }
-            (Some(Source::Folder(_)), _) => {
+            (Some(Source::Folder(_) | Source::Rebuild), _) => {
                 format!(
                     "any writes that are only in the data directory {}",
                     backquoted(&data_folder(desired, live))

@@ -106,7 +106,8 @@ fn pvcs_on_emptied_nodes<'a>(
 /// Returns true if a snapshot is known to outlive the nodes: this plan saves one to a bucket or to a portable PVC, or
 /// resumes a run whose snapshot was found there. Tells the user about a snapshot that cannot be relied on.
 ///
-/// A snapshot read from the members' volumes does not count, because it is only saved to the local directory.
+/// A snapshot read from the members' volumes does not count, because it is only saved to the local directory. A rebuild
+/// also saves an ordinary snapshot before it stops the members, and that one counts.
 fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let Some(store) = desired.stack.bucket_for_pods() else { return false };
     if let Some(pvc) = store.pvc_name() {
@@ -121,7 +122,8 @@ fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &I
     }
     if plan.steps.iter().any(Step::saves_snapshot) {
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
-        return !actions.any(|action| matches!(action, Action::ReadVolumes { .. }));
+        return plan.steps.iter().any(|step| step.actions.contains(&Action::Snapshot))
+            || !actions.any(|action| matches!(action, Action::ReadVolumes { .. }));
     }
     let prefix =
         if store.pvc_name().is_some() { format!("{store}/") } else { store.cloud.scheme().to_owned() };

@@ -183,7 +183,7 @@ impl Parts<'_> {
             checks,
             intended: intended.clone(),
             inventory: inventory::inventory(desired, &observed.live),
-            complete: complete && !access.later,
+            complete: complete && !access.later && !intended.owes_rebuild(),
             voters,
             can_lose,
             unread,

@@ -19,7 +19,7 @@ use crate::{
         compare::Comparison,
         data::{
             folders, keys, move_in,
-            restore::{self, Delivery, Remains, previous},
+            restore::{self, Delivery, Remains, previous, rebuild},
             snapshot::Snapshot,
         },
         members::{
@@ -166,7 +166,8 @@ fn build_restore_state(
         has_survivors: restore::reusable_snapshot(given).is_some(),
         to_delete,
         to_move: move_in::parts(given),
-        replaces_served: folders::would_replace_used_data(desired, live),
+        to_copy: rebuild::volumes_to_copy(given),
+        replaces_served: !restored.is_rebuild() && folders::would_replace_used_data(desired, live),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

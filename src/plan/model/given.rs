@@ -95,7 +95,7 @@ impl<'a> Given<'a> {
         match self.restore.map(|restored| &restored.source) {
             None => Some(facts::data_folder(self.desired, &self.observed.live)),
             Some(Source::Folder(folder)) => Some(folder.clone()),
-            Some(Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_)) => None,
+            Some(Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_)) => None,
         }
     }
 

@@ -74,6 +74,10 @@ pub struct Intent {
     pub abandon: bool,
     /// Whether to dry-run every object, including those that appear unchanged.
     pub verify: bool,
+    /// Whether to run the members on their current data instead of rebuilding it, and leave `--restore previous`
+    /// unfinished. A run sets this after its rebuild has failed.
+    #[serde(skip)]
+    pub postpones_rebuild: bool,
     /// The repairs that a guard's plan is limited to. `None` for other plans.
     #[serde(skip)]
     pub scope: Option<Scope>,
@@ -170,7 +174,7 @@ impl Restore {
     pub fn is(&self, source: &Source) -> bool {
         match (self, source) {
             (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
-            (Restore::Previous, Source::Folder(_))
+            (Restore::Previous, Source::Folder(_) | Source::Rebuild)
             | (Restore::Survivors, Source::Survivors)
             | (Restore::Moved, Source::Cluster(_)) => true,
             _ => false,

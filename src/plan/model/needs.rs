@@ -206,7 +206,9 @@ impl Draft {
             return None;
         }
         step.actions.iter().find_map(|action| match action {
-            Action::StopMembers { .. } if !self.needs().rollback => Some("until you wake it"),
+            Action::StopMembers { .. } if !self.needs().rollback && !self.intended.is_rebuild() => {
+                Some("until you wake it")
+            }
             Action::MoveIn { .. } => Some(
                 "for writes from the time the source cluster is made read-only until this stack's first \
                  member is running",

@@ -152,11 +152,12 @@ pub const OPERATIONS: &[Operation] = &[
         recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
             None => to_strings(run.put_back.iter().map(|keys| keys.origin.argument_and_identity().1)),
-            other => description_if(matches!(other, Some(Source::Folder(_))), "previous"),
+            other => description_if(matches!(other, Some(Source::Folder(_) | Source::Rebuild)), "previous"),
         },
         describe: |run| match restore_source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
             Some(Source::Folder(folder)) => vec![format!("switch back to data directory {folder}")],
+            Some(Source::Rebuild) => vec!["raise the revision after `--restore previous`".to_owned()],
             Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
         },
     },
@@ -318,7 +319,7 @@ mod tests {
         let fields = names!(
             replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore,
             prefix, overwrite, planned_at, adopt_restored;
-            show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, scope
+            show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, postpones_rebuild, scope
         );
         // `--recover` and `--move-in` are values of `restore`.
         let rows = OPERATIONS

@@ -125,8 +125,8 @@ warning_codes! {
         RestoreUndoImpossible,
         /// A member's PVC is being deleted, so its data cannot be kept during the restore.
         RestoreWithTerminatingPvc,
-        /// Watchers silently miss changes after a switch back to earlier data.
-        RevisionMayDecrease,
+        /// The user abandons the part of `--restore previous` that keeps watchers from silently missing changes.
+        RevisionNotRaised,
         /// Watchers silently miss changes after keys are restored into a new cluster.
         RevisionsStartOver,
         /// Data is deleted under `--skip-snapshot`.

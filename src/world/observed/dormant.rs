@@ -50,6 +50,16 @@ impl Journal {
         }
     }
 
+    /// Once the members serve a rebuilt cluster, points `--restore previous` at the data that the undo left. The
+    /// directory that was copied has nothing that the rebuilt cluster lacks.
+    pub(crate) fn set_previous_to_undone_directory(&mut self) {
+        let Some(intended) = self.unfinished().map(|run| &run.intended) else { return };
+        let has_switched = intended.restore.as_ref().is_some_and(|restore| restore.instead_of != self.folder);
+        if intended.is_rebuild() && has_switched {
+            self.before = intended.undone.clone();
+        }
+    }
+
     /// Returns what is still known about the managed users and roles after a snapshot replaces the data.
     pub(crate) fn auth_after_restore(&self) -> Made {
         with_unknown_passwords(self.auth.clone())

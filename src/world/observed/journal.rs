@@ -212,7 +212,7 @@ impl Journal {
 
     /// Whether the unfinished run is a `--restore previous`.
     pub(crate) fn is_restoring_previous(&self) -> bool {
-        self.unfinished_restore().is_some_and(|restore| matches!(restore.source, Source::Folder(_)))
+        self.unfinished_restore().is_some_and(Restored::is_undo)
     }
 
     /// If the unfinished run creates a cluster and then restores keys into it, returns those keys. Returns `None` once
@@ -388,6 +388,10 @@ pub struct Intended {
     /// The restore, recovery or move that replaces the cluster's data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore: Option<Restored>,
+    /// The data directory that `--restore previous` leaves, if clients may have seen its revisions. The run then
+    /// continues with a [`Source::Rebuild`]. `None` if no rebuild was planned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undone: Option<String>,
     /// The keys to restore into the running cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub put_back: Option<PutBack>,
@@ -420,6 +424,16 @@ impl Intended {
     /// Whether maintenance has defragmented this member.
     pub(crate) fn has_defragmented(&self, member: &str) -> bool {
         self.maintained.as_ref().is_some_and(|done| done.contains(member))
+    }
+
+    /// Whether this is the first phase of a `--restore previous`, and a [`Source::Rebuild`] has to follow.
+    pub fn owes_rebuild(&self) -> bool {
+        self.undone.is_some() && self.restore.is_some() && !self.is_rebuild()
+    }
+
+    /// Whether this is the second phase of a `--restore previous`.
+    pub fn is_rebuild(&self) -> bool {
+        self.restore.as_ref().is_some_and(Restored::is_rebuild)
     }
 
     /// Returns the ID of the source cluster, if this is a move.
@@ -480,6 +494,16 @@ impl Restored {
     pub fn is_recovery(&self) -> bool {
         self.source == Source::Survivors
     }
+
+    /// Whether this is the second phase of a `--restore previous`.
+    pub fn is_rebuild(&self) -> bool {
+        self.source == Source::Rebuild
+    }
+
+    /// Whether this is either phase of a `--restore previous`.
+    pub fn is_undo(&self) -> bool {
+        matches!(self.source, Source::Folder(_) | Source::Rebuild)
+    }
 }
 
 /// Where restored data comes from.
@@ -499,6 +523,8 @@ pub enum Source {
     },
     /// A data directory that the members used earlier.
     Folder(String),
+    /// The members' current data, which `--restore previous` has switched back to. Restoring it raises its revision.
+    Rebuild,
     /// The data left on the surviving members and volumes after a majority was lost.
     Survivors,
     /// The external etcd cluster with this ID, which is the source of a move.

@@ -119,7 +119,6 @@ fn restored_cluster_needs_no_further_changes_and_the_restore_can_be_undone() {
             "replicas 0 -> 3: bring orders-0, orders-1, orders-2 back with their data",
         ]
     );
-    warns_of(&plan, "every client that watches");
 }
 
 #[test]

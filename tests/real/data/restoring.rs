@@ -11,18 +11,23 @@ use serde_json::Value;
 use crate::harness::{
     amid::names_one_of,
     changing::{founded, members},
-    killing::{When, apply_killed, killed_after_each_step},
+    killing::{When, apply_killed, killed_after_each_step, killed_in},
     kubernetes::{Ended, Place, run, says, wait_until},
+    load::Load,
     snapshots::{ALLOWED, has, lose_volumes, saved},
 };
 
 /// Restores with these flags, and then applies without them until nothing is left. Each run is killed
 /// after one step, except the first, which gets as far as stopping the members: until then, every run
-/// starts with the same steps again.
+/// starts with the same steps again. The same goes for the second phase of an undo.
 fn killed_on_the_way(place: &Place, flags: &[&str]) {
-    let until_stopped = if flags.contains(&"previous") { 2 } else { 3 };
+    let is_undo = flags.contains(&"previous");
+    let until_stopped = if is_undo { 2 } else { 3 };
     assert!(apply_killed(place, When::AfterSteps(until_stopped), &[flags, &ALLOWED].concat()));
-    let kills = 1 + killed_after_each_step(place, &[], &ALLOWED, 30);
+    if is_undo {
+        killed_in(place, &ALLOWED, "copy the newest database");
+    }
+    let kills = 1 + usize::from(is_undo) + killed_after_each_step(place, &[], &ALLOWED, 30);
     println!("{}: killed {kills} times", flags.join(" "));
 }
 
@@ -124,6 +129,80 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
 
     place.kubectl(&["delete", "secret", &format!("{}-server", place.name)]).expect(0);
     says(&place.tool("drill", &[&file]).expect(1), &["the drill cannot start", "the file was kept"]);
+}
+
+/// Restores a snapshot in which `key` is `old`, while it was `new` before the restore.
+fn restored(name: &str, count: usize) -> Place {
+    let place = founded(name, count);
+    place.etcdctl(&["put", "key", "old"]).expect(0);
+    let file = saved(&place);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    place.apply(&[&["--restore", &file], &ALLOWED[..]].concat());
+    place
+}
+
+const UNDO: [&str; 5] = ["--restore", "previous", "--allow-downtime", "--allow-rollback", "--auto-approve"];
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_watch_on_the_restored_cluster_fails_after_an_undo() {
+    let place = restored("watched", 1);
+    place.start_client();
+    let written = place.etcdctl(&["put", "key", "restored", "-w", "json"]).expect(0).json();
+    let from = format!("--rev={}", written["header"]["revision"]);
+    let service = format!("--endpoints=https://watched.{}.svc:2379", place.namespace);
+    let log = place.file.with_file_name("watch.log");
+    // The watch ends with its pod, even if this test fails.
+    let mut watch = Command::new("kubectl")
+        .args(["-n", &place.namespace, "exec", "client", "--", "/usr/local/bin/etcdctl", "watch", "key"])
+        .args([&from, &service, "--cacert=/tls/ca.crt", "--cert=/tls/tls.crt", "--key=/tls/tls.key"])
+        .stdout(fs::File::create(&log).expect("a writable folder"))
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("kubectl");
+    wait_until("the watch has caught up", 60, || {
+        fs::read_to_string(&log).is_ok_and(|seen| seen.contains("restored"))
+    });
+
+    let undone = place.tool("apply", &UNDO).expect(0);
+    println!("{}{}", undone.stdout, undone.stderr);
+    assert_eq!(has(&place, "key"), "new");
+    wait_until("the watch ends", 180, || watch.try_wait().expect("our own child").is_some());
+    let watched = Ended::of(watch.wait_with_output().expect("it ends"));
+    println!("{}", watched.stderr);
+    // etcdctl gives up earlier if it finds a member without a leader. A client then watches again.
+    let compacted = "required revision has been compacted";
+    names_one_of(&watched, &[compacted, "no leader"]);
+    says(&place.tool("connect", &["--", "timeout", "30", "etcdctl", "watch", "key", &from]), &[compacted]);
+    place.is_settled(1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_undo_that_cannot_raise_the_revision_serves_the_earlier_data_and_can_be_repeated() {
+    let place = restored("unraised", 3);
+    place.etcdctl(&["put", "key", "restored"]).expect(0);
+    // The pod that reads a volume has a deadline, and the members have none.
+    place.kubectl(&["create", "quota", "no-jobs", "--hard=pods=0", "--scopes=Terminating"]).expect(0);
+    wait_until("the quota is in force", 60, || !place.get("quota", "no-jobs")["status"]["used"].is_null());
+    let failed = place.tool("apply", &UNDO).expect(5);
+    println!("{}{}", failed.stdout, failed.stderr);
+    says(&failed, &["could not be read", "restart every client that watches keys"]);
+    assert!(!failed.stderr.contains("The cluster is down") && !failed.stderr.contains("discards"));
+    assert_eq!(has(&place, "key"), "new");
+
+    place.etcdctl(&["put", "key", "between"]).expect(0);
+    place.kubectl(&["delete", "quota", "no-jobs"]).expect(0);
+    let mut load = Load::start(&place);
+    wait_until("clients write", 60, || load.acknowledged() > 0);
+    place.tool("apply", &UNDO).expect(0);
+    load.stop();
+    assert!(load.verify().is_empty(), "acknowledged writes were lost");
+    println!("{} acknowledged writes were kept", load.acknowledged());
+    assert_eq!(has(&place, "key"), "between");
+    place.tool("apply", &UNDO).expect(0);
+    assert_eq!(has(&place, "key"), "restored");
+    place.is_settled(3);
 }
 
 #[test]

@@ -123,7 +123,9 @@ impl Supervisor for Applying<'_> {
             (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.client_service_url());
         let clients =
             address.map(|address| Clients { address, probe: suggested_probe_command(plan, desired) });
+        // The steps that are left may belong to a follow-up plan, which discards nothing.
         if !report.left.is_empty()
+            && report.done < plan.steps.len()
             && let Some(writes) =
                 served::describe_discarded_writes(plan, desired, &self.ready.planned().observed.live)
         {

@@ -16,7 +16,7 @@ use crate::{
     },
     value::{member::quorum, version::Version},
     world::{
-        observed::{Claim, DormantCluster, Journal, Live, journal::Source},
+        observed::{Claim, DormantCluster, Journal, Live},
         roster::Roster,
     },
 };
@@ -35,7 +35,7 @@ pub(super) fn previous_data_directory(
         roster.has_quorum()
             || !folders::may_have_newer_directory(desired, live) && !is_beyond_repair(desired, live, roster)
     };
-    if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) && is_abandon_enough() {
+    if begun.is_some_and(|begun| !begun.is_undo()) && is_abandon_enough() {
         return refuse(
             "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
                 .to_owned(),

@@ -290,7 +290,7 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
     let who = run.who.split('/').next().unwrap_or_default();
     let resume = match restored.source {
         Source::Survivors => "resume the recovery on that machine, or ",
-        Source::Snapshot { .. } | Source::Folder(_) | Source::Cluster(_) => "",
+        Source::Snapshot { .. } | Source::Folder(_) | Source::Rebuild | Source::Cluster(_) => "",
     };
     Some(format!(
         "{} saved the members' data to {}. To continue with that data, {resume}pass that file \

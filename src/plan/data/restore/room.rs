@@ -6,7 +6,11 @@
 //! For example, a snapshot of 500 MB needs 628 MB. If a kubelet has measured 600 MB free, the plan only warns,
 //! because the member frees enough by stopping. With 550 MB free, the plan is blocked if the cluster has a quorum.
 
-use super::{staging::snapshot_bytes, version::needs_etcdutl};
+use super::{
+    check_database_quota,
+    staging::{largest_database_bytes, snapshot_bytes},
+    version::needs_etcdutl,
+};
 use crate::{
     plan::{Blocked, Code, Intent, Warning, WarningCode, model::given::Given},
     value::quantity::Quantity,
@@ -40,12 +44,23 @@ pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<B
     })
 }
 
+/// Blocks a rebuild whose copy of the database would not fit on the first member's volume, or would fill the quota.
+pub(super) fn check_rebuild_size(given: Given<'_>) -> Option<Blocked> {
+    let bytes = rebuilt_bytes(given)?;
+    check_volume_capacity(given.roster, bytes).or_else(|| check_database_quota(given.desired, bytes))
+}
+
+/// Returns the size of the database that a rebuild restores. `None` for any other plan, or if no member responds.
+fn rebuilt_bytes(given: Given<'_>) -> Option<u64> {
+    largest_database_bytes(given.roster).filter(|_| given.intended.is_rebuild())
+}
+
 /// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by
 /// stopping. Only applies with a quorum, because a cluster that is down has nothing to lose by trying.
 pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let (member, free) = first_member_short_of_space(
         given,
-        snapshot_bytes(intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
+        restored_bytes(given, intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
     )?;
     if !given.roster.has_quorum() {
         return None;
@@ -54,7 +69,7 @@ pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
         member.name,
         member.claim?.name,
-        describe_required_space(intent)
+        describe_required_space(given, intent)
     );
     let help = "free up space on that volume, or first apply a larger `storage.size`. The kubelet measures free space every \
      1 to 2 minutes";
@@ -85,7 +100,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict = match (
-        first_member_short_of_space(given, snapshot_bytes(intent).saturating_add(NEW_LOG)),
+        first_member_short_of_space(given, restored_bytes(given, intent).saturating_add(NEW_LOG)),
         remaining_members_with_pvcs(given).find_map(unmeasured),
     ) {
         (Some((member, free)), _) => {
@@ -102,7 +117,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
     };
     Some(WarningCode::RestoreSpace.warning(format!(
         "on each member's volume, the restore needs {}. {verdict}",
-        describe_required_space(intent)
+        describe_required_space(given, intent)
     )))
 }
 
@@ -125,9 +140,14 @@ fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a 
     })
 }
 
+/// Returns the size of the database to restore, or 0 if it is not known.
+fn restored_bytes(given: Given<'_>, intent: &Intent) -> u64 {
+    rebuilt_bytes(given).unwrap_or_else(|| snapshot_bytes(intent))
+}
+
 /// Describes the disk space that the restore needs. Gives a total only if the snapshot's size is known.
-fn describe_required_space(intent: &Intent) -> String {
-    match snapshot_bytes(intent) {
+fn describe_required_space(given: Given<'_>, intent: &Intent) -> String {
+    match restored_bytes(given, intent) {
         0 => {
             format!("room for a copy of the database, and {} for etcd's log", Quantity::in_mebibytes(NEW_LOG))
         }

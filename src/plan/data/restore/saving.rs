@@ -41,6 +41,8 @@ pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Resul
     let can_send = |member: &&Known<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
     match source {
         Source::Survivors => unsaved_recovery_data(given),
+        // A rebuild reads the volumes in the step that restores their data.
+        Source::Rebuild => Ok(Remains::default()),
         _ if !is_owed || roster.has_quorum() || lost_authority::locks_us_out(intended) => {
             Ok(Remains::default())
         }

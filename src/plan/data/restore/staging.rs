@@ -7,6 +7,7 @@
 //! For example, a 1 GiB snapshot is restored into a running cluster. It is staged, and the plan expects about 30 s of
 //! downtime: 8 s for the pods, and 20 s to restore at 50 MiB/s. `--stop-first` adds the time to send the snapshot.
 
+use super::rebuild;
 use crate::{
     desired::{
         DISK, Desired, Staging, holder_pvc, pod_from_cron_job, restore_pod, restorer, with_disk, with_staging,
@@ -142,7 +143,8 @@ const STOP_FIRST_HINT: &str = "Or add `--stop-first` to stop the members before 
 /// Each object requests as much disk space as it would in a real run.
 pub fn snapshot_objects_to_dry_run(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
-    let staged = restoring.as_ref().and_then(|_| snapshot_staging_pod(desired, live, intent, None));
+    let may_stage = restoring.is_some() && !rebuild::is_next(desired, live, intent);
+    let staged = if may_stage { snapshot_staging_pod(desired, live, intent, None) } else { None };
     let staged = staged.map(|pod| with_disk(pod, snapshot_bytes(intent)));
     let claim = staged.as_ref().and_then(holder_pvc);
     // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
@@ -165,6 +167,7 @@ fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Obje
     let needs_pod =
         matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
             && !keys::is_key_restore_requested(desired, intent);
+    let needs_pod = needs_pod || rebuild::is_next(desired, live, intent);
     needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), snapshot_bytes(intent)))
 }
 

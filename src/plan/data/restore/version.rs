@@ -113,8 +113,8 @@ fn upgrades_to_3_5_for_restore(given: Given<'_>) -> bool {
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
 
-/// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except
-/// `--restore previous`.
+/// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except the
+/// first phase of `--restore previous`.
 pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
     given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
 }

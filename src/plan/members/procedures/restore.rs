@@ -121,6 +121,7 @@ impl Move for Restore {
             Phase::RestoreSnapshot if inputs.intended.move_source_id().is_some() => {
                 switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
+            Phase::RestoreSnapshot if remaining.restored.is_rebuild() => rebuild_step(inputs, remaining),
             Phase::RestoreSnapshot => restore_snapshot_step(inputs, remaining),
             Phase::SwitchBack(members) => {
                 switch_to_previous_directory_step(inputs, remaining, &(members - &before.lost))
@@ -141,7 +142,12 @@ fn save_survivors_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     Step::new(title, vec![Action::SaveSurvivors { ordinals }])
 }
 
-fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool) -> Step {
+/// Returns the pods that read these members' volumes, by member name.
+fn volume_readers(
+    inputs: &Inputs<'_>,
+    ordinals: &BTreeSet<usize>,
+    has_pods: bool,
+) -> BTreeMap<String, Object> {
     let Inputs { desired, live, roster, .. } = inputs;
     let folder = data_folder(desired, live);
     let pod = |ordinal: &usize| {
@@ -152,7 +158,12 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
             volume_reader_pod(&desired.stack, &desired.names, *ordinal, &folder, is_mounted),
         )
     };
-    let pods: BTreeMap<String, Object> = remaining.to_read.iter().map(pod).collect();
+    ordinals.iter().map(pod).collect()
+}
+
+fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool) -> Step {
+    let Inputs { desired, live, .. } = inputs;
+    let pods = volume_readers(inputs, &remaining.to_read, has_pods);
     let newest = way_back::newest_backup_of_cluster(desired, live);
     let newest =
         newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
@@ -203,7 +214,9 @@ fn snapshot_and_label(source: &Source) -> (Option<SnapshotFile>, &str) {
             let file = path.rsplit('/').next().unwrap_or_default();
             (Some(SnapshotFile { sha256: sha256.clone(), path: path.clone() }), file)
         }
-        Source::Folder(_) | Source::Survivors | Source::Cluster(_) => (None, "the saved snapshot"),
+        Source::Folder(_) | Source::Rebuild | Source::Survivors | Source::Cluster(_) => {
+            (None, "the saved snapshot")
+        }
     }
 }
 
@@ -230,6 +243,21 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
         &title,
         desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }),
     )
+}
+
+/// Builds the step that restores the stopped members' own data. The volumes are read in the same step, so that a
+/// resumed run reads them again and never restores a copy from before the members last ran.
+fn rebuild_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
+    let pods = volume_readers(inputs, &remaining.to_copy, false);
+    let mut step = restore_snapshot_step(inputs, remaining);
+    step.title = format!(
+        "copy the newest database of {}, and restore it with a higher revision into a new folder on the \
+         volume of {}",
+        pods.keys().cloned().collect::<Vec<_>>().join(", "),
+        inputs.desired.names.member(0)
+    );
+    step.actions.insert(0, Action::ReadVolumes { pods, after_survivors: false, newest: None });
+    step
 }
 
 fn switch_to_previous_directory_step(

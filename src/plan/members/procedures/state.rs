@@ -204,6 +204,8 @@ pub struct Restoring {
     pub to_read: BTreeSet<usize>,
     /// Whether the volumes in `to_read` are only read after the members' pods are gone.
     pub reads_after_stop: bool,
+    /// The members whose volumes a rebuild takes its data from. Empty for other restores.
+    pub to_copy: BTreeSet<usize>,
     /// Whether a recovery has saved a snapshot from a responding member.
     pub has_survivors: bool,
     /// Members that need new PVCs, because their volumes are gone or too small.

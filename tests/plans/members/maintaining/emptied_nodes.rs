@@ -3,13 +3,16 @@
 
 use etcdctl_stack::{
     plan::{Allowances, Ending, Outcome, Plan, Which, needed},
-    world::observed::{Lookup, Volume},
+    world::observed::{
+        Intended, Lookup, Volume,
+        journal::{Restored, Source},
+    },
 };
 use serde_json::json;
 
 use crate::harness::{
     faults::losing,
-    records::snapshot,
+    records::{run, snapshot},
     warnings::WarningTexts,
     worlds::{Change, World, reasons},
 };
@@ -46,10 +49,16 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
         losing(world, &[1, 2]);
         world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
     };
-    let table: [(&str, Change); 4] = [
+    let rebuild = |world: &mut World| {
+        let restore =
+            Some(Restored { source: Source::Rebuild, instead_of: Some("data".into()), old_version: None });
+        world.journal().run = Some(run(Intended { restore, ..Intended::default() }, None));
+    };
+    let table: [(&str, Change); 5] = [
         (HIBERNATE, &|_| {}),
         ("", &|world| world.intent.restore = snapshot()),
         ("", &recover),
+        ("", &rebuild),
         ("", &|world| world.intent.end = Some(Ending::Destroy)),
     ];
     for (number, (file, change)) in table.into_iter().enumerate() {
