@@ -114,6 +114,7 @@ pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::Rollback;
+pub use model::safeguards::settings_before;
 pub use model::source::{FieldChange, Source};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode};

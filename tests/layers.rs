@@ -41,6 +41,7 @@ const VALUES: &[&str] = &[
     "repair",
     "retention",
     "route",
+    "safeguard",
     "shell",
     "snapshot_name",
     "source",

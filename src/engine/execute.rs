@@ -95,7 +95,7 @@ use held::Held;
 pub use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
-pub use record_run::finished;
+pub use record_run::{finished, forget_settings_before};
 pub(crate) use template_change::{Rollback, TemplateChange, execute_template_change};
 pub use world::World;
 

@@ -21,7 +21,7 @@ pub mod move_in;
 pub mod nothing_to_start;
 pub mod reconcile;
 pub mod restore;
-mod retention;
+pub mod retention;
 pub mod served;
 pub mod snapshot;
 pub mod unused;

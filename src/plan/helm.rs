@@ -17,6 +17,7 @@ use crate::{
     value::{
         canonical::sha256,
         object::{Kind, Named, Object, ObjectKey},
+        safeguard::Safeguard,
         shell::{quoted, sanitize_untrusted},
     },
     world::observed::{Intended, Live, Observed, template_record::HelmRevision},
@@ -99,6 +100,8 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
     let objects = live.objects.iter().filter(|(key, _)| needs.delete.contains(&Named::from(*key)));
     let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
     uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
+    let versions = if needs.safeguards().is_empty() { Vec::new() } else { cron_job_versions(live) };
+    uids.extend(versions.iter().map(String::as_str));
     uids.sort_unstable();
     let mut bound_to = vec![json!(stack), json!(plan.needs()), json!(uids)];
     if empty_cluster {
@@ -120,6 +123,14 @@ fn identify_loss(stack: &Stack, live: &Live) -> Value {
     ])
 }
 
+/// Returns the UID and generation of each CronJob. A safeguard has no UID, so without these, a token that once lowered
+/// `backup.keep` would lower it again after it was raised.
+fn cron_job_versions(live: &Live) -> Vec<String> {
+    let cron_jobs = live.objects.iter().filter(|(key, _)| key.kind == Kind::CronJob);
+    let metadata = cron_jobs.filter_map(|(_, object)| Some(&object.found()?.body["metadata"]));
+    metadata.map(|metadata| format!("{}/{}", metadata["uid"], metadata["generation"])).collect()
+}
+
 /// Returns the allowances that the token in `tool.allow.once` grants. A token is valid if it matches this plan. It is
 /// also valid if it approved an unfinished run with the same stack configuration.
 pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
@@ -136,13 +147,17 @@ pub fn how_to_allow(
     Allow { data_loss, delete, downtime, once, empty_cluster }: &Allow,
     values: &str,
 ) -> String {
+    let safeguard = |name: &String| Safeguard::named(&name.parse().ok()?);
+    let effects = delete.iter().filter_map(safeguard).map(|safeguard| safeguard.effect().to_owned());
+    let delete: Vec<&str> =
+        delete.iter().filter(|name| safeguard(name).is_none()).map(String::as_str).collect();
     let costs = [
         (!data_loss.is_empty()).then(|| format!("deletes or risks the data of {}", data_loss.join(", "))),
         (!delete.is_empty()).then(|| format!("deletes {}", delete.join(", "))),
         downtime.then(|| "makes the cluster unavailable".to_owned()),
         empty_cluster.then(|| "gives clients an empty cluster".to_owned()),
     ];
-    let costs = Vec::from_iter(costs.into_iter().flatten()).join(", and ");
+    let costs = Vec::from_iter(costs.into_iter().flatten().chain(effects)).join(", and ");
     format!(
         "the plan {costs}. To allow this one change, upgrade with the same values and `--set {}`",
         quoted(&format!("{values}tool.allow.once={once}"))

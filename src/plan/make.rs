@@ -21,9 +21,9 @@ use super::{
     Check, Draft, Intent, WarningCode, action_hashes,
     check::{applications, backup_volume},
     data::{
-        data_place,
+        data_place, encryption,
         misdirected::Misdirected,
-        move_in, restore, served,
+        move_in, restore, retention, served,
         snapshot::{self, Snapshot},
         vanished,
     },
@@ -100,9 +100,8 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);
     giving_up::add_warnings(plan, desired, observed, intent);
-    if let Some(deletion) = plan.backup_deletion() {
-        plan.warnings.push(deletion.warning);
-    }
+    retention::check(plan, desired, &observed.live, now);
+    encryption::check_private_keys(plan, desired, &observed.live, intent);
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
         plan.warnings.push(

@@ -17,5 +17,6 @@ pub mod object_owner;
 pub mod operation;
 pub mod removal;
 pub mod rollback;
+pub mod safeguards;
 pub mod source;
 pub mod warning;

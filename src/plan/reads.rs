@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use self::Read::*;
 use super::{
     Check, Draft, Ending, Intent, Restore, applications, check,
-    data::{restore::rebuild, vanished},
+    data::{encryption, restore::rebuild, retention, vanished},
     deletes,
     ending::has_foreign_pods,
     model::facts::is_scaled_to_zero,
@@ -88,7 +88,7 @@ pub(crate) enum Read {
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
     Evidence,
-    /// The stack's snapshots, for when a restore may be needed.
+    /// The stack's snapshots, for when a restore may be needed or their retention is shortened.
     Snapshots,
     /// Like `Snapshots`, but waits for the store, and starts a pod if this machine cannot read it.
     SnapshotsThoroughly,
@@ -100,6 +100,8 @@ pub(crate) enum Read {
     BackupClaim,
     /// The volume of the PVC for backups.
     BackupVolume,
+    /// The public facts about the private keys in the bucket's Secret.
+    BackupKeys,
     /// The free space on the members' volumes, before a snapshot is restored.
     FreeSpace,
     /// The differences between the live keys and the keys to restore.
@@ -235,6 +237,9 @@ pub(crate) fn missing_reads(
     let may_empty_nodes = may_advise && check::placement::has_autoscaler(desired, &observed.live);
     let may_rely_on_pvc = desired.stack.backup_pvc_name().is_some()
         && (may_empty_nodes || !plan.pvcs_on_emptied_nodes().is_empty());
+    let live = &observed.live;
+    let depends_on_snapshots =
+        vanished::creates_empty_cluster(plan, live) || retention::depends_on_snapshots(plan, desired, live);
     let stops = stops::data_to_fetch(desired, observed, plan);
     let mut reads = select_reads([
         (Links, stops.links),
@@ -242,8 +247,13 @@ pub(crate) fn missing_reads(
         (ReleaseBeforeAdoption, intent.end == Some(Ending::Release) && has_foreign_pods(&observed.live)),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
         (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.name == Check::SNAPSHOT)),
-        (SnapshotsThoroughly, vanished::needs_thorough_search(plan, &observed.live)),
+        (
+            SnapshotsThoroughly,
+            depends_on_snapshots && plan.is_applicable() && live.snapshots.unread.is_some(),
+        ),
         (BackupVolume, may_rely_on_pvc || check::backup_volume::applies_to(plan, desired, intent)),
+        (Snapshots, depends_on_snapshots),
+        (BackupKeys, encryption::depends_on_private_keys(plan, desired, &observed.live, intent)),
     ]);
     let has_applications = !desired.application_namespaces().is_empty();
     if has_applications && applications::should_check(plan, intent) {

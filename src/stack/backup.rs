@@ -6,9 +6,9 @@ use serde::{Serialize, Serializer};
 
 use super::Stack;
 use crate::value::{
-    object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES},
+    object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, ObjectKey, is_bucket_server_variable},
     quantity::Quantity,
-    retention::Policy,
+    retention::{Policy, StoreRetention},
     snapshot_name::Encoding,
 };
 
@@ -117,6 +117,17 @@ impl Backup {
             && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
     }
 
+    /// Returns where backups are kept, and for how long. Without a schedule, they are kept forever.
+    pub(crate) fn store_retention(&self) -> StoreRetention {
+        let server = self.variables().filter(|(name, _)| is_bucket_server_variable(name));
+        StoreRetention {
+            location: self.bucket.to_string(),
+            server: server.map(|(_, value)| value.to_owned()).collect(),
+            schedule: self.schedule.as_ref().map(|schedule| schedule.at.clone()),
+            policy: self.schedule.as_ref().map(ScheduledBackup::retention).unwrap_or_default(),
+        }
+    }
+
     /// Returns the address for a new snapshot, including any suffixes for compression and encryption.
     pub(crate) fn new_snapshot_address(&self, name: &str) -> Address {
         self.bucket.below(&self.encoding().encoded_name(name))
@@ -164,6 +175,13 @@ impl Stack {
     /// Returns the backup location, if pods can transfer snapshots to and from it directly.
     pub fn bucket_for_pods(&self) -> Option<&Address> {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
+    }
+
+    /// Returns the Secret in which pods look for private keys. Returns `None` without `backup.encrypt_to` or
+    /// `backup.secret`.
+    pub(crate) fn private_key_secret(&self) -> Option<ObjectKey> {
+        let backup = self.backup.as_ref().filter(|backup| !backup.encrypt_to.is_empty())?;
+        Some(ObjectKey::new(Kind::Secret, &self.namespace, &backup.pods()?.secret?))
     }
 
     /// Returns the name of the PVC in `backup.claim`.

@@ -162,6 +162,11 @@ pub const ENDPOINT_VARIABLES: [&str; 4] =
 /// The variable that names the storage account on Azure.
 pub(crate) const AZURE_ACCOUNT_VARIABLE: &str = "AZURE_STORAGE_ACCOUNT_NAME";
 
+/// Returns true for the environment variables that name a bucket's server or account.
+pub(crate) fn is_bucket_server_variable(name: &str) -> bool {
+    ENDPOINT_VARIABLES.contains(&name) || name == AZURE_ACCOUNT_VARIABLE
+}
+
 /// Where the data volume of a member is mounted.
 pub const DATA_MOUNT: &str = "/var/lib/etcd";
 

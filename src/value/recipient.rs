@@ -31,6 +31,41 @@ pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     parsed.ok_or_else(|| why.to_owned())
 }
 
+/// What is public about the private keys in a value of [`VARIABLE`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PrivateKeyFacts {
+    /// The number of private keys, including those that are mistyped or truncated.
+    pub count: usize,
+    /// The public key of each valid private key.
+    pub public: Vec<String>,
+}
+
+impl PrivateKeyFacts {
+    /// Describes the output of `age-keygen`, or keys that are separated by whitespace or commas.
+    pub fn of(text: &str) -> Self {
+        let words = text.split(|c: char| c.is_whitespace() || c == ',');
+        let private: Vec<&str> = words.filter(|word| word.starts_with(PRIVATE)).collect();
+        PrivateKeyFacts {
+            count: private.len(),
+            public: private.into_iter().filter_map(public_key_of).collect(),
+        }
+    }
+
+    /// Returns true if there are private keys, but none can decrypt what is encrypted to `recipients`.
+    pub fn contradicts(&self, recipients: &[String]) -> bool {
+        let is_recipient =
+            |key: &String| recipients.iter().any(|recipient| recipient.eq_ignore_ascii_case(key));
+        self.count > 0 && !self.public.iter().any(is_recipient)
+    }
+}
+
+fn public_key_of(private: &str) -> Option<String> {
+    match private.parse::<pq::Identity>() {
+        Ok(key) => Some(key.to_public().to_string()),
+        Err(_) => Some(private.parse::<x25519::Identity>().ok()?.to_public().to_string()),
+    }
+}
+
 /// Masks private keys with asterisks, preserving byte offsets. It is easy to paste a private key into a stack file
 /// instead of the public key.
 pub fn without_private_keys(mut text: String) -> String {

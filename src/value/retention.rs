@@ -1,9 +1,12 @@
 //! The settings that decide how long backups are kept, and which changes to them delete existing backups.
 
+use serde::{Deserialize, Serialize};
+
 use super::cron::Span;
 
 /// The retention settings of a stack. The default keeps everything.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Policy {
     /// `backup.keep`. Without it, no snapshot is deleted.
     pub keep: Option<u32>,
@@ -21,6 +24,19 @@ pub struct Scheduled<'a> {
     pub schedule: &'a str,
 }
 
+/// A store of backups, and the settings that prune it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StoreRetention {
+    /// The URL of the bucket or PVC.
+    pub location: String,
+    /// The values of the variables that name the bucket's server and account.
+    pub server: Vec<String>,
+    /// `backup.schedule`. Without it, the policy keeps everything.
+    pub schedule: Option<String>,
+    pub policy: Policy,
+}
+
 /// A change of one setting, after which the next scheduled backup deletes backups that it would have kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reduction {
@@ -32,6 +48,25 @@ pub enum Reduction {
     Continuous { from: Option<u64>, to: Option<u64> },
     /// The schedule runs more often, so the newest `keep` snapshots cover less time.
     Schedule { keep: u32 },
+}
+
+impl StoreRetention {
+    /// Returns true if both settings are known to apply to the same backups.
+    pub fn is_same_store(&self, other: &StoreRetention) -> bool {
+        self.location == other.location && self.server == other.server
+    }
+
+    /// Returns the settings that keep less than `before` did, regardless of the store.
+    pub fn reductions_from(&self, before: &StoreRetention) -> Vec<Reduction> {
+        match self.scheduled().zip(before.scheduled()) {
+            Some((after, before)) => after.reductions_from(before),
+            None => self.policy.reductions_from(before.policy),
+        }
+    }
+
+    fn scheduled(&self) -> Option<Scheduled<'_>> {
+        Some(Scheduled { policy: self.policy, schedule: self.schedule.as_deref()? })
+    }
 }
 
 impl Scheduled<'_> {

@@ -15,6 +15,7 @@ use crate::value::{
     certificate::{Authority, Facts, Handshake, Side},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
+    recipient::PrivateKeyFacts,
     version::Version,
 };
 
@@ -167,7 +168,7 @@ pub struct Live {
     /// Whether the last run's snapshot was found, or `None` if its store was not read. Not serialized.
     #[serde(skip)]
     pub saved_snapshot: Option<Lookup<()>>,
-    /// The stack's snapshots. Only listed if a restore may be needed.
+    /// The stack's snapshots. Only listed if a restore may be needed, or if the plan shortens their retention.
     #[serde(default)]
     pub snapshots: Snapshots,
     /// The differences between the live keys and the keys to restore, if a comparison was requested. Not
@@ -198,6 +199,9 @@ pub struct Live {
     /// read. Not serialized.
     #[serde(skip)]
     pub backup_volume: Option<Lookup<Volume>>,
+    /// The private keys in the Secret in `backup.secret`, or `None` if that Secret was not read. Not serialized.
+    #[serde(skip)]
+    pub backup_keys: Option<Lookup<PrivateKeyFacts>>,
     /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it. Not
     /// serialized.
     #[serde(skip)]
@@ -289,6 +293,7 @@ impl Live {
             snapshot_auth: None,
             lacks_backup_claim: false,
             backup_volume: None,
+            backup_keys: None,
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),

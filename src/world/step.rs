@@ -6,7 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::value::{object::Named, shell::without_commands};
+use crate::value::{object::Named, safeguard::Safeguard, shell::without_commands};
 
 mod action;
 mod condition;
@@ -120,6 +120,14 @@ pub enum Cost {
     Deletion {
         /// The object.
         object: Named,
+    },
+    /// A protection is given up, although no object is deleted.
+    Safeguard {
+        /// The protection.
+        safeguard: Safeguard,
+        /// Whether the step needs `--allow-delete` for this. For example, it does not when it returns to the settings
+        /// from before a failed run.
+        needs_consent: bool,
     },
     /// This PVC is kept, but its volume is lost if an autoscaler removes the node that the step empties.
     EmptiedNode {

@@ -1,5 +1,6 @@
 //! Tests of plans that restore, recover, move or delete a stack's data.
 
+mod backup_keys;
 mod destination;
 pub mod ending;
 pub mod kept;

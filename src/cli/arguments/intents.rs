@@ -10,7 +10,7 @@ use clap::{
 use crate::{
     backup::asked::Asked,
     plan::{Allowances, Intent, OPERATIONS, Restore, Which},
-    value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named},
+    value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named, safeguard::Safeguard},
     world::observed::journal::Ending,
 };
 
@@ -128,7 +128,7 @@ pub struct Deletion {
     /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "PVC,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
-    /// Allow these Kubernetes objects, etcd users or etcd roles to be deleted permanently
+    /// Allow these Kubernetes objects, etcd users or etcd roles to be deleted permanently, or these safeguards to be given up
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub allow_delete: Vec<Named>,
 }
@@ -225,7 +225,7 @@ impl Intents {
         let Deletion { allow_data_loss: claims, allow_delete } = &self.allowed.deletion;
         let table = [
             ("--allow-data-loss PVC", claims.iter().any(|claim| claim != "all")),
-            ("--allow-delete", !allow_delete.is_empty()),
+            ("--allow-delete", allow_delete.iter().any(|named| Safeguard::named(named).is_none())),
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
         ];
@@ -319,6 +319,16 @@ mod tests {
         assert_eq!(typed(&["data-a", "all"]), (Which::All, true));
         assert_eq!(typed(&["all"]), (Which::All, false));
         assert_eq!(typed(&[]), (Which::These(BTreeSet::new()), false));
+    }
+
+    #[test]
+    fn safeguard_can_be_allowed_for_several_stacks() {
+        let is_for_one_stack = |typed: &str| {
+            let deletion = Deletion { allow_delete: vec![typed.parse().unwrap()], ..Deletion::default() };
+            let allowed = Allowed { deletion, ..Allowed::default() };
+            Intents { allowed, ..Intents::default() }.single_stack_flag().is_some()
+        };
+        assert_eq!(["Safeguard/backup-history", "Secret/a"].map(is_for_one_stack), [false, true]);
     }
 
     #[test]

@@ -60,6 +60,9 @@ pub fn explain_unneeded_allowance(
         let what = format!("--allow-delete names {}, which the plan does not delete", join_names(&objects));
         let help = match needed(plan).delete.as_slice() {
             [] => "remove the flag: no step of this plan needs --allow-delete".to_owned(),
+            all if !needed(plan).safeguards().is_empty() => {
+                format!("the plan needs the flag for {}", join_names(all))
+            }
             objects => format!("the plan deletes {}", join_names(objects)),
         };
         (what, help)
@@ -94,18 +97,19 @@ pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output)
 /// Asks the user to confirm the plan, and fails if they decline.
 ///
 /// To destroy or release the stack, the user must type its name instead of `yes`. The name is also required for
-/// data loss, a deletion or a rollback, unless a flag already allows it.
+/// data loss, a deletion, a safeguard or a rollback, unless a flag already allows it.
 pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
     let data =
         (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
-    let objects = (!missing.delete.is_empty()).then(|| join_names(&missing.delete));
+    let objects = missing.deleted_objects();
+    let objects = (!objects.is_empty()).then(|| join_names(&objects));
     let deletions: Vec<String> = data.into_iter().chain(objects).collect();
     let (question, expected_answer) = if let Some(end) = plan.intended.end {
         (destroy_or_release_prompt(end, &deletions, &plan.stack), plan.stack.as_str())
     } else if deletions.is_empty() && missing.rollback {
         (rollback_prompt(plan), plan.stack.as_str())
-    } else if deletions.is_empty() && !missing.at_risk.is_empty() {
+    } else if deletions.is_empty() && (!missing.at_risk.is_empty() || !missing.safeguards().is_empty()) {
         let question =
             format!("{} Type the stack's name, `{}`, to confirm:", restart_notice(plan), plan.stack);
         (question.trim_start().to_owned(), plan.stack.as_str())
@@ -115,7 +119,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
         (deletion_prompt(&deletions, plan), plan.stack.as_str())
     };
     if prompt_for_answer(
-        &format!("{}{}{question}", backup_warning(plan), autoscaler_warning(&missing.at_risk)),
+        &format!("{}{}{question}", safeguard_warnings(plan), autoscaler_warning(&missing.at_risk)),
         expected_answer,
         output,
     ) {
@@ -125,11 +129,10 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     Err(Exit::Error)
 }
 
-/// Returns a warning about the backups that the plan will cause to be deleted, or an empty string if there are none.
-fn backup_warning(plan: &Plan) -> String {
-    plan.backup_deletion()
-        .map(|deletion| format!("In stack `{}`, {}. ", plan.stack, deletion.warning))
-        .unwrap_or_default()
+/// Returns a warning for each safeguard that the plan gives up, or an empty string if there is none.
+fn safeguard_warnings(plan: &Plan) -> String {
+    let warning = |safeguard| format!("In stack `{}`, {}. ", plan.stack, plan.explain_safeguard(safeguard));
+    plan.safeguards_given_up().into_iter().map(warning).collect()
 }
 
 /// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
@@ -189,7 +192,7 @@ fn restart_notice(plan: &Plan) -> String {
 pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
     let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
     let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
-    let objects: Vec<Named> = needs.iter().flat_map(|needs| needs.delete.clone()).collect();
+    let objects: Vec<Named> = plans.iter().flat_map(|plan| needed(plan).deleted_objects()).collect();
     let restarted: Vec<&str> = plans.iter().flat_map(|plan| plan.restarts()).collect();
     let down = plans.iter().zip(&needs).filter(|(_, needs)| !needs.downtime.is_empty());
     let down: Vec<&str> = down.map(|(plan, _)| plan.stack.as_str()).collect();
@@ -207,8 +210,8 @@ pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
     let costs = costs.iter().filter(|(_, names)| !names.is_empty());
     let costs: String = costs.map(|(what, names)| format!(" {what} {names}.")).collect();
     let stacks: Vec<&str> = plans.iter().map(|plan| plan.stack.as_str()).collect();
-    let backups: String = plans.iter().map(|plan| backup_warning(plan)).collect();
-    format!("{backups}Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
+    let safeguards: String = plans.iter().map(|plan| safeguard_warnings(plan)).collect();
+    format!("{safeguards}Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
 }
 
 /// Builds the prompt for a plan that destroys or releases a stack.
@@ -250,8 +253,9 @@ mod tests {
     use super::*;
     use crate::{
         desired::desired,
-        plan::{Cost, Intent, PlanInputs, Step, plan},
+        plan::{Cost, Intent, PlanInputs, Step, WarningCode, plan},
         stack::{Stack, parse_and_check},
+        value::safeguard::Safeguard,
         world::{observed::journal::StepCount, recording::Recording},
     };
 
@@ -276,26 +280,16 @@ mod tests {
     }
 
     #[test]
-    fn prompt_says_which_backups_will_be_deleted() {
-        let cron_job = |keep: u8| {
-            let text = format!(
-                "[stack]\nname = 'orders'\nnamespace = 'etcd-orders'\n[backup]\nbucket = 's3://b'\nimage = 'c:1'\n\
-                 schedule = '@daily'\nkeep = {keep}"
-            );
-            desired(&parse_and_check("orders.toml", &text).unwrap().stack).schedules.remove(0)
-        };
-        let change = serde_json::json!({
-            "key": cron_job(1).key, "verb": "update", "confidence": "verified", "before": cron_job(3).body,
-            "after": cron_job(2).body, "wanted": null, "fields": [], "notes": [], "adopting": [],
-        });
-        let changes = vec![serde_json::from_value(change).unwrap()];
+    fn prompt_explains_a_safeguard_and_does_not_list_it_as_a_deleted_object() {
         let plan = plan_deleting_pvc("a").edited(|plan| {
-            plan.changes = changes;
-            plan.recorded = "1".parse().ok();
+            plan.steps[0].costs =
+                vec![Cost::Safeguard { safeguard: Safeguard::BackupHistory, needs_consent: true }];
+            plan.warnings = vec![WarningCode::BackupsDeleted.warning("backups will be deleted")];
         });
-        let prompt = prompt_for_several_plans(&[&plan]);
-        let start = "In stack `orders`, backups will be deleted, because `backup.keep` falls from 3 to 2.";
-        assert!(prompt.starts_with(start), "{prompt}");
+        assert_eq!(
+            prompt_for_several_plans(&[&plan]),
+            "In stack `orders`, backups will be deleted. Apply the plans of orders? Only `yes` will be accepted:"
+        );
     }
 
     fn allow(claims: &[&str]) -> Allowances {

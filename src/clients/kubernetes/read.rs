@@ -15,6 +15,7 @@ use crate::{
     value::{
         access::Auth,
         object::{Kind, Object, ObjectKey},
+        recipient::PrivateKeyFacts,
         references,
     },
     world::observed::{
@@ -203,6 +204,11 @@ impl Reader {
                 Ok((key.name, to_lookup_unless_fatal(found, |body| secret::password(&body).0)?))
             })
             .collect()
+    }
+
+    /// Reads the bucket's Secret, and returns what is public about its private keys.
+    pub async fn backup_keys(&self, key: &ObjectKey) -> Lookup<PrivateKeyFacts> {
+        to_lookup(self.get(key).await, |body| secret::backup_keys(&body))
     }
 
     /// Reads one password Secret, including the password.

@@ -16,6 +16,7 @@ use crate::{
         hook,
         object::{Kind, NOT_SHOWN, Object, ObjectKey, items},
         options,
+        recipient::{self, PrivateKeyFacts},
         url::without_logins,
     },
     world::observed::{Password, SecretFacts},
@@ -120,6 +121,12 @@ pub fn password(body: &Value) -> (Password, Option<String>) {
     let secret = SecretVersion { uid: metadata("uid"), version: metadata("resourceVersion") };
     let is_too_long = password.as_ref().is_some_and(|password| password.len() > Password::LONGEST);
     (Password { secret, is_set: password.is_some(), is_too_long }, password)
+}
+
+/// Describes the private keys for backups in the bucket's Secret, without any secret values.
+pub fn backup_keys(body: &Value) -> PrivateKeyFacts {
+    let keys = decode_data(body).remove(recipient::VARIABLE).unwrap_or_default();
+    PrivateKeyFacts::of(&String::from_utf8_lossy(&keys))
 }
 
 /// Builds an apply body with the UID and resource version of `live` as preconditions. A Secret's current values are
@@ -347,6 +354,24 @@ fn strip_data_and_last_applied(body: &mut Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
+    fn backup_keys_are_described_by_their_public_keys() {
+        use age::secrecy::ExposeSecret as _;
+        let classic = age::x25519::Identity::generate();
+        let post_quantum = age::pq::Identity::generate();
+        let text = format!(
+            "# public key: age1other\n{}\n{},AGE-SECRET-KEY-1TRUNCATED",
+            classic.to_string().expose_secret(),
+            post_quantum.to_string().expose_secret()
+        );
+        let secret =
+            json!({ "data": encode_data([(recipient::VARIABLE.to_owned(), text.into_bytes())].into()) });
+        let public = vec![classic.to_public().to_string(), post_quantum.to_public().to_string()];
+        assert_eq!(backup_keys(&secret), PrivateKeyFacts { count: 3, public });
+        assert_eq!(backup_keys(&json!({ "data": {} })), PrivateKeyFacts::default());
+    }
 
     #[test]
     fn quoted_and_attached_passwords_are_redacted_completely() {

@@ -7,7 +7,7 @@ use crate::{
     clients::kubernetes,
     desired::Desired,
     engine::{
-        execute::{LiveWorld, Options, Stop, World as _, execute, finished},
+        execute::{LiveWorld, Options, Stop, World as _, execute, finished, forget_settings_before},
         handle::{Handle, LockWait, Proposal, Ready},
         identity::is_dead,
         observe::{Planned, observe_settled},
@@ -16,7 +16,7 @@ use crate::{
     plan::{
         Action, Caller, Intent, Plan,
         after_restore::{client_restart_warning, only_sets_users},
-        backup_test,
+        backup_test, settings_before,
         way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
@@ -130,8 +130,8 @@ impl<'a> Locked<'a> {
         let options = Options { approved: digest.to_owned(), ..self.options.clone() };
 
         self.report_steps_before_lock(events);
-        if plan.bootstraps() {
-            // The pod that has searched for backups must not take a member's place in a quota.
+        if plan.intended.restore.is_none() && plan.intended.put_back.is_none() {
+            // The pod that has listed the backups must not keep their PVC, or a member's place in a quota.
             self.world.end_relay_pod().await;
         }
         let report = Box::pin(self.execute_or_postpone_rebuild(planned, &options, stop, events)).await;
@@ -222,7 +222,26 @@ impl<'a> Locked<'a> {
             self.report_remaining_steps(&last_plan, remaining, &mut report).await;
             break;
         }
+        self.record_success(planned, &mut report).await;
         report
+    }
+
+    /// If an `apply` has changed settings that safeguards compare and has left no work, records that those settings are
+    /// in force. Marks the run as stopped if that fails.
+    async fn record_success(&self, planned: &Planned, report: &mut Report) {
+        let last_run = planned.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+        let has_new_settings =
+            last_run.is_some_and(|last| settings_before(last, &self.options.stack).is_some());
+        let has_succeeded = report.outcome == Outcome::Completed && report.left.is_empty();
+        if has_new_settings
+            && has_succeeded
+            && planned.plan.intended.end.is_none()
+            && let Err(failure) = forget_settings_before(&self.world).await
+        {
+            let title = "record that the run has succeeded".to_owned();
+            let reason = failure.to_string();
+            report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details: Vec::new() };
+        }
     }
 
     /// Adds any steps that remain after `plan` to the report. Marks the run as stopped if the check for remaining work

@@ -10,7 +10,7 @@
 use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
 use crate::{
     desired::{CLUSTER_ID, FOLDER},
-    plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
+    plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, settings_before},
     value::{
         field::{self, Path},
         object::Object,
@@ -80,6 +80,7 @@ impl<W: World> Run<'_, W> {
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
+            settings_before: self.journal.run.as_ref().and_then(|last| settings_before(last, stack)),
         };
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
@@ -229,6 +230,21 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     world.write_journal(&journal).await
 }
 
+/// Records that the current run has succeeded, so that later plans are compared with the settings in its stack file.
+/// This comes after the run has finished, because the check for remaining work can still fail.
+///
+/// # Errors
+///
+/// Fails without writing if the lock has been lost.
+pub async fn forget_settings_before<W: World>(world: &W) -> Result<(), Failure> {
+    world.hold_lock().await?;
+    let mut journal = world.journal().await?;
+    if let Some(run) = &mut journal.run {
+        run.settings_before = None;
+    }
+    world.write_journal(&journal).await
+}
+
 /// Returns the etcd version that a run starts from: the oldest that a member reports, or else the journal's version.
 ///
 /// If a member is unhealthy, it may be on an older version than those that respond. In that case, we prefer the
@@ -292,6 +308,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         steps,
         snapshot,
         stack: _,
+        settings_before: _,
     } = run;
     PastRun {
         digest,

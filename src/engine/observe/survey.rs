@@ -343,6 +343,12 @@ impl<'a> Survey<'a> {
                     to.live.host_path_volumes = host_paths;
                 })
             }
+            Read::BackupKeys => {
+                let Some(secret) = stack.private_key_secret() else { return Ok(no_update()) };
+                deferred_update(reader.backup_keys(&secret).await, |to, value| {
+                    to.live.backup_keys = Some(value)
+                })
+            }
             Read::FreeSpace => {
                 // Skip unready pods, whose nodes may be unresponsive.
                 let ready = live.pods.found().into_iter().flatten().filter(|pod| pod.ready);

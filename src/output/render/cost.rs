@@ -5,6 +5,7 @@ use crate::{
     value::{
         object::{Kind, ObjectKey},
         quantity::count,
+        safeguard::Safeguard,
     },
 };
 
@@ -113,10 +114,8 @@ pub fn summarize_impact(plan: &Plan) -> String {
     };
     let at_risk = plan.pvcs_on_emptied_nodes().len();
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
-    let backups = plan.backup_deletion().map(|deletion| match deletion.is_certain {
-        true => "The next scheduled backup deletes older backups.",
-        false => "The next scheduled backup may delete older backups.",
-    });
+    let safeguards = plan.safeguards_given_up();
+    let deletes_backups = safeguards.contains(&Safeguard::BackupHistory);
     let data = match plan.needs().data_loss.len() {
         0 if plan.replaces_lost_cluster() => "Clients get an EMPTY cluster; no backup is deleted.".to_owned(),
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
@@ -127,16 +126,17 @@ pub fn summarize_impact(plan: &Plan) -> String {
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
         }
-        0 if plan.needs().rollback && backups.is_some() => "Clients may see older data.".to_owned(),
+        0 if plan.needs().rollback && deletes_backups => "Clients may see older data.".to_owned(),
         0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()
         }
-        0 if let Some(backups) = backups => return format!("{restarts} {backups}"),
+        0 if deletes_backups => String::new(),
         0 => "No data is deleted.".to_owned(),
         members => format!("Deletes the data of {}.", count(members, "member")),
     };
-    format!("{restarts} {data} {}", backups.unwrap_or_default()).trim_end().to_owned()
+    let sentences = [restarts, data].into_iter().chain(safeguards.into_iter().map(Safeguard::headline));
+    Vec::from_iter(sentences.filter(|sentence| !sentence.is_empty())).join(" ")
 }
 
 /// Whether any step restarts more than one member.

@@ -1,6 +1,6 @@
 //! Classifies plans by risk, so that a list of plans can be sorted and summarized.
 
-use crate::plan::{Cost, Ending, Plan, Verb};
+use crate::plan::{Cost, Ending, Plan, Verb, needed};
 
 /// The risk level of a plan. The most severe level sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -11,8 +11,8 @@ pub enum Danger {
     Error,
     /// The plan is blocked.
     Blocked,
-    /// The plan deletes, endangers or rolls back data, permanently deletes an object, or leads to the deletion of
-    /// backups.
+    /// The plan deletes, endangers or rolls back data, permanently deletes an object, or needs consent to give up a
+    /// safeguard.
     Loss,
     /// The cluster is unavailable for a while.
     Downtime,
@@ -39,7 +39,7 @@ impl Danger {
             {
                 Danger::Loss
             }
-            _ if !plan.needs().at_risk.is_empty() || plan.shortens_retention() => Danger::Loss,
+            _ if !plan.needs().at_risk.is_empty() || !needed(plan).safeguards().is_empty() => Danger::Loss,
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,

@@ -32,7 +32,10 @@ use super::{
     About,
     cost::{Deleted, deleted_data},
 };
-use crate::plan::{Blocked, Confidence, Consent, Contested, Counts, Outcome, Plan, Tally, Verb};
+use crate::{
+    plan::{Blocked, Confidence, Consent, Contested, Counts, Outcome, Plan, Tally, Verb},
+    value::safeguard::Safeguard,
+};
 
 /// The format version of JSON plans and drift reports.
 pub(super) const FORMAT_VERSION: &str = "1.0";
@@ -105,7 +108,7 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
         steps: plan.steps.len(),
         restarts: plan.restarts().len(),
         data_loss: deleted.len(),
-        deletes_backups: plan.backup_deletion().is_some(),
+        deletes_backups: plan.safeguards_given_up().contains(&Safeguard::BackupHistory),
         verified: count_with(Confidence::Verified),
         predicted: count_with(Confidence::Predicted),
         unchecked: plan.checks.iter().filter(|check| check.outcome == Outcome::Unchecked).count(),
@@ -201,7 +204,10 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
     }
     for object in &missing.delete {
-        let what = format!("the plan permanently deletes `{object}`");
+        let what = match Safeguard::named(object) {
+            Some(safeguard) => format!("the plan {}", safeguard.effect()),
+            None => format!("the plan permanently deletes `{object}`"),
+        };
         needs("plan::needs_delete", &format!("--allow-delete {object}"), what);
     }
     for member in &missing.downtime {

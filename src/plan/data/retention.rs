@@ -1,114 +1,190 @@
-//! Announces that a plan will lead to the deletion of existing backups.
+//! Asks for consent if a plan leads to the deletion of existing backups.
 //!
-//! The plan itself only changes the backup CronJob, and the CronJob's next run does the deleting. We compare the
-//! CronJob before and after the plan, so this also works for recordings and saved plans.
+//! The plan itself only changes the backup CronJob, and the CronJob's next runs do the deleting. For example, a stack
+//! has three snapshots, and `keep` falls from 28:
+//!
+//! ```text
+//! to 2                                    needs consent, because the next backup deletes two snapshots
+//! to 14                                   needs none, because the history is still shorter than that
+//! to 14, and the store cannot be listed   needs consent
+//! to 2, its value before a failed run     is only announced
+//! ```
 
+use std::collections::BTreeSet;
+
+use jiff::{Timestamp, tz::TimeZone};
 use serde_json::Value;
 
 use crate::{
-    plan::{Draft, Verb, Warning, WarningCode},
+    desired::Desired,
+    plan::{
+        Draft, Verb,
+        model::safeguards::{GivenUp, last_applied_settings},
+    },
+    stack::Cloud,
     value::{
-        object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, items},
+        object::{is_bucket_server_variable, items},
         quantity::{count, join_with_and},
-        retention::{Policy, Reduction, Scheduled},
+        retention::{Policy, Reduction, StoreRetention},
+        safeguard::Safeguard,
         shell::backquoted,
     },
+    world::observed::{KnownSnapshot, Live, Snapshots},
 };
 
-/// What a backup CronJob keeps, where and when.
-struct Job<'a> {
-    policy: Policy,
-    location: &'a str,
-    /// The values of the variables that name the bucket's server and account.
-    server: Vec<&'a Value>,
-    schedule: &'a str,
+/// Gives up [`Safeguard::BackupHistory`] if the plan shortens the retention, unless the store is known to have no backup
+/// that is affected.
+pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, now: Timestamp) {
+    let Some(shortening) = Shortening::find(plan, desired, live) else { return };
+    let is_affected = shortening.affects_any(&own_backups(plan, &live.snapshots), now);
+    let is_listed = live.snapshots != Snapshots::default() && live.snapshots.unread.is_none();
+    if is_listed && !is_affected {
+        return;
+    }
+    plan.give_up(GivenUp {
+        safeguard: Safeguard::BackupHistory,
+        step: plan.step_that_applies(&desired.names.backup()),
+        needs_consent: !shortening.is_approved && (is_affected || shortening.shortens_current_history()),
+        message: shortening.describe(is_affected, &live.snapshots),
+    });
 }
 
-impl<'a> Job<'a> {
-    /// Reads a CronJob. Returns `None` if it does not store backups.
-    fn of(cron_job: &'a Value) -> Option<Self> {
-        let containers = items(&cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]);
-        let containers = Vec::from_iter(containers);
-        let variables = containers.iter().flat_map(|container| items(&container["env"]));
-        let names_server = |variable: &&Value| {
-            ENDPOINT_VARIABLES.iter().chain([&AZURE_ACCOUNT_VARIABLE]).any(|name| variable["name"] == *name)
+/// Returns true if the stack's snapshots decide whether the plan needs consent.
+pub fn depends_on_snapshots(plan: &Draft, desired: &Desired, live: &Live) -> bool {
+    Shortening::find(plan, desired, live).is_some_and(|shortening| !shortening.is_approved)
+}
+
+/// A change after which scheduled backups keep less.
+struct Shortening {
+    /// The settings of the live CronJob, or else those of the last applied file.
+    before: Option<StoreRetention>,
+    after: StoreRetention,
+    /// Never empty.
+    reductions: Vec<Reduction>,
+    /// Whether the new settings keep at least as much as those of the last applied file.
+    is_approved: bool,
+}
+
+impl Shortening {
+    /// Returns `None` if the plan keeps at least as much as before, or if it creates the cluster, which has no backups.
+    fn find(plan: &Draft, desired: &Desired, live: &Live) -> Option<Shortening> {
+        let key = desired.names.backup();
+        let change = plan.changes.iter().find(|change| change.key == key)?;
+        let is_new_cluster = plan.recorded.is_none() && plan.etcd.is_none();
+        if is_new_cluster || matches!(change.verb, Verb::Delete | Verb::Release) {
+            return None;
+        }
+        let after = desired.stack.backup.as_ref()?.store_retention();
+        let running = live.object(&key).and_then(|cron_job| retention_of_cron_job(&cron_job.body));
+        let applied = match last_applied_settings(live) {
+            Some(settings) => settings.retention,
+            None => running.clone(),
         };
-        let arguments = containers.iter().flat_map(|container| items(&container["args"]));
-        let arguments: Vec<&str> = arguments.filter_map(Value::as_str).collect();
-        Some(Job {
-            policy: Policy::from_arguments(&arguments),
-            location: arguments.iter().find_map(|argument| argument.strip_prefix("--bucket="))?,
-            server: variables.filter(names_server).map(|variable| &variable["value"]).collect(),
-            schedule: cron_job["spec"]["schedule"].as_str()?,
+        let is_approved = reductions_in_store(&after, applied.as_ref()).is_empty();
+        let before = running.or(applied);
+        let reductions = reductions_in_store(&after, before.as_ref());
+        (!reductions.is_empty()).then_some(Shortening { before, after, reductions, is_approved })
+    }
+
+    /// Returns true if the change affects the kind of backups that the stack has been making. Moving to another store
+    /// or starting a change log only affects what is left from an earlier time, so those changes need consent only if
+    /// such backups are found.
+    fn shortens_current_history(&self) -> bool {
+        let mut reductions = self.before.iter().flat_map(|before| self.after.reductions_from(before));
+        reductions.any(|reduction| !starts_log(&reduction))
+    }
+
+    /// Returns true if one of these backups may be deleted because of the change. The listing does not say which
+    /// snapshots are proven, so this errs on the side of true.
+    fn affects_any(&self, backups: &[&KnownSnapshot], now: Timestamp) -> bool {
+        let snapshots = Vec::from_iter(backups.iter().filter(|backup| !backup.is_change_log_end()));
+        let has_log = snapshots.len() < backups.len();
+        let days: BTreeSet<_> =
+            snapshots.iter().map(|snapshot| TimeZone::UTC.to_datetime(snapshot.saved_at).date()).collect();
+        // The next backup adds a snapshot before it deletes any, and may be the first of a new day.
+        let exceeds_keep = self.after.policy.keep.is_some_and(|keep| snapshots.len() >= keep as usize);
+        self.reductions.iter().any(|reduction| match *reduction {
+            Reduction::Keep { .. } | Reduction::Continuous { to: None, .. } => exceeds_keep,
+            Reduction::KeepDaily { to, .. } => exceeds_keep && days.len() >= to.unwrap_or(0) as usize,
+            Reduction::Continuous { from, to: Some(seconds) } => {
+                let is_expired = |backup: &&KnownSnapshot| {
+                    now.duration_since(backup.saved_at).as_secs() > seconds.cast_signed()
+                };
+                (has_log || from.is_some()) && backups.iter().any(is_expired)
+            }
+            Reduction::Schedule { .. } => !snapshots.is_empty(),
         })
     }
 
-    fn retention(&self) -> Scheduled<'a> {
-        Scheduled { policy: self.policy, schedule: self.schedule }
-    }
-}
-
-/// The announcement that a plan leads to the deletion of backups.
-pub(crate) struct BackupDeletion {
-    /// Says what will be deleted, when and why.
-    pub warning: Warning,
-    /// False if only backups from an earlier time are affected, which may not exist.
-    pub is_certain: bool,
-}
-
-impl Draft {
-    /// Returns true if the plan shortens the retention of the backups that the stack has been making.
-    pub(crate) fn shortens_retention(&self) -> bool {
-        self.backup_deletion().is_some_and(|deletion| deletion.is_certain)
-    }
-
-    /// Says which existing backups the next scheduled backup will delete because of this plan, and why. Returns `None`
-    /// if the plan keeps at least as much as before, or if it creates the cluster, which has no backups yet.
-    pub(crate) fn backup_deletion(&self) -> Option<BackupDeletion> {
-        if self.recorded.is_none() && self.etcd.is_none() {
-            return None;
-        }
-        let applied = self.changes.iter().filter(|change| {
-            change.key.kind == Kind::CronJob && !matches!(change.verb, Verb::Delete | Verb::Release)
-        });
-        let (change, after) =
-            applied.into_iter().find_map(|change| Some((change, Job::of(&change.after)?)))?;
-        let before = change.before.as_ref().and_then(Job::of);
-        // The new location may have backups from an earlier time, which nothing has pruned since.
-        let has_moved = before
-            .as_ref()
-            .is_some_and(|before| (before.location, &before.server) != (after.location, &after.server));
-        let reductions = match &before {
-            Some(before) if !has_moved => after.retention().reductions_from(before.retention()),
-            _ => after.policy.reductions_from(Policy::default()),
-        };
-        if reductions.is_empty() {
-            return None;
-        }
+    /// Says what will be deleted, when and why. `is_affected` is true if such a backup was found.
+    fn describe(&self, is_affected: bool, listing: &Snapshots) -> String {
+        let Shortening { before, after, reductions, .. } = self;
         let cause = match before {
             None => "the backup CronJob is created with retention settings".to_owned(),
-            Some(_) if has_moved => "retention now applies to another location".to_owned(),
+            Some(before) if !before.is_same_store(after) => {
+                "retention now applies to another location".to_owned()
+            }
             Some(_) => join_with_and(&Vec::from_iter(reductions.iter().map(describe_reduction))),
         };
-        let only_starts_log = matches!(reductions[..], [Reduction::Continuous { from: None, .. }]);
-        let is_certain = !has_moved && !only_starts_log;
-        let deleted = match after.policy.continuous {
-            Some(seconds) if only_starts_log => {
+        let deleted = match (after.policy.continuous, &reductions[..]) {
+            (Some(seconds), [only]) if starts_log(only) => {
                 format!(
                     "any earlier change log of this stack, as far as it is older than {}",
                     duration(seconds)
                 )
             }
-            _ => describe_deleted(&after, &reductions),
+            _ => describe_deleted(after, reductions),
         };
-        let warning = WarningCode::BackupsDeleted.warning(format!(
+        let doubt = match &listing.unread {
+            Some(why) if !is_affected => format!(". It is unknown whether there are any: {why}"),
+            _ => String::new(),
+        };
+        format!(
             "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
-             deletes {deleted}",
-            if is_certain { "will" } else { "may" },
-            backquoted(after.schedule),
-        ));
-        Some(BackupDeletion { warning, is_certain })
+             deletes {deleted}{doubt}",
+            if is_affected { "will" } else { "may" },
+            backquoted(after.schedule.as_deref().unwrap_or_default()),
+        )
     }
+}
+
+/// Returns the settings that keep less than `before` did. A new store may have backups from an earlier time, which
+/// nothing has pruned since.
+fn reductions_in_store(after: &StoreRetention, before: Option<&StoreRetention>) -> Vec<Reduction> {
+    match before {
+        Some(before) if before.is_same_store(after) => after.reductions_from(before),
+        _ => after.policy.reductions_from(Policy::default()),
+    }
+}
+
+fn starts_log(reduction: &Reduction) -> bool {
+    matches!(reduction, Reduction::Continuous { from: None, .. })
+}
+
+/// Returns this cluster's backups in the bucket or on the PVC. Retention deletes no local files, and no backups of other
+/// clusters.
+fn own_backups<'a>(plan: &Draft, listing: &'a Snapshots) -> Vec<&'a KnownSnapshot> {
+    let cluster = plan.recorded.or(plan.etcd.as_ref().map(|etcd| etcd.cluster_id));
+    let is_in_store =
+        |backup: &KnownSnapshot| backup.is_change_log_end() || Cloud::of(&backup.path).is_some();
+    listing.found.iter().filter(|backup| Some(backup.cluster_id) == cluster && is_in_store(backup)).collect()
+}
+
+/// Reads the settings from a CronJob. Returns `None` if the CronJob does not store backups.
+fn retention_of_cron_job(cron_job: &Value) -> Option<StoreRetention> {
+    let containers = items(&cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]);
+    let containers = Vec::from_iter(containers);
+    let variables = containers.iter().flat_map(|container| items(&container["env"]));
+    let server =
+        variables.filter(|variable| variable["name"].as_str().is_some_and(is_bucket_server_variable));
+    let arguments = containers.iter().flat_map(|container| items(&container["args"]));
+    let arguments: Vec<&str> = arguments.filter_map(Value::as_str).collect();
+    Some(StoreRetention {
+        location: arguments.iter().find_map(|argument| argument.strip_prefix("--bucket="))?.to_owned(),
+        server: server.filter_map(|variable| variable["value"].as_str()).map(str::to_owned).collect(),
+        schedule: cron_job["spec"]["schedule"].as_str().map(str::to_owned),
+        policy: Policy::from_arguments(&arguments),
+    })
 }
 
 fn describe_reduction(reduction: &Reduction) -> String {
@@ -130,8 +206,8 @@ fn describe_reduction(reduction: &Reduction) -> String {
     }
 }
 
-fn describe_deleted(job: &Job<'_>, reductions: &[Reduction]) -> String {
-    let Policy { keep, keep_daily, continuous } = job.policy;
+fn describe_deleted(store: &StoreRetention, reductions: &[Reduction]) -> String {
+    let Policy { keep, keep_daily, continuous } = store.policy;
     let log = reductions.iter().find_map(|reduction| match reduction {
         Reduction::Continuous { to: Some(to), .. } => {
             Some(format!("the part of the change log that is older than {}", duration(*to)))
@@ -150,7 +226,7 @@ fn describe_deleted(job: &Job<'_>, reductions: &[Reduction]) -> String {
     ];
     format!(
         "this cluster's older snapshots in {}. It keeps only {}{}",
-        backquoted(job.location),
+        backquoted(&store.location),
         join_with_and(&Vec::from_iter(kept.into_iter().flatten())),
         log.map(|log| format!(". It also deletes {log}")).unwrap_or_default()
     )

@@ -43,14 +43,9 @@ fn has_bootstrap_begun(live: &Live) -> bool {
 }
 
 /// Returns true if the plan begins the bootstrap of a cluster, and restores no data into it.
-fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
+pub fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
     let restores = plan.intended.restore.is_some() || plan.intended.put_back.is_some();
-    plan.bootstraps() && !restores && !has_bootstrap_begun(live)
-}
-
-/// Returns true if the plan may only be applied after every way to read the backups has been tried.
-pub fn needs_thorough_search(plan: &Draft, live: &Live) -> bool {
-    plan.is_applicable() && creates_empty_cluster(plan, live) && live.snapshots.unread.is_some()
+    plan.steps.iter().any(Step::begins_bootstrap) && !restores && !has_bootstrap_begun(live)
 }
 
 /// Returns the backups that have data which this stack may have lost.

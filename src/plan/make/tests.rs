@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, action_hashes, plan, predict, reads, removed,
-        settle,
+        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, action_hashes, helm, plan, predict, reads,
+        removed, settle,
     },
     quickstart,
     world::observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
@@ -85,6 +85,61 @@ impl Scene {
         let done = reads::for_changes(&self.observed.live);
         reads::missing_reads(&self.plan(), &self.intent, &self.desired, &self.observed, &done).contains(&read)
     }
+}
+
+/// Returns `[backup]` with a schedule, a Secret, a public key and this `keep`.
+fn keeping(keep: u8) -> String {
+    format!(
+        "[backup]\nbucket = 's3://b'\nimage = 'tool:1'\nsecret = 'keys'\nschedule = '@daily'\nkeep = {keep}\n\
+         encrypt_to = ['age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p']\n"
+    )
+}
+
+/// Returns the running stack, with the CronJob and the last run of the file `before`, and the desired state of `after`.
+fn edited(before: &str, after: &str) -> Scene {
+    let mut observed = quickstart::observed();
+    let mut cron_job = quickstart::desired(before).schedules.remove(0);
+    cron_job.body["metadata"]["uid"] = json!("cron-job");
+    cron_job.body["metadata"]["generation"] = json!(1);
+    let Lookup::Found(journal) = &mut observed.live.journal else { panic!("the recording has a journal") };
+    journal.run.as_mut().unwrap().stack = quickstart::stack_file(before);
+    journal.inventory.record(&cron_job.key, "cron-job");
+    observed.live.objects.insert(cron_job.key.clone(), Lookup::Found(cron_job));
+    let desired = settle(&quickstart::desired(after), &observed.live);
+    observed.proposals = predict(&desired, &observed.live, &Intent::default());
+    Scene { desired, observed, intent: Intent::default() }
+}
+
+#[test]
+fn snapshots_and_private_keys_are_only_read_if_consent_depends_on_them() {
+    let reads =
+        |scene: &Scene| [reads::Read::Snapshots, reads::Read::BackupKeys].map(|read| scene.needs(read));
+    assert_eq!(reads(&edited(&keeping(28), &keeping(28))), [false, false]);
+    assert_eq!(reads(&edited(&keeping(28), &keeping(29))), [false, false]);
+    assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [true, false]);
+    let unencrypted = keeping(28).replace("encrypt_to", "#");
+    assert_eq!(reads(&edited(&unencrypted, &keeping(28))), [false, true]);
+}
+
+#[test]
+fn helm_token_for_a_shorter_history_says_so_and_works_only_once() {
+    let mut scene = edited(&keeping(28), &keeping(2));
+    let allow = |scene: &Scene| {
+        helm::required_helm_allowances(&scene.desired.stack, &scene.plan(), &scene.observed.live).unwrap()
+    };
+    let first = allow(&scene);
+    assert_eq!(first.delete, ["Safeguard/backup-history"]);
+    let message = helm::how_to_allow(&first, "");
+    assert!(
+        message.contains("lets scheduled backups delete older backups") && !message.contains("Safeguard"),
+        "{message}"
+    );
+
+    // `keep` was lowered and raised again.
+    let cron_job = scene.observed.live.objects.get_mut(&scene.desired.names.backup());
+    let Some(Lookup::Found(cron_job)) = cron_job else { panic!("the stack has a CronJob") };
+    cron_job.body["metadata"]["generation"] = json!(3);
+    assert_ne!(allow(&scene).once, first.once);
 }
 
 fn unchecked<'a>(plan: &'a Plan, name: &str) -> Option<&'a str> {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     plan::{Consent, Draft, needed},
-    value::object::Named,
+    value::{object::Named, safeguard::Safeguard},
 };
 
 /// What the user allows a run to do.
@@ -69,12 +69,14 @@ impl Allowances {
     }
 
     /// Returns the PVCs and other objects that the user named but the plan does not delete.
+    ///
+    /// Safeguards are never returned. A plan that could not read the store asks for one, and the command that it
+    /// prints must still work where the store can be read.
     pub fn beside_the_plan(&self, plan: &Draft) -> (Vec<String>, Vec<Named>) {
         let mut needs = plan.needs();
         needs.data_loss.extend(plan.pvcs_on_emptied_nodes());
-        (
-            self.data_loss.allowed_but_not_deleted(&needs.data_loss),
-            self.delete.allowed_but_not_deleted(&needs.delete),
-        )
+        let mut objects = self.delete.allowed_but_not_deleted(&needs.delete);
+        objects.retain(|named| Safeguard::named(named).is_none());
+        (self.data_loss.allowed_but_not_deleted(&needs.data_loss), objects)
     }
 }

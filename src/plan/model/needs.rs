@@ -7,7 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::{Action, Cost, Draft, Step, Tally, Verb},
-    value::object::{Kind, Named},
+    value::{
+        object::{Kind, Named},
+        safeguard::Safeguard,
+    },
     world::observed::journal::Ending,
 };
 
@@ -16,7 +19,7 @@ use crate::{
 pub struct Needs {
     /// PVCs whose data is deleted.
     pub data_loss: BTreeSet<String>,
-    /// Objects that are deleted and cannot be created again as they are.
+    /// Objects that are deleted and cannot be created again as they are, and safeguards that are given up.
     pub delete: BTreeSet<Named>,
     /// Members whose restart makes the cluster unavailable.
     pub downtime: BTreeSet<String>,
@@ -34,7 +37,8 @@ pub struct Needs {
 pub struct Consent {
     /// PVCs whose data is deleted.
     pub data_loss: Vec<String>,
-    /// Objects that are deleted and cannot be created again as they are.
+    /// Objects that are deleted and cannot be created again as they are, and safeguards that are given up.
+    /// To describe them, use [`Consent::deleted_objects`] and [`Consent::safeguards`].
     pub delete: Vec<Named>,
     /// Members whose restart makes the cluster unavailable.
     pub downtime: Vec<String>,
@@ -54,7 +58,12 @@ pub fn needed(plan: &Draft) -> Consent {
             Cost::Downtime { member } => push_unique(&mut needed.downtime, member),
             Cost::Rollback => needed.rollback = true,
             Cost::EmptiedNode { claim, in_bucket: false } => push_unique(&mut needed.at_risk, claim),
-            Cost::Restart { .. } | Cost::EmptiedNode { in_bucket: true, .. } => {}
+            Cost::Safeguard { safeguard, needs_consent: true } => {
+                push_unique(&mut needed.delete, &safeguard.allowance())
+            }
+            Cost::Restart { .. }
+            | Cost::EmptiedNode { in_bucket: true, .. }
+            | Cost::Safeguard { needs_consent: false, .. } => {}
         }
     }
     needed
@@ -75,6 +84,16 @@ impl Consent {
     /// Returns the PVCs that `--allow-data-loss` must list.
     pub(crate) fn data_loss_pvcs(&self) -> Vec<String> {
         self.data_loss.iter().chain(&self.at_risk).cloned().collect()
+    }
+
+    /// Returns the entries of `delete` that are really deleted.
+    pub fn deleted_objects(&self) -> Vec<Named> {
+        self.delete.iter().filter(|named| Safeguard::named(named).is_none()).cloned().collect()
+    }
+
+    /// Returns the entries of `delete` that are safeguards.
+    pub fn safeguards(&self) -> Vec<Safeguard> {
+        self.delete.iter().filter_map(Safeguard::named).collect()
     }
 
     /// Returns the `--allow-*` flags that grant exactly these allowances.
@@ -144,6 +163,11 @@ impl Draft {
         }
     }
 
+    /// Returns true if the plan needs an allowance because it shortens the history of backups.
+    pub(crate) fn shortens_retention(&self) -> bool {
+        needed(self).safeguards().contains(&Safeguard::BackupHistory)
+    }
+
     /// Returns the PVCs whose nodes an autoscaler could remove once the plan has stopped the members. Includes PVCs
     /// that need no allowance.
     pub(crate) fn pvcs_on_emptied_nodes(&self) -> Vec<String> {
@@ -177,11 +201,6 @@ impl Draft {
             }
         }
         all
-    }
-
-    /// Returns true if the plan bootstraps a cluster.
-    pub(crate) fn bootstraps(&self) -> bool {
-        self.steps.iter().any(Step::begins_bootstrap)
     }
 
     /// Returns true if the plan needs `--allow-rollback` because it creates an empty cluster in place of a lost one.

@@ -87,6 +87,8 @@ warning_codes! {
         AutoscalerMayDeleteBackups,
         /// An autoscaler can remove emptied nodes, and the members' volumes may be tied to them.
         AutoscalerMayDeleteVolumes,
+        /// No private key in the bucket's Secret is known to match `backup.encrypt_to`.
+        BackupKeyMismatch,
         /// Retention deletes backups that it would have kept without this plan.
         BackupsDeleted,
         ChangeLogHasNewerWrites,

@@ -54,19 +54,26 @@ pub fn other_cluster_caveat(given: Given<'_>, snapshot: &KnownSnapshot) -> Strin
     )
 }
 
-/// Names the PVCs and objects that the advised `apply` deletes because of unrelated changes in the stack file. These
-/// deletions are easy to overlook, because the advised command already allows them.
+/// Names the PVCs and objects that the advised `apply` deletes because of unrelated changes in the stack file, and
+/// the safeguards that it gives up. They are easy to overlook, because the advised command already allows them.
 pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
     let is_repaired = |claim: &&String| {
         intent.restore.is_some() || intent.replace.iter().any(|member| claim.ends_with(&format!("-{member}")))
     };
     let claims = needed.data_loss.iter().filter(|claim| !is_repaired(claim)).cloned();
-    let losses: Vec<String> = claims.chain(needed.delete.iter().map(ToString::to_string)).collect();
-    if losses.is_empty() {
-        return String::new();
+    let losses: Vec<String> =
+        claims.chain(needed.deleted_objects().iter().map(ToString::to_string)).collect();
+    let mut caveat = String::new();
+    if !losses.is_empty() {
+        caveat = format!(
+            ". Because of other changes in the stack file, this command also deletes {}",
+            losses.join(", ")
+        );
     }
-    format!(". Because of other changes in the stack file, this command also deletes {}", losses.join(", "))
+    caveat
+        .extend(needed.safeguards().iter().map(|safeguard| format!(". This command {}", safeguard.effect())));
+    caveat
 }
 
 /// Says which writes the plan discards, if it needs `--allow-rollback`.

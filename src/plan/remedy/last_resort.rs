@@ -45,10 +45,15 @@ pub fn fallback_remedy(
             );
             return Remedy::Apply { flags: needed.flags(), purpose };
         }
-        _ => format!(
-            "{} makes the cluster match the stack file, but read its plan first: it deletes data or objects",
-            Command::apply(Intent::default())
-        ),
+        _ => {
+            let deletes = !needed.data_loss.is_empty() || !needed.deleted_objects().is_empty();
+            let effect = match needed.safeguards().first() {
+                Some(safeguard) if !deletes => safeguard.effect(),
+                _ => "deletes data or objects",
+            };
+            let apply = Command::apply(Intent::default());
+            format!("{apply} makes the cluster match the stack file, but read its plan first: it {effect}")
+        }
     };
     Remedy::ByHand { what }
 }

@@ -16,6 +16,8 @@ pub(crate) enum Scope {
     Stack,
     /// Stored in etcd instead of Kubernetes.
     Etcd,
+    /// Not stored anywhere, and only named in `--allow-delete`.
+    Allowance,
 }
 
 /// Defines `Kind` from a table that lists each kind's API group, version, resource name and scope.
@@ -90,6 +92,8 @@ kinds! {
     User: "", "v1", "users", Etcd;
     /// An etcd role. This is not a Kubernetes object.
     Role: "", "v1", "roles", Etcd;
+    /// A protection that a plan gives up, as `--allow-delete` names it. This is not a Kubernetes object.
+    Safeguard: "", "v1", "safeguards", Allowance;
 }
 
 impl Kind {

@@ -8,7 +8,7 @@
 //! - which PVC holds each member's data, and therefore which members have lost their data;
 //! - which objects, etcd users and roles were created by runs, and may therefore be deleted;
 //! - which etcd version an unfinished upgrade started from;
-//! - what an unfinished run was asked to do, and the snapshot that it saved;
+//! - what an unfinished run was asked to do, the snapshot that it saved, and the settings from before it;
 //! - whether the Helm chart's Jobs need a reviewed plan;
 //! - how many repairs the guard has made, and which of `guard.sizes` was chosen.
 
@@ -30,6 +30,7 @@ use crate::value::{
     object::{Kind, ObjectKey},
     point,
     put_back::{Origin, PutBack},
+    safeguard::SafeguardSettings,
     snapshot_name::is_compressed,
     source::Moving,
 };
@@ -299,6 +300,10 @@ pub struct Run {
     /// The text of the applied stack file, which is the baseline for drift detection.
     #[serde(default)]
     pub stack: String,
+    /// The settings of the last `apply` that succeeded, while they differ from those in `stack`. `None` if they are the
+    /// same or unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settings_before: Option<SafeguardSettings>,
 }
 
 impl Run {
@@ -319,6 +324,7 @@ impl Run {
             steps: StepCount::default(),
             snapshot: None,
             stack: String::new(),
+            settings_before: None,
         }
     }
 

@@ -97,7 +97,7 @@ impl Past {
             Some(run) => {
                 let snapshot = if has_snapshot { run.snapshot.map(strip_snapshot_directory) } else { None };
                 let intended = strip_source_directories(run.intended);
-                (None, Some(Run { snapshot, stack: String::new(), intended, ..run }))
+                (None, Some(Run { snapshot, stack: String::new(), settings_before: None, intended, ..run }))
             }
             None => (None, None),
         };

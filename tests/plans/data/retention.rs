@@ -5,20 +5,24 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Limit, Links, Style, Told},
     },
-    plan::{Action, Allowances, Confidence, Fill, Intent, Plan, action_hashes, settle, unknown},
-    world::observed::{Intended, journal::Run},
+    plan::{
+        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Which, action_hashes, needed,
+        settings_before, settle, unknown,
+    },
+    value::member::Id,
+    world::observed::{Intended, KnownSnapshot, Snapshots, journal::Run},
 };
 use serde_json::json;
 
 use crate::harness::{
     records::run,
     told::text,
-    worlds::{NOW, World, codes, stack},
+    worlds::{CLUSTER, NOW, World, codes, days, stack, stack_file},
 };
 
 const STORE: &str = "/spec/jobTemplate/spec/template/spec/containers/0";
 
-fn file(settings: &str) -> String {
+pub fn file(settings: &str) -> String {
     let bucket = if settings.contains("bucket") { "" } else { "bucket = 's3://backups'" };
     format!(
         "[backup]\n{bucket}\nimage = 'tool:1'\nschedule = '0 3 * * *'\n{}\n",
@@ -31,6 +35,165 @@ fn plan_to(mut world: World, file: &str) -> Plan {
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);
     plan
+}
+
+/// Returns a stack whose last run has applied `file`.
+pub fn after_applying(file: &str) -> World {
+    let mut world = World::applied(file);
+    begin_run(&mut world, file, Intended::default()).finished_at = Some(NOW);
+    world
+}
+
+/// Records the start of a run with this file, as the executor does.
+pub fn begin_run<'a>(world: &'a mut World, file: &str, intended: Intended) -> &'a mut Run {
+    let stack = stack_file(file);
+    let last = &mut world.journal().run;
+    let settings_before = last.as_ref().and_then(|last| settings_before(last, &stack));
+    last.insert(Run { stack, settings_before, ..run(intended, None) })
+}
+
+/// Returns a listing of the bucket with one snapshot for each of these ages, in days.
+fn listing(ages: &[i64]) -> Snapshots {
+    let snapshot = |age: &i64| KnownSnapshot {
+        path: format!("s3://backups/{age}.db"),
+        cluster_id: CLUSTER,
+        revision: 100 - age,
+        saved_at: days(-age),
+        bytes: 4096,
+    };
+    Snapshots {
+        found: ages.iter().map(snapshot).collect(),
+        places: vec!["s3://backups".into()],
+        ..Snapshots::default()
+    }
+}
+
+fn unlisted() -> Snapshots {
+    Snapshots { unread: Some("the bucket does not answer".into()), ..Snapshots::default() }
+}
+
+fn plan_with(mut world: World, snapshots: Snapshots, file: &str) -> Plan {
+    world.live.snapshots = snapshots;
+    plan_to(world, file)
+}
+
+#[track_caller]
+fn needs_consent(plan: &Plan) -> bool {
+    let flags = needed(plan).flags();
+    assert!(flags.is_empty() || flags == ["--allow-delete Safeguard/backup-history"], "{flags:?}");
+    !flags.is_empty()
+}
+
+#[test]
+fn shorter_history_needs_consent_only_if_an_existing_snapshot_is_affected() {
+    for (before, after, ages, is_affected) in [
+        ("keep = 28", "keep = 2", &[0, 1, 2][..], true),
+        ("keep = 28", "keep = 3", &[0, 1, 2], true),
+        ("keep = 28", "keep = 4", &[0, 1, 2], false),
+        ("keep = 28", "keep = 1", &[], false),
+        ("", "keep = 2", &[0, 1, 2], true),
+        ("keep = 2", "keep = 3", &[0, 1, 2], false),
+        ("keep = 1; keep_daily = 30", "keep = 1", &[0], true),
+        ("keep = 1; keep_daily = 30", "keep = 1; keep_daily = 3", &[0, 1, 2], true),
+        ("keep = 1; keep_daily = 30", "keep = 1; keep_daily = 4", &[0, 1, 2], false),
+        ("keep = 9; keep_daily = 30", "keep = 9", &[0, 1, 2], false),
+        ("continuous = '72h'", "continuous = '36h'", &[0, 2], true),
+        ("continuous = '72h'", "continuous = '36h'", &[0, 1], false),
+        ("keep = 1; continuous = '72h'", "keep = 1", &[0, 1], true),
+        ("", "continuous = '1h'", &[0, 1], false),
+        ("keep = 2; bucket = 's3://other'", "keep = 2", &[0, 1, 2], true),
+    ] {
+        let plan = plan_with(after_applying(&file(before)), listing(ages), &file(after));
+        let outcome = [needs_consent(&plan), deletion_warning(&plan).is_some()];
+        assert_eq!(outcome, [is_affected; 2], "{before} -> {after} with {ages:?}");
+    }
+}
+
+#[test]
+fn more_frequent_schedule_needs_consent_once_there_is_a_snapshot() {
+    let nightly = file("keep = 14");
+    let hourly = nightly.replace("0 3 * * *", "@hourly");
+    let with = |ages: &[i64]| needs_consent(&plan_with(after_applying(&nightly), listing(ages), &hourly));
+    assert_eq!([with(&[]), with(&[3])], [false, true]);
+}
+
+#[test]
+fn local_snapshots_and_those_of_other_clusters_are_not_affected() {
+    let mut snapshots = listing(&[0, 1]);
+    snapshots.found[0].path = "/home/ann/snapshots/0.db".into();
+    snapshots.found[1].cluster_id = Id(0xdead);
+    assert!(!needs_consent(&plan_with(after_applying(&file("keep = 28")), snapshots, &file("keep = 1"))));
+}
+
+#[test]
+fn store_that_was_not_listed_needs_consent_and_does_not_change_the_digest() {
+    let with = |snapshots| plan_with(after_applying(&file("keep = 28")), snapshots, &file("keep = 2"));
+    let [empty, failed, unread] = [listing(&[]), unlisted(), Snapshots::default()].map(with);
+    assert_eq!([&empty, &failed, &unread].map(needs_consent), [false, true, true]);
+    assert!(deletion_warning(&failed).unwrap().ends_with("there are any: the bucket does not answer"));
+    assert!(empty.digest.is_some() && empty.digest == failed.digest);
+
+    // The command that one machine prints also works on the other.
+    let allowances = Allowances { delete: Which::These(failed.needs().delete), ..Allowances::default() };
+    assert!(allowances.missing(&failed).is_empty());
+    assert_eq!(allowances.beside_the_plan(&empty), (vec![], vec![]));
+}
+
+#[test]
+fn first_backups_in_a_store_and_a_first_change_log_need_consent_only_if_earlier_ones_are_found() {
+    for (before, after, is_needed) in [
+        (String::new(), file("keep = 2"), false),
+        (file("keep = 2; bucket = 's3://other'"), file("keep = 2"), false),
+        (file("keep = 2"), file("keep = 2; continuous = '1h'"), false),
+        // The other endpoint may be another name for the same server.
+        (file("keep = 28"), file("keep = 2; endpoint = 'http://other.invalid'"), true),
+    ] {
+        let plan = plan_with(after_applying(&before), unlisted(), &after);
+        assert_eq!(needs_consent(&plan), is_needed, "{before} -> {after}");
+        assert!(deletion_warning(&plan).is_some());
+    }
+    let mut with_log = listing(&[2, 3]);
+    with_log.found[0].path = "@end".into();
+    assert!(needs_consent(&plan_with(after_applying(&file("")), with_log, &file("continuous = '1h'"))));
+}
+
+#[test]
+fn deleted_cron_job_is_compared_with_the_last_applied_file() {
+    let with = |settings: &str| {
+        let mut world = after_applying(&file("keep = 3"));
+        world.delete(&world.desired.names.backup());
+        plan_with(world, listing(&[0, 1, 2]), &file(settings))
+    };
+    assert_eq!(deletion_warning(&with("keep = 3")), None);
+    assert_eq!([needs_consent(&with("keep = 3")), needs_consent(&with("keep = 2"))], [false, true]);
+}
+
+#[test]
+fn returning_to_the_settings_from_before_failed_runs_needs_no_consent() {
+    let revert = |succeeds: bool, settings: &str| {
+        let mut world = after_applying(&file("keep = 2"));
+        begin_run(&mut world, &file("keep = 27"), Intended::default());
+        let run = begin_run(&mut world, &file("keep = 28"), Intended::default());
+        if succeeds {
+            run.finished_at = Some(NOW);
+            run.settings_before = None;
+        }
+        world.store(stack(&file("keep = 28")).schedules.remove(0));
+        plan_with(world, listing(&[0, 1, 2]), &file(settings))
+    };
+    let reverted = revert(false, "keep = 2");
+    assert!(!needs_consent(&reverted) && deletion_warning(&reverted).is_some());
+    assert!(needs_consent(&revert(false, "keep = 1")));
+    assert!(needs_consent(&revert(true, "keep = 2")));
+}
+
+#[test]
+fn file_of_a_destroy_does_not_count_as_applied() {
+    let mut world = after_applying(&file("keep = 28"));
+    let destroy = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+    begin_run(&mut world, &file("keep = 2"), destroy).finished_at = Some(NOW);
+    world.delete(&world.desired.names.backup());
+    assert!(needs_consent(&plan_with(world, listing(&[0, 1, 2]), &file("keep = 2"))));
 }
 
 fn deletion_warning(plan: &Plan) -> Option<&str> {
@@ -136,6 +299,11 @@ fn every_format_says_which_backups_are_deleted_and_when() {
     ];
     for output in outputs {
         assert!(output.contains("permanently deletes this"), "{output}");
+        assert!(output.contains("ets scheduled backups delete older backups"), "{output}");
+        assert!(
+            !output.contains("deletes `Safeguard") && !output.contains("Permanently deletes"),
+            "{output}"
+        );
         assert!(!output.to_lowercase().contains("no data is deleted"), "{output}");
     }
 }

@@ -18,6 +18,7 @@ use crate::harness::{
 mod expect;
 mod git_ops;
 mod required;
+mod retention;
 mod rolling_back;
 mod safety;
 mod snapshots;

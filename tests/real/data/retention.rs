@@ -16,10 +16,13 @@ use super::{
 };
 use crate::harness::{
     cleaning::Finally,
-    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault},
+    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault, wait_until},
     s3::{IMAGE, KEYS, Server, server, with_keys},
     snapshots::{ALLOWED, has},
 };
+
+/// The flag that allows a plan to shorten the history of backups.
+pub const SHORTER_HISTORY: [&str; 2] = ["--allow-delete", "Safeguard/backup-history"];
 
 /// Runs a scheduled backup, which must succeed, and returns its log.
 #[track_caller]
@@ -62,7 +65,7 @@ fn volume(place: &Place) -> PathBuf {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_removing_keep_daily_is_announced_before_the_history_is_deleted() {
+fn soak_removing_keep_daily_needs_consent_before_the_history_is_deleted() {
     skip_unless_may_break!("scheduled backups");
     let server = server();
     let place = months::with_an_old_snapshot("shorter", &server);
@@ -72,16 +75,85 @@ fn soak_removing_keep_daily_is_announced_before_the_history_is_deleted() {
     assert_eq!(listed(&place, "kept_for")[1], json!(["keep_daily"]));
 
     place.write(&months::file(&server, IMAGE, ""));
-    let applied = print(place.apply(&[]));
-    says(
-        &applied,
-        &["`backup.keep_daily = 30` is removed", "The next scheduled backup deletes older backups."],
-    );
+    place.tool("apply", &["--auto-approve"]).expect(3);
+    let applied = print(place.apply(&SHORTER_HISTORY));
+    says(&applied, &["`backup.keep_daily = 30` is removed", "Lets scheduled backups delete older backups."]);
     assert!(!applied.stdout.contains("No data is deleted"));
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
     assert_eq!(back_up(&place, "second").matches("Deleted ").count(), 2);
     let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
     assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_lower_keep_needs_consent_unless_it_reverts_a_failed_run() {
+    skip_unless_may_break!("scheduled backups");
+    let server = server();
+    let file = |keep: u8| scheduled_file("", &bucket(&server), &format!("keep = {keep}"));
+    let place = Place::new("lower", &file(28));
+    begin(&place, "");
+    place.apply(&[]);
+    for name in ["one", "two", "three"] {
+        place.put(&["key", name]);
+        back_up(&place, name);
+    }
+    let cron_job = || place.get("cronjob", "lower-backup")["spec"].clone();
+    let before = cron_job();
+    place.write(&file(4));
+    says(&with_keys(&place, "plan", &[]).expect(0), &["No data is deleted."]);
+
+    place.write(&file(2));
+    let refused = print(with_keys(&place, "apply", &["--auto-approve"]).expect(3));
+    says(&refused, &["backups will be deleted", &format!("add {}", SHORTER_HISTORY.join(" "))]);
+    assert_eq!(cron_job(), before);
+    says(&print(place.tool("plan", &[]).expect(3)), &["backups may be deleted"]);
+    with_keys(&place, "apply", &[&["--auto-approve"][..], &SHORTER_HISTORY].concat()).expect(0);
+    assert_eq!(back_up(&place, "four").matches("Deleted ").count(), 2);
+
+    // This run raises `keep`, and then fails because no member restarts within a millisecond.
+    let before = cron_job();
+    let pod = place.uid("pod", "lower-0");
+    place.write(&file(28));
+    place.tool("apply", &["--auto-approve", "--restart", "--allow-downtime", "--step-timeout=1ms"]).expect(5);
+    wait_until("the member is back", 120, || {
+        place.uid("pod", "lower-0") != pod && place.tool("plan", &[]).code == 0
+    });
+    assert_ne!(cron_job(), before);
+    place.write(&file(2));
+    print(with_keys(&place, "apply", &["--auto-approve"]).expect(0));
+    assert_eq!(cron_job(), before);
+
+    // The stack comes back from its kept PVCs without consent.
+    place.tool("destroy", &["--auto-approve", "--skip-snapshot"]).expect(0);
+    says(&place.apply(&[]), &["No data is deleted."]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_public_key_that_no_private_key_matches_needs_consent() {
+    let server = server();
+    let (private, public) = private_key();
+    let (_, other) = private_key();
+    let file = |key: &str| scheduled_file("", &bucket(&server), &format!("keep = 2\nencrypt_to = ['{key}']"));
+    let place = Place::new("rekeyed", &file(&public));
+    begin(&place, &private);
+    place.apply(&[]);
+    let before = place.get("cronjob", "rekeyed-backup")["spec"].clone();
+
+    place.write(&file(&other));
+    let refused = print(place.tool("apply", &["--auto-approve"]).expect(3));
+    says(&refused, &["no private key in ESTACK_AGE_KEY", "add --allow-delete Safeguard/backup-key-check"]);
+    assert_eq!(place.get("cronjob", "rekeyed-backup")["spec"], before);
+    assert!(!place.tool("plan", &["--json"]).expect(3).stdout.contains(&private));
+    place.apply(&["--allow-delete", "Safeguard/backup-key-check"]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+
+    let deleting =
+        ["--auto-approve", "--delete=PersistentVolumeClaim/data-rekeyed-0", "--allow-data-loss=all"];
+    says(&print(place.tool("destroy", &deleting).expect(3)), &["Safeguard/backup-key-check"]);
+    place.write(&file(&public));
+    place.apply(&[]);
 }
 
 #[test]
@@ -109,7 +181,7 @@ fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id(
         place.put(&["other", value]);
     }
     place.write(&scheduled_file("", &bucket(&server), "keep = 1"));
-    place.apply(&[]);
+    place.apply(&SHORTER_HISTORY);
     back_up(&place, "first");
     let install = listed(&place, "install")[0].clone();
     place.tool("destroy", &["--auto-approve", "--skip-snapshot"]).expect(0);
@@ -176,7 +248,7 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
 
     // The PVC is full again. With a lower `keep`, the Job makes room by itself.
     place.write(&file(1));
-    place.apply(&[]);
+    place.apply(&SHORTER_HISTORY);
     let log = back_up(&place, "six");
     assert!(log.find("Deleted ") < log.find("Stored "), "{log}");
     assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["other_history"]]));

@@ -6,7 +6,7 @@ use std::{env, fs, path::PathBuf, process::Command};
 use crate::data::{
     disagreeing::{advised, restored},
     months,
-    retention::{back_up, listed},
+    retention::{SHORTER_HISTORY, back_up, listed},
     scheduled::job,
 };
 use crate::harness::{
@@ -128,7 +128,7 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
     let before = stored();
     for (name, key) in [("daily", "keep_daily = 2"), ("compress", "compress = true")] {
         place.write(&months::file(&server, earlier, key));
-        says(&place.apply(&[]), &["Update `backup.image`"]);
+        says(&place.apply(&SHORTER_HISTORY), &["Update `backup.image`"]);
         let (succeeded, log) = job(&place, name);
         assert!(!succeeded && log.contains("unexpected argument"), "{log}");
         place.kubectl(&["delete", "job", name, "--cascade=foreground"]).expect(0);

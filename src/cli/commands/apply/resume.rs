@@ -7,6 +7,7 @@ use crate::{
     output::render,
     plan::{Consent, Cost, Intent, Plan, needed},
     report::{Outcome, Report},
+    value::safeguard::Safeguard,
 };
 
 /// Returns the flags needed to resume the run, each preceded by a space.
@@ -18,7 +19,10 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     let mut consent: Consent = needed(plan);
     consent.data_loss.retain(|claim| is_pending(Cost::DataLoss { claim: claim.clone() }));
     consent.at_risk.retain(|claim| is_pending(Cost::EmptiedNode { claim: claim.clone(), in_bucket: false }));
-    consent.delete.retain(|object| is_pending(Cost::Deletion { object: object.clone() }));
+    // A safeguard may be needed until the change has finished, and `apply` never rejects one.
+    consent.delete.retain(|object| {
+        Safeguard::named(object).is_some() || is_pending(Cost::Deletion { object: object.clone() })
+    });
     let how =
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
     let folder =
@@ -47,5 +51,18 @@ mod tests {
         let how = " --skip-snapshot --snapshot-dir 'my snapshots'";
         assert_eq!(after(Outcome::Interrupted), format!("{how} --allow-data-loss data-a-1 --allow-downtime"));
         assert_eq!(after(Outcome::Completed), format!("{how} --allow-downtime"));
+    }
+
+    #[test]
+    fn resume_flags_repeat_a_safeguard_whose_step_is_done() {
+        let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
+        let cost = Cost::Safeguard { safeguard: Safeguard::BackupKeyCheck, needs_consent: true };
+        let steps = vec![Step::new("", Vec::new()).costing([cost]), Step::new("", Vec::new())];
+        let plan = saved.made().unwrap().plan.edited(|plan| plan.steps = steps);
+        let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec![String::new()] };
+        assert_eq!(
+            flags(&plan, &report, &Intent::default(), None),
+            " --allow-delete Safeguard/backup-key-check"
+        );
     }
 }

@@ -40,6 +40,7 @@ fn tone_and_label(saved: &Saved) -> (Tone, &'static str) {
         Some(plan) if !plan.is_applicable() => (Tone::Bad, "blocked"),
         Some(plan) if !needed(plan).data_loss.is_empty() => (Tone::Bad, "deletes data"),
         Some(plan) if plan.shortens_retention() => (Tone::Bad, "deletes backups"),
+        Some(plan) if !needed(plan).safeguards().is_empty() => (Tone::Bad, "gives up a safeguard"),
         Some(plan) if plan.is_empty() => (Tone::Good, "no changes"),
         Some(_) => (Tone::Mind, "changes"),
     }

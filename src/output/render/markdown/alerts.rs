@@ -103,13 +103,11 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
             format_names(&at_risk)
         ));
     }
-    if !needed.delete.is_empty() {
-        let objects: Vec<String> = needed.delete.iter().map(ToString::to_string).collect();
+    let objects: Vec<String> = needed.deleted_objects().iter().map(ToString::to_string).collect();
+    if !objects.is_empty() {
         items.push(format!("**Permanently deletes**: {}.", format_names(&objects)));
     }
-    if plan.shortens_retention() {
-        items.push("**Deletes older backups** at the next scheduled backup.".to_owned());
-    }
+    items.extend(needed.safeguards().into_iter().map(|safeguard| format!("**{}**", safeguard.headline())));
     if let Some(when) = plan.pause() {
         items.push(format!("**The cluster will be unavailable** {when}."));
     } else if !needed.downtime.is_empty() {

@@ -1,0 +1,95 @@
+//! Plans that rely on backups which the private keys in the bucket's Secret cannot decrypt.
+
+use etcdctl_stack::{
+    plan::{Intent, Plan, needed, settle},
+    value::{recipient::PrivateKeyFacts, safeguard::Safeguard},
+    world::observed::{Intended, Lookup},
+};
+
+use super::{
+    ending::{DELETES_DATA, destroyed},
+    retention::{after_applying, begin_run, file},
+};
+use crate::harness::{
+    records::snapshot,
+    worlds::{World, stack},
+};
+
+const PUBLIC: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+
+fn unencrypted() -> String {
+    file("secret = 'keys'")
+}
+
+fn encrypted() -> String {
+    file(&format!("secret = 'keys'; encrypt_to = ['{PUBLIC}']"))
+}
+
+fn secret_with(public: &[&str]) -> Lookup<PrivateKeyFacts> {
+    Lookup::Found(PrivateKeyFacts {
+        count: public.len(),
+        public: public.iter().map(ToString::to_string).collect(),
+    })
+}
+
+fn plan_to(mut world: World, keys: Lookup<PrivateKeyFacts>, file: &str) -> Plan {
+    world.live.backup_keys = Some(keys);
+    world.desired = settle(&stack(file), &world.live);
+    world.applicable_plan()
+}
+
+fn needs_consent(plan: &Plan) -> bool {
+    needed(plan).safeguards() == [Safeguard::BackupKeyCheck]
+}
+
+#[test]
+fn new_public_key_needs_consent_unless_the_secret_has_its_private_key_or_none() {
+    let mut digests = Vec::new();
+    for (keys, is_needed) in [
+        (secret_with(&["age1other"]), true),
+        (Lookup::Found(PrivateKeyFacts { count: 1, public: Vec::new() }), true),
+        (Lookup::Failed("the server is busy".into()), true),
+        (secret_with(&["age1other", PUBLIC]), false),
+        (secret_with(&[]), false),
+        (Lookup::Absent, false),
+    ] {
+        let plan = plan_to(after_applying(&unencrypted()), keys.clone(), &encrypted());
+        assert_eq!(needs_consent(&plan), is_needed, "{keys:?}");
+        digests.push(plan.digest.clone());
+    }
+    digests.dedup();
+    assert_eq!(digests.len(), 1);
+}
+
+#[test]
+fn with_a_wrong_key_only_plans_that_delete_data_need_consent() {
+    let asking = |intent: Intent, file: &str| {
+        let world = World { intent, ..after_applying(&encrypted()) };
+        needs_consent(&plan_to(world, secret_with(&["age1other"]), file))
+    };
+    assert!(asking(Intent { replace: ["orders-1".to_owned()].into(), ..Intent::default() }, &encrypted()));
+    assert!(!asking(Intent { restart: true, ..Intent::default() }, &encrypted()));
+    assert!(!asking(Intent::default(), &format!("[cluster]\nmembers = 5\n{}", encrypted())));
+
+    for (storage, is_needed) in [("", false), (DELETES_DATA, true)] {
+        let file = format!("{storage}{}", encrypted());
+        let plan = plan_to(destroyed(after_applying(&file), &[]), secret_with(&["age1other"]), &file);
+        assert_eq!(needs_consent(&plan), is_needed, "{storage}");
+    }
+}
+
+#[test]
+fn restore_goes_ahead_with_a_wrong_key() {
+    let intent = Intent { restore: snapshot(), ..Intent::default() };
+    let world = World { intent, ..after_applying(&unencrypted()) };
+    assert!(!needs_consent(&plan_to(world, secret_with(&["age1other"]), &encrypted())));
+}
+
+#[test]
+fn returning_to_the_public_key_from_before_a_failed_run_needs_no_consent() {
+    let mut world = after_applying(&encrypted());
+    begin_run(&mut world, &unencrypted(), Intended::default());
+    world.store(stack(&unencrypted()).schedules.remove(0));
+    let plan = plan_to(world, secret_with(&["age1other"]), &encrypted());
+    assert!(!plan.is_empty() && !needs_consent(&plan));
+}
