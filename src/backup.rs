@@ -61,7 +61,7 @@ use crate::{
     },
 };
 
-pub(crate) use bucket::help_for_wrong_setting;
+pub(crate) use bucket::{help_for_wrong_setting, reports_missing_key};
 pub(crate) use by_pod::Reported;
 pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;

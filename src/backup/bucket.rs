@@ -3,6 +3,7 @@
 
 mod compression;
 mod connect;
+mod decryptable;
 mod download;
 mod encryption;
 mod help;
@@ -39,6 +40,7 @@ use crate::{
 
 pub(crate) use connect::has_credentials;
 use connect::{Purpose, Server, Settings};
+pub(crate) use encryption::reports_missing_key;
 use encryption::{Keys, is_encrypted};
 pub(crate) use help::help_for_wrong_setting;
 use messages::describe_failed_request;
@@ -183,13 +185,6 @@ impl Bucket {
     /// Adds the compression and encryption suffixes that a new snapshot or segment gets.
     pub(crate) fn name_with_suffixes(&self, plain: &str) -> String {
         Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.encoded_name(plain)
-    }
-
-    /// Checks that the private keys can decrypt what this client writes. Sends no request.
-    pub(crate) fn require_decryptable(&self, below: &Address) -> Result<(), Error> {
-        let address = below.below(&self.name_with_suffixes("*"));
-        let bytes = self.encrypt_if_needed(&address, b"")?;
-        if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
     }
 
     /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.

@@ -9,7 +9,7 @@ use super::{Error, bucket, snapshot, store};
 use crate::{
     clients::etcd,
     desired::{DISK, SHARED},
-    value::backup_trouble::KeptForever,
+    value::{backup_trouble::KeptForever, recipient::VARIABLE},
 };
 
 /// A failure of `backup`, `drill` or one of their pods.
@@ -29,6 +29,13 @@ pub enum Failure {
     /// Replaying the change log gives a hash that differs from the member's.
     #[error("{0}")]
     LogDiffers(String),
+    /// The snapshot was stored here without a proof. A pod's error has no separate help, so the text has the advice.
+    #[error(
+        "the keys in {VARIABLE} cannot decrypt the new snapshot, so it does not count as tested, and no old \
+         backups were deleted. Correct `backup.encrypt_to`, or add its private key to {VARIABLE}. The snapshot \
+         is {0}"
+    )]
+    WrongKey(store::Location),
     #[error("{0}")]
     Damaged(snapshot::Error),
     #[error("{0}")]
@@ -50,11 +57,11 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Whether the stored data is corrupt, so that neither a retry nor another network path would help.
+    /// Whether the stored data is corrupt or cannot be decrypted, so that neither a retry nor another network path would help.
     pub fn is_damage(&self) -> bool {
         match self {
             Failure::Store(store::Error::Log(error)) => error.is_damage(),
-            _ => matches!(self, Failure::Damaged(_) | Failure::LogDiffers(_)),
+            _ => matches!(self, Failure::Damaged(_) | Failure::LogDiffers(_) | Failure::WrongKey(_)),
         }
     }
 

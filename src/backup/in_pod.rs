@@ -61,6 +61,9 @@ pub async fn save(
 
 /// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first. If the PVC is full, deletes
 /// what `retention` does not keep, and tries again.
+///
+/// With a wrong key, the snapshot is still stored, because the right key may exist elsewhere. But nothing is deleted,
+/// and a snapshot that was to be proven fails with [`Failure::WrongKey`].
 pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
@@ -76,13 +79,16 @@ pub async fn store(
         Some(members) => Some(verify_restore_and_record_proof(members, &backup, clock).await?),
         None => None,
     };
+    let has_wrong_key = store.has_wrong_key().await?;
     let mut stored = store.move_to_bucket(file, &mut say).await;
     if matches!(&stored, Err(store::Error::NotStored { error, .. }) if error.is_pvc_full())
+        && !has_wrong_key
         && store.make_room(retention, install, clock.now(), &mut say).await
     {
         stored = store.move_to_bucket(file, &mut say).await;
     }
     match stored {
+        Ok(location) if has_wrong_key && proven_at.is_some() => Err(Failure::WrongKey(location)),
         Ok(location) => Ok(Stored { location, proven_at, ..backup.saved.into() }),
         Err(store::Error::NotStored { error, .. }) if error.is_pvc_full() => {
             Err(Failure::PvcFull(error, store.kept_forever(file, install).await.unwrap_or_default()))

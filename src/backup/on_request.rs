@@ -110,6 +110,9 @@ impl<'a> Work<'a> {
             && let Some(bucket) = Store::in_bucket(&self.source.desired.stack)
         {
             stored.location = bucket.move_to_bucket(file, say).await?;
+            if is_proven && bucket.has_wrong_key().await? {
+                return Err(Failure::WrongKey(stored.location));
+            }
         }
         Ok(stored)
     }

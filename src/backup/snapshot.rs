@@ -51,8 +51,8 @@ pub(crate) mod size_limit;
 pub use contents::contents;
 pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
-pub use kept::{Kept, named, outdated, proof_of, record_proof, tail};
-pub(crate) use kept::{PROOF, Proof, TIME, stack_of_snapshot};
+pub use kept::{Decryption, Kept, named, outdated, proof_of, record_proof, tail};
+pub(crate) use kept::{PROOF, Proof, TIME, record_decryption, stack_of_snapshot};
 use partial::{open, parent_folder, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
 

@@ -17,7 +17,7 @@ use super::{
         catalog::Catalog,
         recipe::{Found, On},
     },
-    snapshot::{self, Place, Saved, destroyed::DestroyMark, marks},
+    snapshot::{self, Decryption, Place, Saved, destroyed::DestroyMark, marks},
 };
 use crate::{
     desired::BUCKET_SECRET,
@@ -423,6 +423,12 @@ impl<'a> Store<'a> {
     /// Whether the environment has credentials for the bucket. Always true for a local store.
     pub fn has_credentials(&self) -> bool {
         !matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud))
+    }
+
+    /// Whether this process has private keys, but none that opens the snapshots that it stores. Sends no request.
+    pub async fn has_wrong_key(&self) -> Result<bool, Error> {
+        let Location::Bucket(below) = &self.place else { return Ok(false) };
+        Ok(self.open(below).await?.decryption_of_new_snapshots(below) == Some(Decryption::Failed))
     }
 
     /// Moves a local snapshot, its proof and its mark to the bucket. The files stay in place if the upload fails, or if this

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 /// minutes, because TCP's backoff can add almost another minute.
 pub const SILENCE: Duration = Duration::from_secs(120);
 
-/// The exit code that this tool uses in a pod to report a damaged snapshot or change log.
+/// The exit code that this tool uses in a pod to report a snapshot or change log that is damaged, or that no
+/// key opens.
 pub const DAMAGED: u8 = 65;
 
 /// Starts every error that this tool prints. A pod's error is found by this prefix. Do not reword it, because the pod

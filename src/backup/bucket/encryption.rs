@@ -26,6 +26,10 @@ use crate::{
 /// How much is decrypted at a time.
 const CHUNK: usize = 64 << 10;
 
+/// The two ways in which the variable can lack a private key.
+const NOT_SET: &str = "is not set";
+const NO_PRIVATE_KEY: &str = "has no private key: set the variable to the key itself, not to a file name";
+
 /// The encryption keys for a bucket.
 #[derive(Default)]
 pub struct Keys {
@@ -38,6 +42,11 @@ pub struct Keys {
 
 pub fn is_encrypted(address: &Address) -> bool {
     address.path.ends_with(ENCRYPTED)
+}
+
+/// Whether a pod's error message says that the pod has no private key, as opposed to a wrong one.
+pub fn reports_missing_key(message: &str) -> bool {
+    [NOT_SET, NO_PRIVATE_KEY].iter().any(|why| message.contains(&format!("{VARIABLE} {why}")))
 }
 
 impl Keys {
@@ -83,14 +92,27 @@ impl Keys {
         Ok(pieces.map_err(move |error| read_error(&from, error)).boxed())
     }
 
-    fn identities(&self, of: &Address) -> Result<Vec<Box<dyn Identity + Send + Sync>>, Error> {
+    /// Checks that a private key opens the object that starts with `bytes`. Only the object's header is needed.
+    pub fn require_match(&self, from: &Address, bytes: &[u8]) -> Result<(), Error> {
+        self.decrypt(from, bytes, 0).map(drop)
+    }
+
+    /// Whether there is any private key, even a mistyped one.
+    pub fn has_private_key(&self) -> bool {
+        !self.private_keys().is_empty()
+    }
+
+    fn private_keys(&self) -> Vec<&str> {
         let words = self.private.split(|c: char| c.is_whitespace() || c == ',');
-        let keys: Vec<&str> = words.filter(|word| word.starts_with(PRIVATE)).collect();
-        let file = IdentityFile::from_buffer(keys.join("\n").as_bytes());
+        words.filter(|word| word.starts_with(PRIVATE)).collect()
+    }
+
+    fn identities(&self, of: &Address) -> Result<Vec<Box<dyn Identity + Send + Sync>>, Error> {
+        let file = IdentityFile::from_buffer(self.private_keys().join("\n").as_bytes());
         let why = match file.ok().and_then(|file| file.into_identities().ok()) {
             Some(all) if !all.is_empty() => return Ok(all),
-            _ if self.private.trim().is_empty() => "is not set",
-            Some(_) => "has no private key: set the variable to the key itself, not to a file name",
+            _ if self.private.trim().is_empty() => NOT_SET,
+            Some(_) => NO_PRIVATE_KEY,
             None => "has a key that is mistyped or truncated",
         };
         Err(Error::Key(format!("{of} is encrypted, but {VARIABLE} {why}")))

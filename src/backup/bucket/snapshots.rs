@@ -11,7 +11,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use super::{Bucket, Described, Error, compression, is_encrypted};
 use crate::{
     backup::snapshot::{
-        self, Kept, PROOF, TRAILER,
+        self, Decryption, Kept, PROOF, TRAILER,
         described::{MAX_DESCRIPTION_BYTES, Undescribed},
         listing::{DESCRIPTION, Entry, Identifier, Listing, files_to_delete, find_snapshots, metadata_name},
         marks,
@@ -157,22 +157,38 @@ impl Bucket {
         stored
     }
 
-    /// Uploads a snapshot, with the proof and the marks that lie next to it.
+    /// Uploads a snapshot, with the proof and the marks that lie next to it. The proof is left out if this client has
+    /// private keys, but none that opens the uploaded snapshot.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
         let to =
             below.below(&self.name_with_suffixes(&file.file_name().unwrap_or_default().to_string_lossy()));
         let marks = snapshot::directory::read_marks(file)
             .map_err(|reason| Error::File { path: file.to_owned(), reason })?;
         self.upload_snapshot_to(file, &to, &marks).await?;
-        if snapshot::proof_of(file).exists() {
-            self.store_proof(&to, file).await?;
+        let decryption = self.decryption_of_new_snapshots(below);
+        if snapshot::proof_of(file).exists() && decryption != Some(Decryption::Failed) {
+            self.upload_proof(&to, file, decryption).await?;
         }
         Ok(to)
     }
 
-    /// Uploads a proof for `snapshot`. `copy` is the local copy of that snapshot which passed the drill.
+    /// Uploads a proof for `snapshot`. `copy` is the download of that snapshot which passed the drill.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
-        self.put(&snapshot::proof_of(copy), &metadata_address(snapshot, PROOF)).await
+        self.upload_proof(snapshot, copy, is_encrypted(snapshot).then_some(Decryption::Tested)).await
+    }
+
+    async fn upload_proof(
+        &self,
+        snapshot: &Address,
+        copy: &Path,
+        decryption: Option<Decryption>,
+    ) -> Result<(), Error> {
+        let proof = snapshot::proof_of(copy);
+        if let Some(decryption) = decryption {
+            snapshot::record_decryption(copy, decryption)
+                .map_err(|reason| Error::File { path: proof.clone(), reason })?;
+        }
+        self.put(&proof, &metadata_address(snapshot, PROOF)).await
     }
 
     /// Lists a stack's snapshots, newest first, and reads their proofs. Also mentions the objects that only look like

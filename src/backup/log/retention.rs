@@ -4,6 +4,9 @@
 //! snapshots remain: all four from Wednesday, the last from Tuesday and the last from Monday.
 //!
 //! An install only deletes its own backups, and only counts those towards `keep`.
+//!
+//! A snapshot that fails to decrypt never takes the place of another. It is still kept for as long as any other
+//! snapshot would be, because its private key may have been moved offline.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -38,7 +41,7 @@ pub struct Retention {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
-    /// Fewer than `keep` proven snapshots are known to be newer.
+    /// Fewer than `keep` dependable snapshots are known to be newer.
     Keep,
     /// The snapshot is the last proven snapshot of its day.
     KeepDaily,
@@ -98,7 +101,12 @@ impl Retention {
         let mut beyond_keep = snapshot::outdated(&history, &newest.cluster_id, self.keep.unwrap_or(0));
         // If the clock was set back, the newest snapshot looks older than others, but must still be kept.
         beyond_keep.retain(|snapshot| *snapshot != newest);
-        let daily = self.keep_daily.map(|days| last_of_each_day(&history, day_of(newest), days));
+        let daily = self.keep_daily.map(|days| {
+            let proven = history.iter().filter(|snapshot| snapshot.proven_at.is_some());
+            let dependable = history.iter().filter(|snapshot| snapshot.is_dependable());
+            let today = day_of(newest);
+            [last_of_each_day(proven, today, days), last_of_each_day(dependable, today, days)].concat()
+        });
         let log_needs_from = self.since.map(|since| {
             oldest_needed_snapshot(&history, since).map_or(Timestamp::MIN, |snapshot| snapshot.saved_at)
         });
@@ -170,16 +178,20 @@ fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<Kept> {
     catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect()
 }
 
-/// Returns each day's last proven snapshot, for the most recent `days` days up to `today`.
+/// Returns each day's last snapshot, for the most recent `days` days up to `today`.
 ///
-/// Days without a proven snapshot are not counted. Otherwise an outage or a forward clock jump would expire all older
+/// Days without a snapshot are not counted. Otherwise an outage or a forward clock jump would expire all older
 /// days at once. Days after `today` are kept but not counted, because we cannot tell whether the clock was wrong then
 /// or is wrong now.
-fn last_of_each_day(history: &[Kept], today: Date, days: usize) -> Vec<&Kept> {
-    let mut proven = Vec::from_iter(history.iter().filter(|snapshot| snapshot.proven_at.is_some()));
-    proven.sort_by_key(|snapshot| (snapshot.saved_at, snapshot.revision));
+fn last_of_each_day<'a>(
+    snapshots: impl Iterator<Item = &'a Kept>,
+    today: Date,
+    days: usize,
+) -> Vec<&'a Kept> {
+    let mut snapshots = Vec::from_iter(snapshots);
+    snapshots.sort_by_key(|snapshot| (snapshot.saved_at, snapshot.revision));
     let mut last_by_day = BTreeMap::new();
-    for snapshot in proven {
+    for snapshot in snapshots {
         last_by_day.insert(day_of(snapshot), snapshot);
     }
     let expired = last_by_day.range(..=today).count().saturating_sub(days);
@@ -190,9 +202,8 @@ fn day_of(snapshot: &Kept) -> Date {
     TimeZone::UTC.to_datetime(snapshot.saved_at).date()
 }
 
-/// Returns the newest verified snapshot at or before `since`. Points from `since` on need no older snapshot.
+/// Returns the newest dependable snapshot at or before `since`. Points from `since` on need no older snapshot.
 pub(super) fn oldest_needed_snapshot(snapshots: &[Kept], since: Timestamp) -> Option<&Kept> {
-    let before =
-        snapshots.iter().filter(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= since);
+    let before = snapshots.iter().filter(|snapshot| snapshot.is_dependable() && snapshot.saved_at <= since);
     before.max_by_key(|snapshot| snapshot.saved_at)
 }

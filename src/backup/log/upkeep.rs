@@ -106,8 +106,9 @@ impl Log<'_> {
     /// number of segments deleted.
     pub async fn prune(&self, since: Timestamp, install: &Install) -> Result<usize, bucket::Error> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
-        let snapshots =
+        let mut snapshots =
             self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?.snapshots;
+        self.bucket.test_decryption(&mut snapshots).await;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
         let (timelines, choice) = self.list_timelines_and_choice().await?;
         let catalog = Catalog::new(snapshots, timelines, choice);

@@ -14,7 +14,10 @@ use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 
 use super::TRAILER;
-use crate::value::install::InstallMark;
+use crate::{
+    clients::input,
+    value::{install::InstallMark, limit, recipient::ENCRYPTED},
+};
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -34,6 +37,9 @@ pub struct Kept {
     pub uncompressed_bytes: Option<u64>,
     /// When the snapshot passed a drill; `None` if it never has.
     pub proven_at: Option<Timestamp>,
+    /// Whether the snapshot is known to decrypt. `None` unless it is both encrypted and proven.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decryption: Option<Decryption>,
     /// The error, if the snapshot or its proof cannot be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreadable: Option<String>,
@@ -51,7 +57,27 @@ pub struct Kept {
     pub kubernetes_cluster: Option<String>,
 }
 
+/// Whether a private key has opened an encrypted snapshot. A backup runs its drill before it encrypts the snapshot, so
+/// passing that drill does not show this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Decryption {
+    /// A private key has matched.
+    Tested,
+    /// There was no private key to try, for example because it is kept offline.
+    NotTested,
+    /// The proof is from an earlier release.
+    NotRecorded,
+    /// This process has private keys, but could not decrypt the snapshot with them. No proof says this.
+    Failed,
+}
+
 impl Kept {
+    /// Whether the snapshot may take the place of older ones: it is proven, and has not failed to decrypt.
+    pub(crate) fn is_dependable(&self) -> bool {
+        self.proven_at.is_some() && self.decryption != Some(Decryption::Failed)
+    }
+
     /// Returns the disk space that the snapshot needs in order to be restored.
     pub(crate) fn restored_bytes(&self) -> u64 {
         self.uncompressed_bytes.unwrap_or(self.bytes)
@@ -60,15 +86,22 @@ impl Kept {
     /// Fills in the fields that come from the snapshot's proof.
     pub(crate) fn with_proof(self, proof: Option<Proof>) -> Self {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
-        Kept { proven_at: proof.map(|proof| proof.proven_at), proves_log, ..self }
+        let decryption = proof.as_ref().map(|proof| proof.decryption.unwrap_or(Decryption::NotRecorded));
+        let decryption = decryption.filter(|_| is_encrypted(&self.path));
+        Kept { proven_at: proof.map(|proof| proof.proven_at), decryption, proves_log, ..self }
     }
 }
 
 /// The record of a successful drill.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Proof {
+    /// `None` in format 1. Later formats only add fields, so every release can read every proof.
+    format: Option<u32>,
     sha256: String,
     proven_at: Timestamp,
+    /// Only set for encrypted snapshots, since format 2.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    decryption: Option<Decryption>,
     /// Only set for change logs in format 1.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     proves_log: bool,
@@ -81,12 +114,15 @@ impl Proof {
     }
 }
 
+/// The version of the proofs that this release writes.
+const PROOF_FORMAT: u32 = 2;
+
 /// The extension of a proof file.
 pub(crate) const PROOF: &str = "proof.json";
 
 pub(crate) const TIME: &str = "%Y%m%dT%H%M%SZ";
 
-/// Returns the snapshots that are older than the `keep` newest proven snapshots. Snapshots of an earlier cluster
+/// Returns the snapshots that are older than the `keep` newest dependable snapshots. Snapshots of an earlier cluster
 /// with the same name are never returned, because they cannot be taken again.
 pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
     let mut same_cluster: Vec<&Kept> =
@@ -98,15 +134,32 @@ pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a K
     if let Some(first) = same_cluster.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
         same_cluster.truncate(first);
     }
-    let mut proven = same_cluster.iter().filter(|snapshot| snapshot.proven_at.is_some());
-    let Some(oldest) = keep.checked_sub(1).and_then(|last| proven.nth(last)) else { return Vec::new() };
+    let mut counted = same_cluster.iter().filter(|snapshot| snapshot.is_dependable());
+    let Some(oldest) = keep.checked_sub(1).and_then(|last| counted.nth(last)) else { return Vec::new() };
     same_cluster.iter().copied().filter(|snapshot| snapshot.saved_at < oldest.saved_at).collect()
 }
 
 /// Records that this snapshot was restored and read.
 pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
-    let proof = Proof { sha256: sha256.to_owned(), proven_at: now, proves_log: false };
+    let proof = Proof {
+        format: Some(PROOF_FORMAT),
+        sha256: sha256.to_owned(),
+        proven_at: now,
+        decryption: is_encrypted(path).then_some(Decryption::Tested),
+        proves_log: false,
+    };
     fs::write(proof_of(path), serde_json::to_string(&proof)?)
+}
+
+/// Adds to the proof of a local snapshot whether its encrypted copy in a bucket decrypts.
+pub(crate) fn record_decryption(path: &Path, decryption: Decryption) -> io::Result<()> {
+    let proof: Proof = serde_json::from_slice(&input::file(proof_of(path), limit::PROOF)?)?;
+    let proof = Proof { format: Some(PROOF_FORMAT), decryption: Some(decryption), ..proof };
+    fs::write(proof_of(path), serde_json::to_string(&proof)?)
+}
+
+fn is_encrypted(path: &Path) -> bool {
+    path.to_string_lossy().ends_with(ENCRYPTED)
 }
 
 /// Returns the path of a snapshot's proof.
@@ -213,6 +266,21 @@ mod tests {
         assert!(outdated_revisions(&[(3, 1), (2, 50), (1, 40)]).is_empty());
         // The old cluster's snapshots are kept even after the new cluster has reached a higher revision.
         assert_eq!(outdated_revisions(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
+    }
+
+    #[test]
+    fn proofs_of_every_format_are_read_and_only_encrypted_snapshots_report_decryption() {
+        for (format, path, decryption) in [
+            (1, "a.db.age", Some(Decryption::NotRecorded)),
+            (1, "a.db", None),
+            (2, "a.db.age", Some(Decryption::NotTested)),
+            (2, "a.db", None),
+        ] {
+            let json = fs::read(format!("tests/fixtures/proofs/{format}.json")).unwrap();
+            let kept = Kept { path: path.into(), ..Kept::default() };
+            let kept = kept.with_proof(Proof::of(&json, &"5a".repeat(32)));
+            assert_eq!((kept.is_dependable(), kept.decryption), (true, decryption), "{format} {path}");
+        }
     }
 
     #[test]

@@ -52,7 +52,7 @@ impl Store<'_> {
         if install.id.is_none() {
             return Err(UNKNOWN_INSTALL.to_owned());
         }
-        let catalog = self.catalog().await.map_err(|error| error.to_string())?;
+        let catalog = self.catalog_for_retention().await.map_err(|error| error.to_string())?;
         let snapshots =
             self.delete_all(&retention.outdated(&catalog, newest.name(), install), &mut say).await;
         let Some(since) = retention.since else { return snapshots };
@@ -71,11 +71,20 @@ impl Store<'_> {
         now: Timestamp,
         say: impl FnMut(&str),
     ) -> bool {
-        let Ok(catalog) = self.catalog().await else { return false };
+        let Ok(catalog) = self.catalog_for_retention().await else { return false };
         let expired = retention.outdated_before_upload(&catalog, install, now);
         // A failure has been logged, and the next upload shows whether there is room.
         drop(self.delete_all(&expired, say).await);
         !expired.is_empty()
+    }
+
+    /// Returns the catalog, after trying the private keys on its snapshots.
+    async fn catalog_for_retention(&self) -> Result<Catalog, Error> {
+        let mut catalog = self.catalog().await?;
+        if let Location::Bucket(below) = &self.place {
+            self.open(below).await?.test_decryption(&mut catalog.snapshots).await;
+        }
+        Ok(catalog)
     }
 
     /// Returns the snapshots that retention would not delete even if the local snapshot `new` were stored, oldest first.

@@ -19,7 +19,7 @@ use crate::{
     engine::{handle::Handle, observe::look, stack_file::StackFile},
     output::render,
     plan::settle,
-    value::route::Saver,
+    value::{recipient::ENCRYPTED, route::Saver},
     world::observed::{Members, Observed},
 };
 
@@ -38,7 +38,11 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let stored =
         runner.run(async |work| work.keep(taken, route, should_drill, |text| output.say(text)).await).await?;
     if stored.proven_at.is_some() {
-        output.say("The snapshot passed a restore drill");
+        output.say(if stored.location.to_string().ends_with(ENCRYPTED) {
+            "The snapshot passed a restore drill before it was encrypted"
+        } else {
+            "The snapshot passed a restore drill"
+        });
     }
     let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
     Ok(output.print_result(&format!("{text}\n")))

@@ -18,7 +18,7 @@ use crate::{
             retention::{Reason, Retention, newest_proven},
             timeline::Timeline,
         },
-        snapshot::Kept,
+        snapshot::{Decryption, Kept},
     },
     cli::{
         arguments::{Backups, Global},
@@ -285,6 +285,7 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
             size(snapshot.bytes),
             proven,
         ];
+        first.extend(snapshot.decryption.and_then(describe_decryption).map(|doubt| style.mind(doubt)));
         if *other_cluster {
             first.push(style.bad("of another cluster"));
         }
@@ -306,6 +307,16 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
         let _infallible = writeln!(text, "\n{}", style.wrap("", 0, help));
     }
     text
+}
+
+/// Returns `None` if there is no doubt that the snapshot decrypts.
+fn describe_decryption(decryption: Decryption) -> Option<&'static str> {
+    match decryption {
+        Decryption::Tested => None,
+        Decryption::NotTested => Some("decryption not tested"),
+        Decryption::NotRecorded => Some("no record that decryption was tested"),
+        Decryption::Failed => Some("cannot be decrypted"),
+    }
 }
 
 fn format_age(age: SignedDuration) -> String {

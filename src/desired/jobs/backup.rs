@@ -67,10 +67,13 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
     parts.add_to(&mut spec["template"], stack, names, backup, &pods);
-    if schedule.continuous.is_some() {
+    if schedule.continuous.is_some() || !backup.encrypt_to.is_empty() {
         // Don't retry after finding damage. A retry would check the change log against a later snapshot, and pass.
+        // With a wrong key, a retry would only store another snapshot that cannot be decrypted.
         let codes = json!({ "containerName": "store", "operator": "In", "values": [DAMAGED] });
         spec["podFailurePolicy"] = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
+    }
+    if schedule.continuous.is_some() {
         tool::raise_memory_for_key_index(&mut spec["template"]["spec"]["containers"][0], stack);
     }
     // The CronJob is not updated as the database grows, so its default disk limit allows for a full database. That
@@ -141,11 +144,7 @@ pub fn backup_test_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let mut arguments = connection_arguments(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
     arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
-    // Only test the encryption keys if the stack has a streamer, because only a streamer has to decrypt.
-    let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
-    if is_streamed {
-        arguments.extend(tool::encryption_arguments(backup));
-    }
+    arguments.extend(tool::encryption_arguments(backup));
     let mut pod = bucket_pod(stack, snapshot_pod_key(names), backup, "test", arguments)?;
     let spec = &mut pod.body["spec"];
     append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);

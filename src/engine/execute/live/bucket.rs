@@ -223,13 +223,13 @@ impl LiveWorld {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return Ok(self.while_renewing_lock(listed).await?);
         };
-        if let Err(setback) = self.run_bucket_pod(&pod).await {
+        if let Err(setback) = self.run_test_pod(&pod).await {
             // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
             // finish before a NetworkPolicy applies to the pod.
             if matches!(&setback, Setback::Failed(failure) if failure.to_string() == OLDER_IMAGE)
                 && older_image_failure(self.helper_pod_runner()?.desired).is_none()
             {
-                self.run_bucket_pod(&without_delay_argument(pod)).await?;
+                self.run_test_pod(&without_argument(&pod, "--delay=")).await?;
             }
             return Err(setback);
         }
@@ -256,6 +256,20 @@ impl LiveWorld {
         Ok(())
     }
 
+    /// Runs the test pod. If the Secret has no private key, repeats the test without decryption, because the key may be
+    /// kept offline. Only a streamer cannot work without the key.
+    async fn run_test_pod(&self, pod: &Object) -> Result<(), Setback> {
+        let is_key_optional = self.helper_pod_runner()?.desired.streamer.is_none();
+        match self.run_bucket_pod(pod).await {
+            Err(Setback::Failed(failure))
+                if is_key_optional && backup::reports_missing_key(&failure.to_string()) =>
+            {
+                self.run_bucket_pod(&without_argument(pod, "--encrypt-to=")).await
+            }
+            tested => tested,
+        }
+    }
+
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
     async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Setback> {
         let done = self
@@ -278,10 +292,11 @@ impl LiveWorld {
     }
 }
 
-/// Removes the test pod's `--delay` argument, which older images do not support.
-fn without_delay_argument(mut pod: Object) -> Object {
+/// Returns the test pod without the arguments that start with `flag`.
+fn without_argument(pod: &Object, flag: &str) -> Object {
+    let mut pod = pod.clone();
     if let Some(arguments) = pod.body["spec"]["containers"][0]["args"].as_array_mut() {
-        arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with("--delay=")));
+        arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with(flag)));
     }
     pod
 }
