@@ -8,7 +8,7 @@ use crate::{
     plan::{
         Blocked, Code, Confidence, WarningCode,
         model::{admission_help, given::Given},
-        ownership::field_owner,
+        ownership::{adopt, field_owner},
     },
     value::object::Object,
     world::observed::{Conflict, Proposal, Unread},
@@ -22,9 +22,22 @@ impl Comparison {
         given: Given<'_>,
         object: &Object,
     ) -> Option<(Confidence, Value)> {
-        let Given { observed, intended, .. } = given;
+        let Given { desired, observed, intended, .. } = given;
         let key = &object.key;
-        let is_unresolved = |conflict: &&Conflict| !field_owner::is_taken(&intended.take, key, conflict);
+        // `status` plans an adoption from ordinary dry runs, which conflict with the managers that give up their fields.
+        let is_adopted =
+            |found: &&Object| adopt::is_pending(&intended.adopt, desired, &observed.live, object, found);
+        let predecessors = observed
+            .live
+            .object(key)
+            .filter(is_adopted)
+            .map_or_else(Vec::new, |found| adopt::predecessors(desired, &observed.live, object, found));
+        let is_unresolved = |conflict: &&Conflict| {
+            !field_owner::is_taken(&intended.take, key, conflict)
+                && !predecessors
+                    .iter()
+                    .any(|predecessor| predecessor.sets(&conflict.field, &conflict.manager))
+        };
         let mut response = observed.proposals.get(key);
         while let Some(Proposal::Conflict { conflicts, forced }) = response
             && !conflicts.iter().any(|conflict| is_unresolved(&conflict))

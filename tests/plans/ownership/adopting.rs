@@ -9,7 +9,7 @@ use etcdctl_stack::{
         object::{Object, ObjectKey},
     },
     world::observed::{
-        Intended, Lookup,
+        Conflict, Intended, Lookup, Proposal,
         journal::{Adopted, Run},
     },
 };
@@ -277,6 +277,22 @@ fn stateful_set_restored_by_velero_is_adopted_on_request() {
     assert_eq!(plan.restarts(), Vec::<&str>::new());
     world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("c2");
     assert!(codes(&world.plan()).contains(&"plan::two_clusters"));
+}
+
+/// `status` plans the adoption that it suggests from the dry runs of a plain plan.
+#[test]
+fn conflict_with_the_backup_tool_does_not_block_adopting_a_restored_object() {
+    let mut world = World::founded();
+    let key = world.desired.names.client_service();
+    world.body(&key)["metadata"]["managedFields"] = json!([
+        { "manager": "velero-server", "operation": "Update", "fieldsV1": { "f:spec": { "f:type": {} } } },
+    ]);
+    let forced = Box::new(world.observed().proposals[&key].clone());
+    let conflicts = vec![Conflict { field: "spec.type".into(), manager: "velero-server".into() }];
+    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    assert!(!world.unchecked_plan().is_applicable());
+    world.intent.adopt_restored = true;
+    assert_eq!(codes(&world.unchecked_plan()), [""; 0]);
 }
 
 #[test]
