@@ -99,9 +99,10 @@ impl<'a> Inputs<'a> {
     }
 }
 
-/// Applies an object. If the object needs the install's ID and the journal does not exist yet, the executor fills it in.
+/// Applies an object. If the object needs the install's ID or the client Service's cluster IP, and the journal or the
+/// Service does not exist yet, the executor fills the value in.
 pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Action {
-    if desired::install::unknown_id_pointer(&object.body).is_some() {
+    if !desired::install::unknown_pointers(&object.body).is_empty() {
         fill.push(Fill::Install);
     }
     let key = &object.key;

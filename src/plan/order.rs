@@ -97,6 +97,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
     add_streamer_step(inputs, &mut steps);
+    steps.extend(deferred_backup_step(inputs));
     steps.extend(dating::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
     upgrade.add_preparation(&mut steps, &inputs.desired.names.stateful_set());
@@ -224,6 +225,7 @@ fn apply_objects_step(
         adopting::must_wait_for_bootstrap(inputs, key)
             || dating::certificate_expiry_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
+            || *key == names.backup() && is_backup_deferred(inputs)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)
     };
     let is_due = |key: &ObjectKey| {
@@ -268,6 +270,20 @@ fn add_streamer_step(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
         let step = Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]);
         steps.insert(service_index.unwrap_or(steps.len()), step);
     }
+}
+
+/// Builds the step that applies the backup CronJob, if the CronJob has to wait for the client Service.
+fn deferred_backup_step(inputs: &Inputs<'_>) -> Option<Step> {
+    let key = inputs.desired.names.backup();
+    let cron_job = inputs.desired.schedules.iter().find(|object| object.key == key)?;
+    (is_backup_deferred(inputs) && inputs.changed.contains(&key))
+        .then(|| Step::new(format!("apply {key}"), vec![apply(inputs, cron_job, Vec::new())]))
+}
+
+/// Returns true if the client Service has yet to get its cluster IP, which the backup CronJob records.
+fn is_backup_deferred(inputs: &Inputs<'_>) -> bool {
+    let service = inputs.desired.names.client_service();
+    inputs.live.object(&service).is_none() || inputs.recreated.contains_key(&service)
 }
 
 /// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from

@@ -3,7 +3,7 @@
 //! The Job has no Kubernetes permissions, and `status` may have no access to the backups. The container therefore puts
 //! the problem into its termination message, as JSON, and `status` reads it from the pod.
 
-use std::fmt;
+use std::{fmt, net::IpAddr};
 
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +24,19 @@ pub enum BackupTrouble {
     PvcFull(KeptForever),
     /// The snapshot was stored, but expired backups could not be deleted. The string gives the reason.
     NotPruned(String),
+    /// The snapshot was stored, but nothing was deleted, because the namespace may be a restored copy.
+    Unadopted {
+        /// The cluster IP that the Job expected the client Service to have.
+        service_ip: IpAddr,
+    },
+}
+
+/// Explains [`BackupTrouble::Unadopted`], as a phrase to put after "because".
+pub fn describe_unadopted(service_ip: IpAddr) -> String {
+    format!(
+        "the namespace may have been restored or cloned: the name of the client Service did not resolve to \
+         {service_ip}, its cluster IP at the last `apply`"
+    )
 }
 
 /// The snapshots that retention will never delete.

@@ -15,6 +15,8 @@ const PREFIX: &str = "install.";
 /// The version of the format that `Display` writes.
 const VERSION: &str = "v1.";
 const RANDOM_SUFFIX: &str = ".random";
+/// Ends the ID of an unadopted copy. To readers of marks, it is just another install.
+const UNADOPTED_SUFFIX: &str = "-unadopted";
 
 /// Says which install saved a backup. It is stored as part of a file name: `install.v1.ID[.random]`.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -61,6 +63,19 @@ pub(crate) struct Install {
 }
 
 impl Install {
+    /// Returns the install of a restored or cloned namespace that has not been adopted, given the original's install.
+    ///
+    /// Such a copy owns no backup, so it deletes none. Its snapshots get a mark of their own, so that the original does
+    /// not count them towards `keep`.
+    pub fn into_unadopted_copy(self) -> Self {
+        Install { id: self.id.map(|id| id + UNADOPTED_SUFFIX), ..self }
+    }
+
+    /// Whether this install comes from [`Install::into_unadopted_copy`].
+    pub fn is_unadopted_copy(&self) -> bool {
+        self.id.as_ref().is_some_and(|id| id.ends_with(UNADOPTED_SUFFIX))
+    }
+
     /// Returns the mark for a new backup of this cluster, or `None` if the install's ID is unknown.
     pub fn mark(&self, cluster: Id) -> Option<InstallMark> {
         let has_random_cluster_id = self.random_cluster_ids.contains(&cluster);
@@ -78,6 +93,7 @@ impl Install {
     /// A snapshot has several marks if two installs saved under the same name. It then belongs to neither.
     pub fn owns_snapshot(&self, cluster: Id, marks: &[InstallMark]) -> bool {
         match marks {
+            _ if self.is_unadopted_copy() => false,
             [] => self.random_cluster_ids.contains(&cluster),
             marks => marks.iter().all(|mark| self.made(mark)),
         }

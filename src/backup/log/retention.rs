@@ -143,12 +143,20 @@ fn is_owned(snapshot: &Kept, install: &Install) -> bool {
 
 /// Adds the cluster IDs that the install's own marks record as random. The cluster no longer shows that after a restore,
 /// or after `destroy` has deleted its token.
+///
+/// Removes the cluster IDs that another install has saved snapshots of. A clone has the random ID of its original, so an
+/// unmarked snapshot could be from either.
 pub(super) fn with_recorded_random_ids(install: &Install, catalog: &Catalog) -> Install {
+    let cluster_of = |snapshot: &Kept| snapshot.cluster_id.parse::<Id>().ok();
     let recorded = catalog.snapshots.iter().filter(|snapshot| {
         snapshot.marks.iter().any(|mark| mark.has_random_cluster_id && install.made(mark))
     });
     let mut install = install.clone();
-    install.random_cluster_ids.extend(recorded.filter_map(|snapshot| snapshot.cluster_id.parse::<Id>().ok()));
+    install.random_cluster_ids.extend(recorded.filter_map(cluster_of));
+    let foreign =
+        catalog.snapshots.iter().filter(|snapshot| snapshot.marks.iter().any(|mark| !install.made(mark)));
+    let shared: BTreeSet<Id> = foreign.filter_map(cluster_of).collect();
+    install.random_cluster_ids.retain(|cluster| !shared.contains(cluster));
     install
 }
 

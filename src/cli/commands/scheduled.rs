@@ -31,7 +31,10 @@ use crate::{
     desired::SHARED,
     output::render,
     value::{
-        backup_trouble::BackupTrouble, certificate::Credentials, retention::Policy, snapshot_name::Encoding,
+        backup_trouble::{BackupTrouble, describe_unadopted},
+        certificate::Credentials,
+        retention::Policy,
+        snapshot_name::Encoding,
         transfer::DAMAGED,
     },
 };
@@ -136,11 +139,17 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             let store = Store::for_cron_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
-            let install = install::from_environment(&of.namespace, &of.stack);
+            let mut install = install::from_environment(&of.namespace, &of.stack);
+            let unconfirmed_ip = install::unconfirmed_service_ip().await;
+            if unconfirmed_ip.is_some() {
+                install = install.into_unadopted_copy();
+            }
             let policy =
                 Policy { keep: *keep, keep_daily: *keep_daily, continuous: continuous.map(u64::from) };
             let retention = Retention::of(policy, clock.now());
             let stored = in_pod::store(&store, members.as_ref(), &install, retention, clock, say).await;
+            // Let the upload's last progress line be logged now. After an error, it would be taken for part of the error.
+            tokio::task::yield_now().await;
             // The process that creates a pod reads the error from the end of the log instead.
             if let Err(Failure::PvcFull(_, kept)) = &stored
                 && !of.report
@@ -150,6 +159,12 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let stored = stored.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
+            // The change log may be the original's, so a copy must not record a verdict on it either.
+            if let Some(service_ip) = unconfirmed_ip {
+                say(&format!("No old backups were deleted, because {}", describe_unadopted(service_ip)));
+                reporting::report_to_status(&BackupTrouble::Unadopted { service_ip }, output);
+                return Ok(Reported { stored: Some(stored), ..Reported::default() });
+            }
             if continuous.is_some() {
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }

@@ -67,6 +67,7 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
     parts.add_to(&mut spec["template"], stack, names, backup, &pods);
+    install::add_service_variables(&mut spec["template"]["spec"]["containers"][0], names);
     if schedule.continuous.is_some() || !backup.encrypt_to.is_empty() {
         // Don't retry after finding damage. A retry would check the change log against a later snapshot, and pass.
         // With a wrong key, a retry would only store another snapshot that cannot be decrypted.

@@ -2,11 +2,19 @@
 //!
 //! We use environment variables, because an image of an earlier release ignores them. It would reject a new flag, and
 //! stop making backups.
+//!
+//! A backup tool restores the CronJob with the original's ID in it, so the Job has to notice that it is a copy. It has no
+//! Kubernetes permissions, and so cannot read any UID. But it can look up the client Service, which gets a new cluster IP
+//! when it is restored. The CronJob therefore also holds the IP that the Service had at the last `apply`.
 
 use serde_json::{Value, json};
 
 use super::append;
-use crate::{desired::Names, stack::Stack, value::object::items};
+use crate::{
+    desired::Names,
+    stack::Stack,
+    value::object::{Object, items},
+};
 
 /// The install's ID.
 pub const ID_VARIABLE: &str = "ESTACK_INSTALL";
@@ -14,6 +22,12 @@ pub const ID_VARIABLE: &str = "ESTACK_INSTALL";
 pub const PEER_URL_VARIABLE: &str = "ESTACK_FIRST_PEER_URL";
 pub const TOKEN_VARIABLE: &str = "ESTACK_CLUSTER_TOKEN";
 pub const FOLDER_VARIABLE: &str = "ESTACK_DATA_FOLDER";
+/// The client Service's name, and the cluster IP that the Service had when the CronJob was applied.
+pub const SERVICE_VARIABLE: &str = "ESTACK_SERVICE";
+pub const SERVICE_IP_VARIABLE: &str = "ESTACK_SERVICE_IP";
+
+/// The variables whose values come from live objects.
+const LIVE_VARIABLES: [&str; 2] = [ID_VARIABLE, SERVICE_IP_VARIABLE];
 
 /// Where a CronJob, a Deployment and a pod have their containers.
 const CONTAINER_LISTS: [&str; 3] =
@@ -41,33 +55,60 @@ pub fn add_variables(container: &mut Value, stack: &Stack, names: &Names) {
     append(&mut container["env"], variables);
 }
 
-/// Returns the JSON pointer of the ID's variable, or `None` if the object stores no backups.
-fn id_pointer(body: &Value) -> Option<String> {
-    CONTAINER_LISTS.into_iter().find_map(|containers| {
-        let variables = format!("{containers}/0/env");
-        let index = items(body.pointer(&variables)?).position(|variable| variable["name"] == ID_VARIABLE)?;
-        Some(format!("{variables}/{index}"))
-    })
+/// Adds the variables that tell the original from a copy. The IP has no value until [`set_service_ip`] is called.
+pub fn add_service_variables(container: &mut Value, names: &Names) {
+    // The name has no namespace, so that a copy in another namespace does not find the original's Service.
+    let service = json!({ "name": SERVICE_VARIABLE, "value": names.client_service().name });
+    append(&mut container["env"], [service, json!({ "name": SERVICE_IP_VARIABLE })]);
 }
 
-/// Returns the JSON pointer at which the install's ID belongs, if the object needs the ID but does not have it yet.
-pub fn unknown_id_pointer(body: &Value) -> Option<String> {
-    let value = format!("{}/value", id_pointer(body)?);
-    body.pointer(&value).is_none().then_some(value)
+/// Returns the JSON pointers of the values that the object needs from live objects, but does not have yet.
+pub fn unknown_pointers(body: &Value) -> Vec<String> {
+    let variables = LIVE_VARIABLES.into_iter().filter_map(|name| variable_pointer(body, name));
+    let values = variables.map(|variable| format!("{variable}/value"));
+    values.filter(|value| body.pointer(value).is_none()).collect()
 }
 
 /// Returns the install's ID, if the object has it.
 pub fn id_in(body: &Value) -> Option<&str> {
-    body.pointer(&id_pointer(body)?)?["value"].as_str()
+    variable_in(body, ID_VARIABLE)
 }
 
 /// Sets or clears the install's ID. Does nothing if the object stores no backups.
 pub fn set_id(body: &mut Value, id: Option<&str>) {
-    let variable = id_pointer(body).and_then(|pointer| body.pointer_mut(&pointer));
+    set_variable(body, ID_VARIABLE, id);
+}
+
+/// Returns the cluster IP that a backup CronJob expects the client Service to have.
+pub fn service_ip_in(body: &Value) -> Option<&str> {
+    variable_in(body, SERVICE_IP_VARIABLE)
+}
+
+/// Copies the cluster IP of the live client Service, or clears it if there is none. Only changes the backup CronJob.
+pub fn set_service_ip(body: &mut Value, service: Option<&Object>) {
+    let ip = service.and_then(|service| service.body["spec"]["clusterIP"].as_str());
+    set_variable(body, SERVICE_IP_VARIABLE, ip.filter(|ip| *ip != "None"));
+}
+
+/// Returns the JSON pointer of a variable, or `None` if the object's first container does not have it.
+fn variable_pointer(body: &Value, name: &str) -> Option<String> {
+    CONTAINER_LISTS.into_iter().find_map(|containers| {
+        let variables = format!("{containers}/0/env");
+        let index = items(body.pointer(&variables)?).position(|variable| variable["name"] == name)?;
+        Some(format!("{variables}/{index}"))
+    })
+}
+
+fn variable_in<'a>(body: &'a Value, name: &str) -> Option<&'a str> {
+    body.pointer(&variable_pointer(body, name)?)?["value"].as_str()
+}
+
+fn set_variable(body: &mut Value, name: &str, value: Option<&str>) {
+    let variable = variable_pointer(body, name).and_then(|pointer| body.pointer_mut(&pointer));
     if let Some(variable) = variable {
-        *variable = json!({ "name": ID_VARIABLE });
-        if let Some(id) = id {
-            variable["value"] = json!(id);
+        *variable = json!({ "name": name });
+        if let Some(value) = value {
+            variable["value"] = json!(value);
         }
     }
 }

@@ -238,6 +238,8 @@ impl<W: World> Run<'_, W> {
             if fill.contains(&Fill::Install) {
                 let journal = run.read_live_object(&run.names.journal()).await?;
                 install::set_id(&mut body.body, journal.as_ref().and_then(Object::uid));
+                let service = run.read_live_object(&run.names.client_service()).await?;
+                install::set_service_ip(&mut body.body, service.as_ref());
             }
             run.require_safe_replica_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
@@ -271,7 +273,8 @@ impl<W: World> Run<'_, W> {
     /// Returns a copy of the object with the run-time values filled in: the cluster token, the data directory and the
     /// cluster ID. If the live object already has a token, that token is kept.
     ///
-    /// The certificate expiry and the install's ID need further reads, so `apply` fills them in.
+    /// The certificate expiry, the install's ID and the client Service's cluster IP need further reads, so `apply` fills
+    /// them in.
     fn fill_placeholders(
         &self,
         object: &Object,

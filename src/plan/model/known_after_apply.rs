@@ -22,7 +22,7 @@ pub fn unknown(plan: &Draft, key: &ObjectKey) -> Value {
         }
     }
     let wanted = plan.changes.iter().find(|change| change.key == *key).map(|change| &change.wanted);
-    if let Some(pointer) = wanted.and_then(install::unknown_id_pointer) {
+    for pointer in wanted.into_iter().flat_map(install::unknown_pointers) {
         mark_pointer(&mut unknown, &pointer);
     }
     unknown
@@ -30,11 +30,21 @@ pub fn unknown(plan: &Draft, key: &ObjectKey) -> Value {
 
 /// Sets `true` at a JSON pointer. List items before the marked one become `false`.
 fn mark_pointer(unknown: &mut Value, pointer: &str) {
-    let nest = |inner: Value, segment: &str| match segment.parse::<usize>() {
-        Ok(index) => [vec![json!(false); index], vec![inner]].concat().into(),
-        Err(_) => json!({ segment: inner }),
-    };
-    *unknown = pointer.trim_start_matches('/').rsplit('/').fold(json!(true), nest);
+    let mut field = unknown;
+    for segment in pointer.split('/').skip(1) {
+        if let Ok(index) = segment.parse::<usize>() {
+            let mut list = field.as_array().cloned().unwrap_or_default();
+            list.resize(list.len().max(index + 1), json!(false));
+            *field = Value::Array(list);
+            field = &mut field[index];
+        } else {
+            if !field.is_object() {
+                *field = json!({});
+            }
+            field = &mut field[segment];
+        }
+    }
+    *field = json!(true);
 }
 
 fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {

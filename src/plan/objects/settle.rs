@@ -21,7 +21,7 @@ use crate::{
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
 /// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
-/// - The pods that store backups get the install's ID.
+/// - The pods that store backups get the install's ID, and the backup CronJob gets the client Service's cluster IP.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
@@ -73,9 +73,11 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
         desired::expiry::set_expiry_date(rule, date);
     }
     let tolerate = settled.stack.ownership.tolerate.clone();
+    let client_service = live.object(&settled.names.client_service());
     for object in settled.objects_mut() {
         limit_ranges::fit_to_limit_ranges(object, live);
         install::set_id(&mut object.body, install_id_for(&object.key, live));
+        install::set_service_ip(&mut object.body, client_service);
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);

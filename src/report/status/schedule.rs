@@ -3,15 +3,17 @@
 //!
 //! A CronJob's status only shows a failure while no Job runs. If Jobs fail back to back, only their pods show it.
 
+use std::net::IpAddr;
+
 use jiff::{SignedDuration, Timestamp};
 
 use super::{ClusterStatus, job_pod::JobPod};
 use crate::{
-    desired::Desired,
-    plan::Remedy,
+    desired::{Desired, install},
+    plan::{Command, Intent, Remedy},
     stack::Stack,
     value::{
-        backup_trouble::{BackupTrouble, FULL_PVC_ADVICE},
+        backup_trouble::{BackupTrouble, FULL_PVC_ADVICE, describe_unadopted},
         object::{Object, items},
         shell::{quoted, sanitize_untrusted},
     },
@@ -42,9 +44,9 @@ const DEFRAGMENTATION: Task = Task { what: "defragmentation", last_container: "d
 /// advice.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jobs, now: Timestamp) {
     let Desired { stack, names, .. } = desired;
-    status
-        .attention
-        .extend(live.backup_trouble.as_ref().and_then(|trouble| describe_backup_trouble(trouble, stack)));
+    let trouble = live.backup_trouble.as_ref();
+    let backup = live.object(&names.backup());
+    status.attention.extend(trouble.and_then(|trouble| describe_backup_trouble(trouble, stack, backup)));
     for (task, key) in [(BACKUP, names.backup()), (DEFRAGMENTATION, names.defragment())] {
         let Some(cron_job) = live.object(&key) else { continue };
         let runs = Runs { task, cron_job, jobs, now };
@@ -203,9 +205,13 @@ fn describe_stuck_job(Task { what, .. }: Task, pod: JobPod<'_>, cure: &str, stac
     )
 }
 
-/// Describes the problem that the last scheduled backup reported. Returns `None` if the stack file has changed so that
-/// the problem no longer applies.
-fn describe_backup_trouble(trouble: &BackupTrouble, stack: &Stack) -> Option<String> {
+/// Describes the problem that the last scheduled backup reported. Returns `None` if the stack file or the CronJob has
+/// changed so that the problem no longer applies.
+fn describe_backup_trouble(
+    trouble: &BackupTrouble,
+    stack: &Stack,
+    cron_job: Option<&Object>,
+) -> Option<String> {
     let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
     match trouble {
         BackupTrouble::PvcFull(kept_forever) => {
@@ -221,6 +227,19 @@ fn describe_backup_trouble(trouble: &BackupTrouble, stack: &Stack) -> Option<Str
             "the last scheduled backup was stored, but could not delete expired backups: {}",
             sanitize_untrusted(why)
         )),
+        BackupTrouble::Unadopted { service_ip } => {
+            // The value is redacted for as long as the backup tool owns it.
+            let recorded = install::service_ip_in(&cron_job?.body)?.parse::<IpAddr>();
+            let is_updated = recorded.is_ok_and(|recorded| recorded != *service_ip);
+            (!is_updated).then(|| {
+                format!(
+                    "the last scheduled backup was stored, but deleted no old backups, because {}. Run {} to adopt \
+                     the stack",
+                    describe_unadopted(*service_ip),
+                    Command::apply(Intent { adopt_restored: true, ..Intent::default() })
+                )
+            })
+        }
     }
 }
 
@@ -243,8 +262,8 @@ mod tests {
 
     use super::*;
     use crate::{
-        desired::Names,
-        value::object::{Kind, ObjectKey},
+        desired::{Names, desired, parse_applied_stack},
+        value::object::{Kind, NOT_SHOWN, ObjectKey},
         world::observed::FailedJob,
     };
 
@@ -302,6 +321,23 @@ mod tests {
 
         jobs.pods.push(pod_of("by-hand", BACKUP, ended("Succeeded", exited("store", 0, "03:01:00", ""))));
         assert_eq!(problem_with(BACKUP, &jobs), None);
+    }
+
+    #[test]
+    fn unadopted_copy_is_reported_until_the_cron_job_records_another_service_ip() {
+        let file = "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://c'\nimage = 'd:1'\n\
+                    schedule = '@daily'\nkeep = 2";
+        let Desired { stack, mut schedules, mut client_service, .. } =
+            desired(&parse_applied_stack(file).unwrap());
+        let trouble = serde_json::from_str(r#"{"unadopted":{"service_ip":"10.96.0.7"}}"#).unwrap();
+        let mut warning_after_applying = |ip: &str| {
+            client_service.body["spec"]["clusterIP"] = json!(ip);
+            install::set_service_ip(&mut schedules[0].body, Some(&client_service));
+            describe_backup_trouble(&trouble, &stack, schedules.first())
+        };
+        assert!(warning_after_applying("10.96.0.7").unwrap().contains("--adopt-restored"));
+        assert!(warning_after_applying(NOT_SHOWN).is_some());
+        assert_eq!(warning_after_applying("10.96.0.8"), None);
     }
 
     #[test]

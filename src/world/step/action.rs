@@ -485,7 +485,8 @@ pub enum Fill {
     DataFolder,
     /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
-    /// The UID of the journal's ConfigMap, with which pods mark the backups that they store.
+    /// The UID of the journal's ConfigMap, with which pods mark the backups that they store. The backup CronJob also gets
+    /// the client Service's cluster IP.
     Install,
 }
 

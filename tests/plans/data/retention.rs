@@ -6,13 +6,13 @@ use etcdctl_stack::{
         render::{self, About, Limit, Links, Style, Told},
     },
     plan::{
-        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Which, action_hashes, needed,
+        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Step, Which, action_hashes, needed,
         settings_before, settle, unknown,
     },
-    value::member::Id,
-    world::observed::{Intended, KnownSnapshot, Snapshots, journal::Run},
+    value::{member::Id, object::Object},
+    world::observed::{Intended, KnownSnapshot, Lookup, Snapshots, journal::Run},
 };
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::harness::{
     records::run,
@@ -306,6 +306,38 @@ fn every_format_says_which_backups_are_deleted_and_when() {
         );
         assert!(!output.to_lowercase().contains("no data is deleted"), "{output}");
     }
+}
+
+#[test]
+fn cron_job_records_the_cluster_ip_of_the_client_service_and_waits_for_a_missing_service() {
+    let world = World::founded();
+    let names = world.desired.names.clone();
+    let with_service = |service: Lookup<Object>| {
+        let mut world = World::founded();
+        world.live.objects.insert(names.client_service(), service);
+        plan_to(world, &file(""))
+    };
+    let mut service = world.live.object(&names.client_service()).expect("a Service").clone();
+    service.body["spec"]["clusterIP"] = json!("10.96.0.7");
+    let existing = with_service(Lookup::Found(service));
+    let missing = with_service(Lookup::Absent);
+
+    let cron_job = existing.changes.iter().find(|change| change.key == names.backup()).expect("a CronJob");
+    let variables =
+        cron_job.wanted.pointer(&format!("{STORE}/env")).and_then(Value::as_array).expect("a list");
+    assert_eq!(variables.last(), Some(&json!({ "name": "ESTACK_SERVICE_IP", "value": "10.96.0.7" })));
+    let ip = format!("{STORE}/env/{}/value", variables.len() - 1);
+    assert_eq!(unknown(&missing, &names.backup()).pointer(&ip), Some(&json!(true)));
+    let applied = |step: &Step| match &step.actions[..] {
+        [Action::Apply { object, fill, .. }] => (object.key.clone(), fill.clone()),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(
+        Vec::from_iter(missing.steps.iter().map(applied)),
+        [(names.client_service(), vec![]), (names.backup(), vec![Fill::Install])]
+    );
+    // A run that is interrupted between the two steps needs no new approval.
+    assert!(action_hashes(&existing.steps).ends_with(&action_hashes(&missing.steps[1..])));
 }
 
 #[test]
