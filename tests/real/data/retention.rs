@@ -209,6 +209,89 @@ fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
+fn soak_snapshots_that_no_key_opens_are_not_tested_and_displace_no_others() {
+    skip_unless_may_break!("scheduled backups");
+    let server = server();
+    let (private, public) = private_key();
+    let (other_private, other_public) = private_key();
+    let file = |key: &str| scheduled_file("", &bucket(&server), &format!("keep = 2\nencrypt_to = ['{key}']"));
+    let place = Place::new("keys", &file(&public));
+    let put_into_secret = |keys: &str| {
+        let patch = json!({ "stringData": { "ESTACK_AGE_KEY": keys } }).to_string();
+        place.kubectl(&["patch", "secret", "keys", "-p", &patch]).expect(0);
+    };
+    begin(&place, &private);
+    says(&place.apply(&[]), &["has passed its test"]);
+    back_up(&place, "first");
+    let first = listed(&place, "path").remove(0);
+
+    // The key is kept offline, so nothing can notice that `encrypt_to` is wrong.
+    put_into_secret("");
+    place.write(&file(&other_public));
+    says(&print(place.apply(&[])), &["has passed its test"]);
+    back_up(&place, "offline");
+    says(&print(with_keys(&place, "backups", &[])), &["decryption not tested"]);
+
+    put_into_secret(&private);
+    let (has_succeeded, log) = job(&place, "wrong");
+    println!("{log}");
+    assert!(!has_succeeded && !log.contains("Deleted "), "{log}");
+    place.kubectl(&["wait", "job/wrong", "--for=condition=Failed", "--timeout=60s"]).expect(0);
+    let words = ["cannot decrypt the new snapshot", "backup.encrypt_to"];
+    says(&print(place.tool("status", &["--detailed-exitcode"]).expect(2)), &words);
+    says(&print(with_keys(&place, "backup", &[]).expect(1)), &words);
+    assert_eq!(json!(listed(&place, "decryption")), json!([null, null, "not_tested", "tested"]));
+    assert_eq!(listed(&place, "proven_at")[..2], [Value::Null, Value::Null]);
+    place.write(&format!("{}\ncompress = true", file(&other_public)));
+    says(&print(place.apply(&[])), &["has failed its test", "ESTACK_AGE_KEY"]);
+
+    // With the right key again, the first snapshot is one of only two that can be opened.
+    place.write(&file(&public));
+    place.apply(&[]);
+    assert!(!back_up(&place, "right").contains("Deleted "));
+    place.tool("status", &["--detailed-exitcode"]).expect(0);
+
+    // A drill with the other key shows that its snapshots can be restored after all.
+    put_into_secret(&format!("{private} {other_private}"));
+    with_keys(&place, "drill", &[listed(&place, "path")[3].as_str().expect("a path")]).expect(0);
+    assert_eq!(listed(&place, "decryption")[3], "tested");
+    assert!(back_up(&place, "both").contains(file_name(&first)));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_restored_namespace_prunes_nothing_until_it_is_adopted() {
+    skip_unless_may_break!("restoring a namespace");
+    let server = server();
+    let place = Place::new("cloned", &scheduled_file("", &bucket(&server), "keep = 1"));
+    begin(&place, "");
+    place.apply(&[]);
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+    back_up(&place, "original");
+    let original = listed(&place, "path").remove(0);
+
+    fault(&["restore", &place.namespace, &place.namespace]);
+    wait_until("the member is back", 120, || place.is_ready("cloned-0"));
+    for name in ["one", "two"] {
+        place.put(&["key", name]);
+        let log = back_up(&place, name);
+        println!("{log}");
+        assert!(log.contains("No old backups were deleted"), "{log}");
+    }
+    let installs = listed(&place, "install");
+    assert!(installs.len() == 3 && installs[0] != installs[2], "{installs:?}");
+    says(&print(place.tool("status", &[])), &["deleted no old backups", "--adopt-restored"]);
+
+    print(place.apply(&["--adopt-restored"]));
+    place.tool("status", &["--detailed-exitcode"]).expect(0);
+    back_up(&place, "three");
+    assert_eq!(back_up(&place, "four").matches("Deleted ").count(), 1);
+    assert_eq!(listed(&place, "path").last(), Some(&original));
+    print(with_keys(&place, "backups", &[]));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
     skip_unless_may_break!("a full PVC");
     let file = |keep: u8| scheduled_file("", "claim = 'backups'", &format!("keep = {keep}"));

@@ -1,10 +1,10 @@
 //! Which snapshots survive weeks of scheduled backups, with gaps, failures, clock jumps, changing settings and
-//! schedules, and several clusters and installs.
+//! schedules, wrong keys, clones, and several clusters and installs.
 
 use std::{cmp::Reverse, collections::BTreeMap, slice};
 
 use jiff::{SignedDuration, Timestamp};
-use proptest::{collection::vec, option, prelude::*, test_runner::RngSeed};
+use proptest::{collection::vec, option, prelude::*, sample::select, test_runner::RngSeed};
 
 use super::choosing::{at, install, snapshot};
 use crate::{
@@ -13,17 +13,79 @@ use crate::{
             catalog::{Catalog, name},
             retention::{Reason, Retention},
         },
-        snapshot::Kept,
+        snapshot::{Decryption, Kept},
     },
     value::{
+        install::Install,
         member::Id,
         retention::{Policy, Scheduled},
     },
 };
 
-/// The clusters that share the bucket prefix, as `(install, cluster ID)`. Both installs use one fixed token, which
-/// gives ID 1. The other clusters were restored, so their IDs are random.
-const CLUSTERS: [(&str, u64); 4] = [("a", 1), ("b", 1), ("a", 2), ("b", 3)];
+/// The clusters that share the bucket prefix. Installs `a` and `b` use one fixed token, which gives ID 1. The other
+/// clusters were restored, so their IDs are random.
+const CLUSTERS: [Cluster; 7] = [
+    Cluster { install: "a", id: 1, origin: Origin::Applied },
+    Cluster { install: "a", id: 2, origin: Origin::Applied },
+    Cluster { install: "b", id: 1, origin: Origin::Applied },
+    Cluster { install: "b", id: 3, origin: Origin::Applied },
+    Cluster { install: "c", id: 1, origin: Origin::CloneOf(0) },
+    Cluster { install: "d", id: 2, origin: Origin::CloneOf(1) },
+    Cluster { install: "e", id: 2, origin: Origin::AdoptedCloneOf(1) },
+];
+
+#[derive(Clone, Copy)]
+struct Cluster {
+    /// The UID of the journal in the cluster's namespace.
+    install: &'static str,
+    id: u64,
+    origin: Origin,
+}
+
+/// Where a namespace came from. The numbers are indexes into `CLUSTERS`.
+#[derive(Clone, Copy)]
+enum Origin {
+    Applied,
+    /// The CronJob still has the original's ID.
+    CloneOf(usize),
+    AdoptedCloneOf(usize),
+}
+
+impl Cluster {
+    fn original(self) -> Option<usize> {
+        match self.origin {
+            Origin::Applied => None,
+            Origin::CloneOf(original) | Origin::AdoptedCloneOf(original) => Some(original),
+        }
+    }
+
+    /// Returns what the cluster's Jobs know about their install.
+    fn install_in_job(self) -> Install {
+        match self.origin {
+            Origin::CloneOf(original) => CLUSTERS[original].install_in_job().into_unadopted_copy(),
+            _ => install(self.install, if self.id == 1 { &[] } else { slice::from_ref(&self.id) }),
+        }
+    }
+}
+
+/// The keys of one job. Each letter is a key pair.
+#[derive(Clone, Copy, Debug)]
+struct Keys {
+    encrypt_to: Option<char>,
+    /// The private keys in the Secret. Empty if they are kept offline.
+    private: &'static str,
+}
+
+impl Keys {
+    /// Returns what a job finds when it tries its keys on a snapshot that is encrypted to `recipient`.
+    fn try_on(self, recipient: Option<char>) -> Option<Decryption> {
+        Some(match recipient? {
+            _ if self.private.is_empty() => Decryption::NotTested,
+            recipient if self.private.contains(recipient) => Decryption::Tested,
+            _ => Decryption::Failed,
+        })
+    }
+}
 
 /// The schedules, and the hours between their runs.
 const SCHEDULES: [(&str, i64); 5] =
@@ -39,6 +101,7 @@ struct Job {
     /// How late the job is for its schedule. Negative if the clock was set back.
     hours_late: i64,
     writes: i64,
+    keys: Keys,
     outcome: Outcome,
 }
 
@@ -51,6 +114,8 @@ struct Edit {
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Outcome {
+    /// The job proves its snapshot and applies retention, even with a wrong key. A real job stops earlier, but retention
+    /// must not rely on that: earlier releases proved such snapshots, and the Secret can change afterwards.
     Prunes,
     /// The job fails after its upload. It leaves an unproven snapshot, and deletes nothing.
     Fails,
@@ -77,18 +142,25 @@ fn edit() -> impl Strategy<Value = Edit> {
         .prop_map(|(policy, schedule)| Edit { policy, schedule })
 }
 
+fn keys() -> impl Strategy<Value = Keys> {
+    let encrypt_to = option::weighted(0.8, select(&['x', 'y'][..]));
+    (encrypt_to, select(&["", "x", "x", "y", "xy"][..]))
+        .prop_map(|(encrypt_to, private)| Keys { encrypt_to, private })
+}
+
 fn job() -> impl Strategy<Value = Job> {
-    let cluster = prop_oneof![4 => Just(0), 3 => 1..CLUSTERS.len()];
+    let cluster = prop_oneof![3 => Just(0), 1 => Just(1), 3 => 1..CLUSTERS.len()];
     let applied = prop_oneof![4 => Just(Vec::new()), 1 => vec(edit(), 1..3)];
     let hours_late = prop_oneof![20 => Just(0), 2 => 24..200_i64, 1 => -100..0_i64, 1 => -9000..9000_i64];
     let outcome =
         prop_oneof![4 => Just(Outcome::Prunes), 1 => Just(Outcome::Fails), 1 => Just(Outcome::Unmarked)];
-    (cluster, applied, hours_late, 0..3_i64, outcome).prop_map(
-        |(cluster, applied, hours_late, writes, outcome)| Job {
+    (cluster, applied, hours_late, 0..3_i64, keys(), outcome).prop_map(
+        |(cluster, applied, hours_late, writes, keys, outcome)| Job {
             cluster,
             applied,
             hours_late,
             writes,
+            keys,
             outcome,
         },
     )
@@ -131,14 +203,21 @@ fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Re
             && snapshot.proven_at.is_some()
             && snapshot.saved_at > deleted.saved_at
     }));
-    assert!(retention.keep.is_some_and(|keep| later.len() >= keep));
+    let can_open = |snapshot: &Kept| snapshot.decryption != Some(Decryption::Failed);
+    let openable = Vec::from_iter(later.iter().copied().filter(|snapshot| can_open(snapshot)));
+    assert!(!openable.is_empty(), "the last snapshot that can be opened was deleted");
+    assert!(retention.keep.is_some_and(|keep| openable.len() >= keep), "too few snapshots can be opened");
     if let Some(since) = retention.since {
-        assert!(later.iter().any(|snapshot| snapshot.saved_at <= since), "the change log has lost its base");
+        assert!(
+            openable.iter().any(|snapshot| snapshot.saved_at <= since),
+            "the change log has lost its base"
+        );
     }
     let age = day(newest.saved_at) - day(deleted.saved_at);
     if deleted.proven_at.is_some() && retention.keep_daily.is_some_and(|days| age < days as i64) {
+        let successors = if can_open(deleted) { &openable } else { &later };
         assert!(
-            later.iter().any(|snapshot| day(snapshot.saved_at) == day(deleted.saved_at)),
+            successors.iter().any(|snapshot| day(snapshot.saved_at) == day(deleted.saved_at)),
             "a day has lost its last snapshot"
         );
     }
@@ -148,13 +227,21 @@ fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Re
 fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
     let mut bucket: Vec<Kept> = Vec::new();
     let mut savers = BTreeMap::new();
-    let mut revisions = [2; CLUSTERS.len()];
+    let mut recipients = BTreeMap::new();
+    let mut revisions = [None; CLUSTERS.len()];
+    let mut has_marked = [false; CLUSTERS.len()];
     let mut settings = BTreeMap::new();
     let mut now = at(0);
     let mut was_clock_set_back = false;
     for (number, job) in (0..).zip(jobs) {
-        let (id, cluster) = CLUSTERS[job.cluster];
-        let own = install(id, if cluster == 1 { &[] } else { slice::from_ref(&cluster) });
+        let Cluster { install: id, id: cluster, .. } = CLUSTERS[job.cluster];
+        let own = CLUSTERS[job.cluster].install_in_job();
+        let original = CLUSTERS[job.cluster].original();
+        // Releases that write no marks cannot tell a clone from its original.
+        if original.is_some_and(|original| !has_marked[original] || job.outcome == Outcome::Unmarked) {
+            continue;
+        }
+        has_marked[job.cluster] |= job.outcome != Outcome::Unmarked;
         let settings = settings.entry(id).or_insert(Settings {
             current: first,
             last_used: first.policy,
@@ -177,16 +264,23 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         was_clock_set_back |= job.hours_late < 0;
         // The extra second keeps two snapshots from having the same time.
         now += SignedDuration::from_secs((interval + job.hours_late) * 3600 + 1);
-        revisions[job.cluster] += job.writes;
+        let first_revision = original.and_then(|original| revisions[original]).unwrap_or(2);
+        let revision = revisions[job.cluster].unwrap_or(first_revision) + job.writes;
+        revisions[job.cluster] = Some(revision);
         let newest = Kept {
             saved_at: now,
-            revision: revisions[job.cluster],
+            revision,
+            decryption: job.keys.try_on(job.keys.encrypt_to),
             proven_at: (job.outcome != Outcome::Fails).then_some(now),
             marks: Vec::from_iter(own.mark(Id(cluster)).filter(|_| job.outcome != Outcome::Unmarked)),
             ..snapshot(cluster, number)
         };
         savers.insert(newest.path.clone(), id);
+        recipients.insert(newest.path.clone(), job.keys.encrypt_to);
         bucket.push(newest.clone());
+        for snapshot in &mut bucket {
+            snapshot.decryption = job.keys.try_on(recipients[&snapshot.path]);
+        }
         let lifetime = policy.keep.map(|keep| SignedDuration::from_hours(i64::from(keep) * interval));
         settings.promised.extend(lifetime.map(|lifetime| (name(&newest).to_owned(), now + lifetime)));
         if job.outcome != Outcome::Prunes {
@@ -195,10 +289,12 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         let outdated = |policy| Retention::of(policy, now).outdated(&catalog(&bucket), name(&newest), &own);
         let deleted = outdated(policy);
         let expected = outdated(settings.last_used);
+        let is_unadopted = matches!(CLUSTERS[job.cluster].origin, Origin::CloneOf(_));
         bucket.retain(|snapshot| !deleted.contains(snapshot));
         let own_left = Vec::from_iter(bucket.iter().filter(|snapshot| savers[&snapshot.path] == id).cloned());
         for snapshot in &deleted {
             assert_eq!(savers[&snapshot.path], id, "another install's snapshot was deleted");
+            assert!(!is_unadopted, "a clone deleted a snapshot before it was adopted");
             assert!(settings.has_announced || expected.contains(snapshot), "no plan announced the deletion");
             let is_early = settings.promised.get(name(snapshot)).is_some_and(|until| now < *until);
             assert!(was_clock_set_back || !is_early, "no plan announced that the history gets shorter");
@@ -220,6 +316,17 @@ proptest! {
     ) {
         run(Scheduled { policy, schedule }, jobs);
     }
+}
+
+#[test]
+fn snapshots_that_fail_to_decrypt_displace_none_and_expire_no_earlier_than_others() {
+    let retention = Retention { keep: Some(2), keep_daily: Some(2), since: None };
+    let failed = |hours| Kept { decryption: Some(Decryption::Failed), ..snapshot(1, hours) };
+    let mut bucket = vec![snapshot(1, 1), snapshot(1, 2), failed(3), failed(25), failed(26)];
+    back_up(&mut bucket, &snapshot(1, 49), retention);
+    assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-2", "1-3", "1-25", "1-26", "1-49"]);
+    back_up(&mut bucket, &snapshot(1, 50), retention);
+    assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-2", "1-26", "1-49", "1-50"]);
 }
 
 #[test]
