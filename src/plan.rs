@@ -117,7 +117,7 @@ pub use model::rollback::Rollback;
 pub use model::safeguards::settings_before;
 pub use model::source::{FieldChange, Source};
 pub(crate) use model::warning::sort as sort_warnings;
-pub use model::warning::{Warning, WarningCode};
+pub use model::warning::{Warning, WarningCode, WhyNoConsent};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::questions;
 pub use objects::immutable::never_changes;

@@ -1,4 +1,4 @@
-//! A plan's warnings, and the list of their codes with the rank of each.
+//! A plan's warnings, and the list of their codes. Each code has a rank, and a reason why a warning is enough.
 //!
 //! The codes are internal. JSON and saved plans hold only the messages.
 
@@ -60,8 +60,37 @@ enum Rank {
     Info,
 }
 
+/// Why a warning needs no consent of its own.
+///
+/// Nobody reads warnings under `--auto-approve`, Helm or Argo CD. If a user with default settings would lose data, get
+/// a wrong result or leak something, the plan has to need an allowance or be blocked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WhyNoConsent {
+    /// Every plan with this warning already needs `--allow-data-loss`.
+    NeedsDataLoss,
+    /// Every plan with this warning already needs `--allow-rollback`.
+    NeedsRollback,
+    /// Wherever the harm is real, the plan needs an allowance or the run stops. The warning also appears elsewhere.
+    Prevented,
+    /// The user asked for this with a command, a flag, or a setting that is not the default.
+    Requested,
+    /// Nothing is lost. Clients get errors, or the run fails.
+    FailsVisibly,
+    /// The fault already exists, and the plan does not make it worse.
+    ExistingFault,
+    /// Backups, maintenance or repairs may not run. That loses nothing by itself, and `status` reports their failure.
+    /// Blocking the plan would also block repairs of the members.
+    OnlyInStatus,
+    /// The harm comes from a later command or from something that cannot be observed, so consent would not prevent it.
+    OutsideOurControl,
+    /// No reason holds: the harm is real, and nothing prevents it yet. Do not use this for a new code.
+    NotYetPrevented,
+    /// There is no harm.
+    Informs,
+}
+
 macro_rules! warning_codes {
-    ($($rank:ident { $($(#[$doc:meta])* $code:ident,)* })*) => {
+    ($($rank:ident { $($(#[$doc:meta])* $code:ident: $why:ident,)* })*) => {
         /// Identifies what a warning says.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[allow(missing_docs, reason = "a code has a comment only if its name is not enough")]
@@ -73,6 +102,12 @@ macro_rules! warning_codes {
             fn rank(self) -> Rank {
                 match self { $($(WarningCode::$code)|* => Rank::$rank,)* }
             }
+
+            /// Returns why this warning needs no consent of its own.
+            #[allow(dead_code, reason = "the plan tests check the reasons that name an allowance")]
+            pub fn why_no_consent(self) -> WhyNoConsent {
+                match self { $($(WarningCode::$code => WhyNoConsent::$why,)*)* }
+            }
         }
     };
 }
@@ -80,316 +115,336 @@ macro_rules! warning_codes {
 warning_codes! {
     DataHarm {
         /// Admission gives members without PVCs a disk limit at which they are all evicted.
-        AdmissionDiskLimitTooLow,
+        AdmissionDiskLimitTooLow: ExistingFault,
         /// The plan empties nodes that hold the members' volumes, so an autoscaler can remove them.
-        AutoscalerDeletesVolumes,
+        // Needs `--allow-data-loss`, unless a snapshot outlives the nodes. The same holds for the next two codes.
+        AutoscalerDeletesVolumes: Prevented,
         /// An autoscaler can remove emptied nodes, and the backup PVC may be tied to one.
-        AutoscalerMayDeleteBackups,
+        AutoscalerMayDeleteBackups: Prevented,
         /// An autoscaler can remove emptied nodes, and the members' volumes may be tied to them.
-        AutoscalerMayDeleteVolumes,
+        AutoscalerMayDeleteVolumes: Prevented,
         /// No private key in the bucket's Secret is known to match `backup.encrypt_to`.
-        BackupKeyMismatch,
+        // Needs `--allow-delete` if the plan changes `encrypt_to` or deletes data. Scheduled backups fail.
+        BackupKeyMismatch: Prevented,
         /// Retention deletes backups that it would have kept without this plan.
-        BackupsDeleted,
-        ChangeLogHasNewerWrites,
+        // Needs `--allow-delete` if an existing snapshot is affected.
+        BackupsDeleted: Prevented,
+        ChangeLogHasNewerWrites: NotYetPrevented,
         /// The members already serve data that lacks writes, and nobody has approved that.
-        ContinuesWithOlderData,
+        ContinuesWithOlderData: NeedsRollback,
         /// The stack file gives members without PVCs a disk limit at which they are all evicted.
-        DiskLimitTooLow,
+        DiskLimitTooLow: ExistingFault,
         /// A new stack is created in the namespace of an adopted stack.
-        EmptyClusterBesideAdopted,
+        // A second stack in a namespace is a first install, which needs no flag. The other cluster keeps its data and its
+        // address. The same holds for the next code.
+        EmptyClusterBesideAdopted: Requested,
         /// A new stack is created beside the data of a stack that may have been renamed.
-        EmptyClusterBesideOtherData,
+        EmptyClusterBesideOtherData: Requested,
         /// An empty cluster is bootstrapped although snapshots of an earlier cluster exist, or cannot be ruled out.
-        EmptyClusterDespiteBackups,
+        EmptyClusterDespiteBackups: NeedsRollback,
         /// Clients are let into a new cluster before all of its keys are restored.
-        KeyRestoreUnfinished,
+        KeyRestoreUnfinished: NeedsRollback,
         /// A PVC that may hold another member's data is deleted without a snapshot.
-        MismatchedPvcDeleted,
+        MismatchedPvcDeleted: NeedsDataLoss,
         /// A recovery ignores a volume that may hold another member's data.
-        MismatchedVolumeIgnored,
+        // Requested with `--recover`.
+        MismatchedVolumeIgnored: Requested,
         /// A backup has writes that the chosen data lacks.
-        NewerBackupLeftOut,
+        NewerBackupLeftOut: NotYetPrevented,
         /// After `destroy` or `release`, the next start would serve data that lacks writes.
-        NextStartServesOlderData,
+        NextStartServesOlderData: ExistingFault,
         /// The members run with defaults of an earlier release, which can lose all data.
-        OldDefaultsRiskData,
+        OldDefaultsRiskData: ExistingFault,
         /// A recovery without volumes loses leases and unmanaged users.
-        OnlyKeysRecovered,
-        RecoveryLosesWrites,
+        OnlyKeysRecovered: NeedsRollback,
+        RecoveryLosesWrites: NeedsRollback,
         /// Without the journal, `--restore previous` stops working.
-        ReleaseForgetsPreviousData,
+        ReleaseForgetsPreviousData: Requested,
         /// The members may have newer data than the snapshot, and the restore cannot be undone.
-        RestoreDiscardsNewerData,
+        RestoreDiscardsNewerData: NeedsRollback,
         /// The members have served data that the restore leaves out.
-        RestoreOmitsData,
+        RestoreOmitsData: NeedsRollback,
         /// The restore changes the etcd version, so `--restore previous` cannot undo it.
-        RestoreUndoImpossible,
+        RestoreUndoImpossible: NeedsRollback,
         /// A member's PVC is being deleted, so its data cannot be kept during the restore.
-        RestoreWithTerminatingPvc,
+        RestoreWithTerminatingPvc: NeedsRollback,
         /// The user abandons the part of `--restore previous` that keeps watchers from silently missing changes.
-        RevisionNotRaised,
+        RevisionNotRaised: Requested,
         /// Watchers silently miss changes after keys are restored into a new cluster.
-        RevisionsStartOver,
+        // Requested with `--restore`. Without volumes, the revision cannot be raised.
+        RevisionsStartOver: Requested,
         /// Data is deleted under `--skip-snapshot`.
-        SnapshotSkipped,
+        SnapshotSkipped: NeedsDataLoss,
         /// The members start with an earlier move's copy, which may lack later writes.
-        StaleMoveCopy,
+        StaleMoveCopy: NeedsRollback,
         /// The members start with data that lacks writes.
-        StartsOlderData,
-        V2KeysNotMoved,
+        StartsOlderData: NeedsRollback,
+        // Requested with `--move-in`. The source keeps these keys, and their clients get errors.
+        V2KeysNotMoved: Requested,
         /// Clients can still write after the final snapshot of `destroy`.
-        WritesAfterSnapshotLost,
+        WritesAfterSnapshotLost: NeedsDataLoss,
     }
     AccessHarm {
         /// The adopted pods lose sidecars, or options that limit access.
-        AdoptionDropsPodSettings,
-        AdoptionDropsPorts,
-        AdvertisedHostNotInCertificate,
+        AdoptionDropsPodSettings: NotYetPrevented,
+        AdoptionDropsPorts: FailsVisibly,
+        AdvertisedHostNotInCertificate: FailsVisibly,
         /// The NetworkPolicy blocks the tunnel of Istio's ambient mode.
-        AmbientTunnelBlocked,
+        AmbientTunnelBlocked: FailsVisibly,
         /// The plan disables auth.
-        AuthDisabled,
+        AuthDisabled: NotYetPrevented,
         /// Someone disabled auth since the last run.
-        AuthFoundDisabled,
+        AuthFoundDisabled: ExistingFault,
         /// Clients that log in with a password hang until they are restarted.
-        AuthTokensInvalid,
-        BackupEncryptionDisabled,
+        AuthTokensInvalid: FailsVisibly,
+        BackupEncryptionDisabled: NotYetPrevented,
+        BackupPvcMissing: ExistingFault,
+        BackupPvcUnmountable: OnlyInStatus,
         /// The server certificate lacks a usage that etcd's HTTP API needs.
-        CertificateLacksClientAuth,
+        CertificateLacksClientAuth: FailsVisibly,
         /// The restored data has no user for a client certificate.
-        CertificateUserMissing,
-        ClientCertificatesOptional,
+        CertificateUserMissing: FailsVisibly,
+        // Only an explicit `tls.client.mode` or `accept_plain` does this.
+        ClientCertificatesOptional: Requested,
         /// No NetworkPolicy allows the applications' namespaces to connect.
-        ClientNamespacesBlocked,
-        ClientPortChanged,
+        ClientNamespacesBlocked: FailsVisibly,
+        ClientPortChanged: FailsVisibly,
         /// The new `tls.client.mode` refuses clients that the old mode accepted.
-        ClientTlsModeRefused,
-        HttpApiDisabled,
+        ClientTlsModeRefused: FailsVisibly,
+        HttpApiDisabled: FailsVisibly,
         /// With auth, etcd's HTTP API refuses certificates that have a common name.
-        HttpClientsLockedOut,
-        NewClientCa,
+        HttpClientsLockedOut: FailsVisibly,
+        NewClientCa: FailsVisibly,
+        OldPasswordKept: NotYetPrevented,
+        OpenWatchesKeepAccess: NotYetPrevented,
         /// A user of the move's source gets the password in the stack's Secret.
-        PasswordReplaced,
-        ReviewNoLongerRequired,
-        RoleLosesPermission,
+        PasswordReplaced: Requested,
+        ReviewNoLongerRequired: Requested,
+        RoleLosesPermission: FailsVisibly,
         /// The stack refuses clients that the move's source accepts.
-        SourceClientsRefused,
-        SourceLimitHigher,
-        UnlistedClientsBlocked,
-        UserLosesRole,
+        SourceClientsRefused: FailsVisibly,
+        SourceLimitHigher: FailsVisibly,
+        UnlistedClientsBlocked: FailsVisibly,
+        UserLosesRole: FailsVisibly,
     }
     UnfinishedRun {
         /// Members have been down since a run changed the pod template.
-        FailedStart,
+        FailedStart: ExistingFault,
         /// `destroy` or `release` interrupts a `--move-in`.
-        MoveUnfinished,
-        NothingToAbandon,
-        ReleaseLeavesStopped,
-        RunAbandoned,
+        MoveUnfinished: Requested,
+        NothingToAbandon: Informs,
+        ReleaseLeavesStopped: ExistingFault,
+        RunAbandoned: Requested,
         /// An earlier run rolled back this pod template.
-        TemplateFailedBefore,
+        TemplateFailedBefore: FailsVisibly,
     }
     Risk {
         /// The adoption has restarted a member, so the previous chart cannot take over again.
-        AdoptionIrreversible,
+        AdoptionIrreversible: Requested,
         /// The NetworkPolicy blocks the kubelet's probes in Istio's ambient mode.
-        AmbientProbesBlocked,
+        AmbientProbesBlocked: FailsVisibly,
         /// The API server returned a warning for a dry run.
-        ApiServerWarning,
-        ArgoMayPrunePods,
-        BackupEncryptionEnabled,
-        BackupKeysChanged,
-        BackupPvcMissing,
-        BackupPvcUnmountable,
+        ApiServerWarning: Informs,
+        ArgoMayPrunePods: OutsideOurControl,
+        // Needs consent if none of the Secret's private keys matches. The same holds for the next code.
+        BackupEncryptionEnabled: Prevented,
+        BackupKeysChanged: Prevented,
         /// `latest` passed over a file that cannot be used.
-        BackupSkipped,
+        BackupSkipped: ExistingFault,
         /// The backup PVC is deleted together with the stack's namespace.
-        BackupsInNamespace,
+        BackupsInNamespace: OutsideOurControl,
         /// A binding that left the stack file cannot be written, so it keeps its values.
-        BindingNotEmptied,
+        BindingNotEmptied: NotYetPrevented,
         /// A binding cannot be written, so it keeps its values.
-        BindingNotUpdated,
+        BindingNotUpdated: FailsVisibly,
         /// A problem that would block the plan, if the plan did not first try to regain the quorum.
-        BlockerAwaitsQuorum,
-        CaExpiresBeforeCertificate,
-        CaExpiring,
-        CertificateNotRenewed,
+        BlockerAwaitsQuorum: Prevented,
+        CaExpiresBeforeCertificate: ExistingFault,
+        CaExpiring: ExistingFault,
+        CertificateNotRenewed: ExistingFault,
         /// The members cannot be checked until certificates are issued.
-        CertificatesNeeded,
-        ChangeLogFailedVerification,
-        ClockSkew,
+        CertificatesNeeded: Informs,
+        ChangeLogFailedVerification: ExistingFault,
+        ClockSkew: ExistingFault,
         /// A CronJob's pods are rejected, and the LimitRanges that they must fit could not be read.
-        CronJobLimitRangesUnread,
-        CronJobPodsRejected,
-        DatabaseFull,
+        CronJobLimitRangesUnread: OnlyInStatus,
+        CronJobPodsRejected: OnlyInStatus,
+        DatabaseFull: ExistingFault,
         /// The data directory of the cluster to adopt could not be determined.
-        DataDirectoryUnchecked,
+        // A member that finds no data does not start, and the run stops.
+        DataDirectoryUnchecked: FailsVisibly,
         /// A new stack has no volumes.
-        DataInPods,
-        Downgrade,
-        EbsDriverNeeded,
+        DataInPods: Requested,
+        Downgrade: Requested,
+        EbsDriverNeeded: FailsVisibly,
         /// An empty cluster is bootstrapped, and earlier snapshots could not be listed.
-        EmptyClusterBackupsUnchecked,
-        FinalSnapshotUnconfirmed,
-        FirstMemberDown,
+        // `apply` looks through a pod, and needs consent if that fails too.
+        EmptyClusterBackupsUnchecked: Prevented,
+        FinalSnapshotUnconfirmed: Prevented,
+        FirstMemberDown: ExistingFault,
         /// A rollback in Git would apply the manifests from before the adoption.
-        GitRollbackReappliesEtcd,
-        GuardNeedsBindingPermission,
-        GuardNotReady,
-        GuardPaused,
-        GuardPermissionsMissing,
-        GuardPermissionsUnchecked,
-        GuardRepairsSuspended,
+        GitRollbackReappliesEtcd: OutsideOurControl,
+        GuardNeedsBindingPermission: OnlyInStatus,
+        GuardNotReady: ExistingFault,
+        GuardPaused: Informs,
+        GuardPermissionsMissing: ExistingFault,
+        GuardPermissionsUnchecked: OnlyInStatus,
+        GuardRepairsSuspended: ExistingFault,
         /// An allowance in the Helm values also approves later upgrades.
-        HelmAllowanceStillSet,
-        HelmHooksRemain,
+        HelmAllowanceStillSet: Requested,
+        HelmHooksRemain: OutsideOurControl,
         /// The Helm values do not allow the plan's costs.
-        HelmNeedsAllowance,
-        HelmReleaseNotFound,
+        HelmNeedsAllowance: Prevented,
+        HelmReleaseNotFound: OutsideOurControl,
         /// Refers to `StepsToPreviousTool`, so it must not rank before that code.
-        HelmRollbackDeletesEtcd,
-        HelmWillUndoChanges,
+        HelmRollbackDeletesEtcd: OutsideOurControl,
+        // That upgrade needs its own allowances.
+        HelmWillUndoChanges: OutsideOurControl,
         /// External clients cannot resolve the host names in the member list.
-        InternalMemberAddresses,
-        JobsOutsideMesh,
-        JournalEntriesIgnored,
+        InternalMemberAddresses: FailsVisibly,
+        JobsOutsideMesh: OnlyInStatus,
+        JournalEntriesIgnored: ExistingFault,
         /// How many keys a full restore changes.
-        KeyComparison,
-        KeyRestoreNotAtomic,
-        LearnerUnresponsive,
-        LeasedKeysSkipped,
+        KeyComparison: Informs,
+        KeyRestoreNotAtomic: Requested,
+        LearnerUnresponsive: ExistingFault,
+        LeasedKeysSkipped: Requested,
         /// One member has lost its data, and can be rebuilt from the others.
-        MemberDataLost,
+        MemberDataLost: ExistingFault,
         /// Explains `MemberUnhealthy` and similar faults, so it must not rank before them.
-        MemberDiagnostics,
-        MembersInferredFromPvcs,
-        MemberUnhealthy,
-        MinikubeProvisioner,
-        MinorUpgrade,
+        MemberDiagnostics: Informs,
+        MembersInferredFromPvcs: ExistingFault,
+        MemberUnhealthy: ExistingFault,
+        MinikubeProvisioner: FailsVisibly,
+        MinorUpgrade: Requested,
         /// The clients' etcd address must route to the stack after a `--move-in`.
-        MoveNeedsRouting,
-        NamespaceTerminating,
-        NewerBackupsUnchecked,
+        MoveNeedsRouting: FailsVisibly,
+        NamespaceTerminating: ExistingFault,
+        // Blocking the plan would block a recovery for as long as a bucket is down.
+        NewerBackupsUnchecked: OutsideOurControl,
         /// A key restore leaves keys that were written after the restore point.
-        NewerKeysSkipped,
+        NewerKeysSkipped: Requested,
         /// The adopted members run as another user, on volumes that may ignore `fsGroup`.
-        NewUserMayNotReadData,
-        NoFaultTolerance,
+        NewUserMayNotReadData: FailsVisibly,
+        NoFaultTolerance: Requested,
         /// `destroy` cannot save a snapshot, but keeps the volumes.
-        NoFinalSnapshot,
-        NoLongerRoot,
+        NoFinalSnapshot: ExistingFault,
+        NoLongerRoot: FailsVisibly,
         /// The adopted members need objects that the previous Helm release can delete.
-        ObjectsStayInHelmRelease,
-        OldPasswordKept,
+        ObjectsStayInHelmRelease: OutsideOurControl,
         /// The peer port accepts every certificate from an external CA.
-        OpenPeerPort,
-        OpenShiftRejectsUser,
-        OpenWatchesKeepAccess,
+        OpenPeerPort: ExistingFault,
+        OpenShiftRejectsUser: FailsVisibly,
         /// The chart that included etcd must be given the adopted cluster's address.
-        ParentChartNeedsValues,
+        ParentChartNeedsValues: FailsVisibly,
         /// Any client could set passwords while auth was disabled.
-        PasswordsMayBeTampered,
-        PeerUrlsNotRestored,
-        PodOnUnresponsiveNode,
+        PasswordsMayBeTampered: NotYetPrevented,
+        PeerUrlsNotRestored: Requested,
+        PodOnUnresponsiveNode: FailsVisibly,
         /// After the release of a partly adopted cluster, a deleted pod does not rejoin.
-        PodsCannotReturn,
-        PreStopHooksDisabled,
-        PvcCannotGrow,
-        PvcPending,
-        ReleaseDuringDowngrade,
-        ReleaseDuringJoin,
-        RestoreChangesVersion,
-        RestoredDatabaseFull,
+        PodsCannotReturn: ExistingFault,
+        PreStopHooksDisabled: Requested,
+        PvcCannotGrow: ExistingFault,
+        PvcPending: FailsVisibly,
+        ReleaseDuringDowngrade: FailsVisibly,
+        ReleaseDuringJoin: FailsVisibly,
+        RestoreChangesVersion: Requested,
+        RestoredDatabaseFull: FailsVisibly,
         /// The free space that a restore needs, and whether the volumes have it.
-        RestoreSpace,
+        RestoreSpace: FailsVisibly,
         /// Not every member still has the data that `--restore previous` needs.
-        RestoreUndoUncertain,
+        RestoreUndoUncertain: NeedsRollback,
         /// Clients and members share a CA, so a client can bypass auth.
-        SharedCa,
-        SidecarInjection,
+        SharedCa: ExistingFault,
+        SidecarInjection: FailsVisibly,
         /// The snapshot contains the CORRUPT alarm that blocked writes during a move.
-        SnapshotHasMoveAlarm,
-        SnapshotNotInBucket,
+        SnapshotHasMoveAlarm: FailsVisibly,
+        // A resumed run finds its snapshot or saves another.
+        SnapshotNotInBucket: Prevented,
         /// The snapshot of a resumed run is gone, and the run is past the point at which it could save another.
-        SnapshotOfRunNotFound,
-        SnapshotsOfOtherInstall,
-        SnapshotUsersUnchecked,
+        // Blocking the run would only prolong the outage.
+        SnapshotOfRunNotFound: ExistingFault,
+        // While a stack exists, `latest` ignores other clusters' snapshots.
+        SnapshotsOfOtherInstall: Prevented,
+        SnapshotUsersUnchecked: FailsVisibly,
         /// The snapshot is only verified after the members have stopped.
-        SnapshotVerifiedLate,
+        SnapshotVerifiedLate: FailsVisibly,
         /// The move's source may have been written to since its data was copied.
-        SourceChangesUnchecked,
-        SourceClientsMayDistrustCa,
-        SourceLimitUnchecked,
-        SourceSettingsNotCopied,
-        SourceTlsUnverified,
+        SourceChangesUnchecked: OutsideOurControl,
+        SourceClientsMayDistrustCa: FailsVisibly,
+        SourceLimitUnchecked: FailsVisibly,
+        SourceSettingsNotCopied: Requested,
+        SourceTlsUnverified: Requested,
         /// How to return a partly adopted cluster to its previous tool.
-        StepsToPreviousTool,
-        StopMayFail,
-        StopWaitsForFinalizer,
+        StepsToPreviousTool: Informs,
+        StopMayFail: FailsVisibly,
+        StopWaitsForFinalizer: FailsVisibly,
         /// The restore point may lack writes from before the requested time.
-        StreamerLagged,
-        TimelineUnrestorable,
-        TooFewNodes,
-        TooFewVolumes,
-        UnfinishedUpgrade,
+        StreamerLagged: ExistingFault,
+        TimelineUnrestorable: ExistingFault,
+        TooFewNodes: FailsVisibly,
+        TooFewVolumes: FailsVisibly,
+        UnfinishedUpgrade: ExistingFault,
         /// Kubernetes lacks the CRD for a monitoring object.
-        UnknownKind,
-        UnrecordedMembers,
-        UnresponsiveSinceRestart,
-        UpgradeNeedsV2Check,
+        UnknownKind: Informs,
+        // The PVCs are kept, and deleting them later needs `--allow-data-loss`.
+        UnrecordedMembers: FailsVisibly,
+        UnresponsiveSinceRestart: ExistingFault,
+        UpgradeNeedsV2Check: FailsVisibly,
         /// A key must be written before the upgrade to etcd 3.5.
-        UpgradeNeedsWrite,
-        UserCreatedByOthers,
+        // `apply` checks for the resulting damage before it upgrades to 3.6.
+        UpgradeNeedsWrite: Prevented,
+        UserCreatedByOthers: NotYetPrevented,
         /// The run stops after the restore, before it configures the etcd users.
-        UserSetupWillFail,
-        V2KeysUnchecked,
-        VersionRollbackMayFail,
-        WaitsForAutoscaler,
+        UserSetupWillFail: FailsVisibly,
+        V2KeysUnchecked: Requested,
+        VersionRollbackMayFail: FailsVisibly,
+        WaitsForAutoscaler: FailsVisibly,
     }
     Info {
         /// The adopted members run as another user, and can still read their data.
-        AdoptionChangesUser,
-        CaRotationInProgress,
-        ClusterTokenIgnored,
+        AdoptionChangesUser: Informs,
+        CaRotationInProgress: Informs,
+        ClusterTokenIgnored: Informs,
         /// An empty cluster is bootstrapped beside the snapshots of a destroyed stack, or of another Kubernetes cluster.
-        EmptyClusterAfterDestroy,
-        FinalSnapshotSaved,
-        GeneratedPasswordKept,
+        EmptyClusterAfterDestroy: Informs,
+        FinalSnapshotSaved: Informs,
+        GeneratedPasswordKept: Informs,
         /// Which empty volumes the guard repairs.
-        GuardEmptyVolumeLimit,
-        HelmGlobalIgnored,
+        GuardEmptyVolumeLimit: Informs,
+        HelmGlobalIgnored: Informs,
         /// The previous Helm release can no longer be upgraded with etcd.
-        HelmUpgradeRefused,
-        JoinsPostponed,
-        KeysNotCompared,
-        MemoryLimitAdvice,
+        HelmUpgradeRefused: FailsVisibly,
+        JoinsPostponed: Informs,
+        KeysNotCompared: Informs,
+        MemoryLimitAdvice: Informs,
         /// How `--move-in` gets the source stopped.
-        MoveStopsSource,
-        NamespaceNotListed,
-        NewDefaultsLeftOut,
-        NewDefaultsPostponed,
-        NoKeysToRestore,
+        MoveStopsSource: Informs,
+        NamespaceNotListed: Informs,
+        NewDefaultsLeftOut: Informs,
+        NewDefaultsPostponed: Informs,
+        NoKeysToRestore: Informs,
         /// An object is not deleted or released, because it is not the stack's.
-        ObjectLeftAlone,
+        ObjectLeftAlone: Informs,
         /// What `destroy` keeps.
-        ObjectsKept,
+        ObjectsKept: Informs,
         /// A rotation waits for the clients before it retires the old CA.
-        OldCaStillTrusted,
-        OldSnapshotsNeverPruned,
-        OldStorageClass,
-        OtherObjectsInNamespace,
-        RemovedMemberPvcsKept,
-        RestoreKeepsOldData,
+        OldCaStillTrusted: Informs,
+        OldSnapshotsNeverPruned: Informs,
+        OldStorageClass: Informs,
+        OtherObjectsInNamespace: Informs,
+        RemovedMemberPvcsKept: Informs,
+        RestoreKeepsOldData: Informs,
         /// The revision that a restore point resolves to.
-        RestorePoint,
+        RestorePoint: Informs,
         /// Any warning that was read from a saved plan, which stores only the message.
-        Saved,
-        SnapshotConverted,
-        SnapshotDestination,
-        SourceSummary,
-        UnknownOwnershipEntry,
-        UpgradeInStages,
+        Saved: Informs,
+        SnapshotConverted: Informs,
+        // A run stops if its snapshot would be deleted with a CI runner.
+        SnapshotDestination: Prevented,
+        SourceSummary: Informs,
+        UnknownOwnershipEntry: Informs,
+        UpgradeInStages: Informs,
     }
 }
 

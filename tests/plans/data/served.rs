@@ -14,6 +14,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    allowances::back_every_warning,
     warnings::WarningTexts,
     worlds::{NOW, reasons, stack},
 };
@@ -35,7 +36,10 @@ fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) 
     observed.live = in_its_folder(&desired(), observed.live);
     observed.proposals = predict(&desired(), &observed.live, intent);
     let against = Against { file: "orders.json".into(), applied_at: None };
-    plan(PlanInputs { against: Some(&against), ..PlanInputs::new(&desired(), &observed, intent, NOW) })
+    let plan =
+        plan(PlanInputs { against: Some(&against), ..PlanInputs::new(&desired(), &observed, intent, NOW) });
+    back_every_warning(&plan);
+    plan
 }
 
 #[track_caller]

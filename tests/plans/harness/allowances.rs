@@ -1,7 +1,7 @@
-//! Checks that a plan cannot delete a PVC without an allowance.
+//! Checks that a plan needs an allowance for each PVC that it deletes, and for each warning that relies on one.
 
 use etcdctl_stack::{
-    plan::{Action, Cost, Plan, Step},
+    plan::{Action, Cost, Plan, Step, WhyNoConsent},
     value::object::Kind,
 };
 
@@ -40,5 +40,23 @@ fn is_exempt(action: &Action, plan: &Plan) -> bool {
         // A member without a volume has no PVC. The action names its pod, and the other members have its data.
         Action::DeleteClaim { ordinal, claim, .. } => *claim == format!("{}-{ordinal}", plan.stack),
         _ => false,
+    }
+}
+
+/// Fails if the list of warning codes says that a warning comes with an allowance, but the plan does not need it.
+#[track_caller]
+pub fn back_every_warning(plan: &Plan) {
+    if !plan.is_applicable() {
+        return;
+    }
+    let needs = plan.needs();
+    for warning in &plan.warnings {
+        let why = warning.code.why_no_consent();
+        let is_true = match why {
+            WhyNoConsent::NeedsDataLoss => !needs.data_loss.is_empty(),
+            WhyNoConsent::NeedsRollback => needs.rollback,
+            _ => continue,
+        };
+        assert!(is_true, "{:?} is listed as {why:?}, but the plan has {needs:?}", warning.code);
     }
 }

@@ -151,9 +151,11 @@ impl World {
         Observed { live, proposals, members, handshakes }
     }
 
-    /// The plan, without the checks of [`World::plan`]. It suits a world that a recording cannot hold.
+    /// The plan, without the further checks of [`World::plan`]. It suits a world that a recording cannot hold.
     pub fn unchecked_plan(&self) -> Plan {
-        plan(PlanInputs::new(&self.desired, &self.observed(), &self.intent, NOW))
+        let plan = plan(PlanInputs::new(&self.desired, &self.observed(), &self.intent, NOW));
+        allowances::back_every_warning(&plan);
+        plan
     }
 
     pub fn plan(&self) -> Plan {
