@@ -21,7 +21,7 @@ use crate::{
     value::{certificate::Side, object::Kind},
     world::{
         observed::{Live, Members, Observed, Pod},
-        rules::links,
+        rules::{links, placement::may_karpenter_manage_unread_nodes},
     },
 };
 
@@ -234,7 +234,9 @@ pub(crate) fn missing_reads(
     // so the command's `--allow` flags depend on whether the volumes are local.
     let has_messages = !plan.blocked.is_empty() || !plan.warnings.is_empty() && !has_nothing_to_check;
     let may_advise = has_messages || is_unexpectedly_without_quorum(desired, observed);
-    let may_empty_nodes = may_advise && check::placement::has_autoscaler(desired, &observed.live);
+    let may_have_autoscaler = check::placement::has_autoscaler(desired, &observed.live)
+        || may_karpenter_manage_unread_nodes(&observed.live);
+    let may_empty_nodes = may_advise && may_have_autoscaler;
     let may_rely_on_pvc = desired.stack.backup_pvc_name().is_some()
         && (may_empty_nodes || !plan.pvcs_on_emptied_nodes().is_empty());
     let live = &observed.live;

@@ -142,6 +142,10 @@ pub struct Live {
     pub storage_classes: Lookup<Vec<StorageClass>>,
     /// The nodes, if we are allowed to list them.
     pub nodes: Lookup<Vec<Node>>,
+    /// Whether the API server serves Karpenter's API group. Only queried if the nodes cannot be listed, and `Absent`
+    /// otherwise. Not serialized.
+    #[serde(skip, default = "absent")]
+    pub karpenter_api: Lookup<()>,
     /// The PersistentVolumes of the members' StorageClass, or `Absent` if they are dynamically provisioned. Only
     /// read if members need new volumes.
     pub volumes: Lookup<Vec<Volume>>,
@@ -270,6 +274,7 @@ impl Live {
             claims: unread(),
             storage_classes: unread(),
             nodes: unread(),
+            karpenter_api: Lookup::Absent,
             volumes: unread(),
             host_path_volumes: BTreeSet::new(),
             provisioners: BTreeMap::new(),

@@ -4,7 +4,7 @@
 //! needed before.
 
 use etcdctl_stack::{
-    plan::{Ending, Intent, Needs, Outcome, Plan, PlanInputs, Restore, Step, plan},
+    plan::{Ending, Intent, Needs, Plan, PlanInputs, Restore, Step, plan},
     world::observed::{Live, Lookup, Members, Observed, Proposal},
 };
 
@@ -21,7 +21,6 @@ use crate::{
 const AUTOSCALER: &str = "[placement]\nautoscaler = true\n";
 const HIBERNATE: &str = "[cluster]\nhibernate = true\n";
 const HOST: &str = "kubernetes.io/hostname";
-const NODES: &str = "nodes";
 
 /// Makes one read fail.
 type Fail = fn(&mut Observed);
@@ -40,7 +39,7 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
         ("revisions", |to| to.live.revisions = failed()),
         ("PVCs", |to| to.live.claims = failed()),
         ("StorageClasses", |to| to.live.storage_classes = failed()),
-        (NODES, |to| to.live.nodes = failed()),
+        ("nodes", |to| to.live.nodes = failed()),
         ("volumes", |to| to.live.volumes = failed()),
         ("quotas", |to| to.live.quotas = failed()),
         ("permissions", |to| to.live.rights.clear()),
@@ -118,7 +117,8 @@ fn includes(needs: &Needs, earlier: &Needs) -> bool {
         && (needs.rollback || !rollback)
 }
 
-fn label_for_karpenter(world: &mut World) {
+fn install_karpenter(world: &mut World) {
+    world.live.karpenter_api = Lookup::Found(());
     for traits in world.nodes().iter_mut().flat_map(|node| &mut node.traits) {
         traits.labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
     }
@@ -129,7 +129,7 @@ fn failed_read_blocks_the_plan_or_keeps_its_allowances() {
     let mut weakened = Vec::new();
     for autoscaler in ["", AUTOSCALER] {
         for (name, mut world) in dangerous_plans(autoscaler) {
-            label_for_karpenter(&mut world);
+            install_karpenter(&mut world);
             let observed = world.observed();
             let before = planned(&world, &observed);
             assert!(
@@ -140,19 +140,9 @@ fn failed_read_blocks_the_plan_or_keeps_its_allowances() {
             let saves_snapshot = |plan: &Plan| plan.steps.iter().any(Step::saves_snapshot);
             for (read, observed) in with_each_read_failed(&observed) {
                 let after = planned(&world, &observed);
-                let mut required = before.needs();
-                // The only exception: nodes that cannot be read do not imply an autoscaler.
-                if read == NODES && autoscaler.is_empty() && !required.at_risk.is_empty() {
-                    let mut checks = after.checks.iter();
-                    assert!(
-                        checks.any(|check| check.name == NODES && check.outcome == Outcome::Unchecked),
-                        "{name}"
-                    );
-                    required.at_risk.clear();
-                }
                 let skips_snapshot =
                     saves_snapshot(&before) && !saves_snapshot(&after) && !after.needs().data_loss.is_empty();
-                if after.is_applicable() && (!includes(&after.needs(), &required) || skips_snapshot) {
+                if after.is_applicable() && (!includes(&after.needs(), &before.needs()) || skips_snapshot) {
                     weakened.push(format!("{name} {autoscaler:?} without {read}: {:?}", after.needs()));
                 }
             }

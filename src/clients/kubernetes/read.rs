@@ -231,6 +231,8 @@ impl Reader {
             async { Ok(self.minor_version().await) },
             permissions::check(&self.http, desired),
         )?;
+        let karpenter_api =
+            if nodes.found().is_some() { Lookup::Absent } else { self.karpenter_api().await? };
         let namespace = desired.namespace.key.clone();
         Ok(move |live: &mut Live| {
             // Permission to create a namespace is only needed if it does not exist.
@@ -243,6 +245,7 @@ impl Reader {
             live.storage_classes =
                 storage_classes.map(|classes| classes.into_iter().map(|listed| listed.class).collect());
             live.nodes = nodes;
+            live.karpenter_api = karpenter_api;
             live.quotas = quotas;
         })
     }
@@ -254,6 +257,14 @@ impl Reader {
     /// As [`Reader::live`].
     pub async fn nodes(&self) -> Result<Lookup<Vec<Node>>, Error> {
         self.list(Kind::Node, "nodes", parse::node).await
+    }
+
+    /// Checks whether Karpenter's CRDs are installed. Unlike the nodes, API discovery is open to every user.
+    async fn karpenter_api(&self) -> Result<Lookup<()>, Error> {
+        match self.get_cached("/apis/karpenter.sh").await {
+            Err(Error::NotFound(_)) => Ok(Lookup::Absent),
+            group => to_lookup_unless_fatal(group.map(Some), drop),
+        }
     }
 
     /// Reads the Kubernetes version as `MAJOR.MINOR`. Errors are ignored, because every user may read the version

@@ -8,6 +8,9 @@
 //! step that stops them gets a `Cost::EmptiedNode` for each PVC, which needs an allowance unless a snapshot has
 //! been saved to a bucket. A warning shows how to protect the nodes. A volume counts as local unless it is known
 //! not to be, and so does a backup PVC.
+//!
+//! The Helm chart's Jobs may not list nodes. Every node then counts as Karpenter's, unless the API server shows that
+//! Karpenter is not installed, as on kind or k3s.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +22,7 @@ use crate::{
         observed::{Live, Lookup},
         rules::{
             locality::Locality,
-            placement::{self, is_managed_by_karpenter},
+            placement::{self, is_managed_by_karpenter, may_karpenter_manage_unread_nodes},
         },
     },
 };
@@ -40,15 +43,10 @@ pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, int
     let Some(index) = plan.steps.iter().position(Step::stops_all_members) else { return };
     let mut kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     if !desired.stack.placement.autoscaler {
-        // Unreadable nodes do not imply an autoscaler. Otherwise every Helm release would need an allowance.
-        if let Lookup::Failed(reason) = &live.nodes
-            && kept.iter().any(|pvc| pvc.locality != Locality::Portable)
-        {
-            let detail = format!("whether an autoscaler may remove them once they are empty: {reason}");
-            plan.checks.push(Check::new(Check::NODES, Outcome::Unchecked, detail));
+        if kept.iter().any(|pvc| pvc.locality != Locality::Portable) {
+            plan.checks.extend(unread_nodes_check(live));
         }
-        let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
-        kept.retain(|pvc| nodes.iter().any(|node| node.name == pvc.node && is_managed_by_karpenter(node)));
+        kept.retain(|pvc| may_karpenter_manage(live, pvc.node));
     }
     let with_locality = |locality| kept.iter().filter(|pvc| pvc.locality == locality).collect::<Vec<_>>();
     let local = with_locality(Locality::Local);
@@ -78,6 +76,23 @@ pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, int
     plan.steps[index]
         .costs
         .extend(at_risk.map(|pvc| Cost::EmptiedNode { claim: pvc.claim.clone(), in_bucket }));
+}
+
+fn may_karpenter_manage(live: &Live, name: &str) -> bool {
+    let mut nodes = live.nodes.found().into_iter().flatten();
+    may_karpenter_manage_unread_nodes(live)
+        || nodes.any(|node| node.name == name && is_managed_by_karpenter(node))
+}
+
+/// Says what is unknown about the nodes, if they could not be listed.
+fn unread_nodes_check(live: &Live) -> Option<Check> {
+    let Lookup::Failed(reason) = &live.nodes else { return None };
+    let detail = match &live.karpenter_api {
+        Lookup::Found(()) => format!("whether Karpenter, which is installed, manages them: {reason}"),
+        Lookup::Failed(why) => format!("whether Karpenter manages them ({reason}), or is installed: {why}"),
+        Lookup::Absent => format!("whether an autoscaler may remove them once they are empty: {reason}"),
+    };
+    Some(Check::new(Check::NODES, Outcome::Unchecked, detail))
 }
 
 /// Returns the PVCs of the members that `step` stops. Skips PVCs that the plan deletes anyway or whose node is already

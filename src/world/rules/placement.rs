@@ -35,6 +35,11 @@ pub(crate) fn is_managed_by_karpenter(node: &Node) -> bool {
     label(node, "karpenter.sh/nodepool").is_some()
 }
 
+/// Whether Karpenter could manage any node, because the nodes cannot be listed and Karpenter may be installed.
+pub(crate) fn may_karpenter_manage_unread_nodes(live: &Live) -> bool {
+    live.nodes.found().is_none() && !live.karpenter_api.is_absent()
+}
+
 /// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
 /// since the API server will reject an unsupported expansion anyway.
 pub fn may_allow_expansion(live: &Live, claim: &Claim) -> bool {

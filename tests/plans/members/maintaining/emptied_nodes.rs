@@ -106,6 +106,37 @@ fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
     assert_eq!(needed(&plan).at_risk, ["data-orders-1"]);
 }
 
+/// An uninstall, planned with the permissions of the Helm chart's Job.
+fn uninstalling(karpenter_api: Lookup<()>) -> World {
+    let mut world = World::founded();
+    world.intent.end = Some(Ending::Destroy);
+    world.intent.skip_snapshot = true;
+    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
+    world.live.karpenter_api = karpenter_api;
+    world
+}
+
+#[test]
+fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent() {
+    for (karpenter_api, at_risk, check) in [
+        (Lookup::Found(()), &CLAIMS[..], "whether Karpenter, which is installed, manages them"),
+        (Lookup::Failed("the server is busy".into()), &CLAIMS[..], "installed: the server is busy"),
+        (Lookup::Absent, &[][..], "whether an autoscaler may remove them"),
+    ] {
+        let plan = uninstalling(karpenter_api).applicable_plan();
+        assert_eq!(needed(&plan).at_risk, at_risk, "{check}");
+        assert!(plan.checks.iter().any(|found| found.detail.contains(check)), "{:?}", plan.checks);
+    }
+}
+
+#[test]
+fn cloud_disks_need_no_allowance_under_karpenter_even_if_nodes_are_unreadable() {
+    let mut world = uninstalling(Lookup::Found(()));
+    world.live.provisioners = CLAIMS.map(|claim| (claim.to_owned(), "ebs.csi.aws.com".to_owned())).into();
+    assert!(needed(&world.applicable_plan()).is_empty());
+}
+
 #[test]
 fn unreadable_volumes_count_as_local_under_an_autoscaler() {
     let mut world = World::wanting(&format!("{AUTOSCALER}{HIBERNATE}"));

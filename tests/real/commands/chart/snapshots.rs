@@ -3,7 +3,7 @@
 use super::{CHART, place};
 use crate::harness::{
     cleaning::Finally,
-    kubernetes::{Ended, Place, fault, run, says, skip_unless_may_break, try_fault},
+    kubernetes::{Ended, Place, fault, kubectl, run, says, skip_unless_may_break, try_fault, wait_until},
     s3::IMAGE,
 };
 
@@ -59,4 +59,40 @@ fn soak_release_under_an_autoscaler_only_stops_members_on_cloud_disks_without_co
     place.kubectl(&["annotate", "--overwrite", "pvc", "data-shop-etcd-0", on_cloud_disk]).expect(0);
     place.helm("uninstall shop").expect(0);
     assert!(place.is_stopped());
+}
+
+const KARPENTER_CRD: &str = "
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: nodepools.karpenter.sh }
+spec:
+  group: karpenter.sh
+  scope: Cluster
+  names: { kind: NodePool, plural: nodepools }
+  versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
+";
+
+/// The CRD would keep other tests' releases running, so this test runs alone.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_alone_uninstall_leaves_etcd_running_if_karpenter_was_installed_after_the_release() {
+    skip_unless_may_break!("Karpenter's CRD");
+    let place = place("shop");
+    assert!(!install(&place, "").stdout.contains("will leave etcd running"));
+    place.helm("uninstall shop").expect(0);
+    assert!(place.is_stopped());
+
+    install(&place, "");
+    let pod = place.uid("pod", "shop-etcd-0");
+    let is_served = || kubectl(&["get", "--raw", "/apis/karpenter.sh"]).code == 0;
+    assert!(!is_served(), "this test would delete the cluster's own CRD");
+
+    let karpenter = Finally(|| drop(kubectl(&["delete", "crd", "nodepools.karpenter.sh"])));
+    place.gets(KARPENTER_CRD);
+    wait_until("Karpenter's API is served", 30, is_served);
+    let preview = place.helm(&format!("upgrade shop {CHART} --reuse-values --dry-run=server"));
+    says(&preview.expect(0), &["will leave etcd running"]);
+    place.helm("uninstall shop").expect(0);
+    drop(karpenter);
+    assert!(place.is_ready("shop-etcd-0") && place.uid("pod", "shop-etcd-0") == pod);
 }
