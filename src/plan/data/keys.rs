@@ -9,6 +9,7 @@
 //! `--restore @100 --prefix /app/` creates `/app/a` again, and leaves `/app/b` alone. With `--overwrite`, it also
 //! resets `/app/b`, and needs `--allow-rollback`.
 
+use super::way_back;
 use crate::{
     desired::{Desired, Names},
     plan::{
@@ -154,7 +155,8 @@ pub struct Planned {
 }
 
 /// Plans the step that restores the keys, or explains why they cannot be restored. There is no step if no key needs
-/// writing. A step that resets or deletes keys needs `--allow-rollback`.
+/// writing. A step that resets or deletes keys needs `--allow-rollback`, and so does one that fills a new cluster from an
+/// outdated backup.
 ///
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
 pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
@@ -174,10 +176,11 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
+    let is_rollback = resets || request.cluster_id.is_none() && way_back::leaves_out_later_writes(given);
     let action =
         Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(given).max_request };
     let step =
-        Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
+        Step::new(step_title(request, changes), vec![action]).costing(is_rollback.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
         Some(_) => WarningCode::KeyRestoreNotAtomic.warning(
             "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \

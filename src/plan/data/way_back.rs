@@ -91,6 +91,20 @@ pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'
     judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()
 }
 
+/// Returns true if the backup being restored is known to lack later writes that another backup has. Such a restore is a
+/// rollback even if the stack has no data left.
+///
+/// Returns false for a file that is not among the stack's backups, because nothing shows that it is the older one.
+pub fn leaves_out_later_writes(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+    let Some(path) = intended.restored_backup() else { return false };
+    let judge = judge(desired, &observed.live);
+    let Some((_, restored)) = judge.locate(path) else { return false };
+    let is_later = |backup: &KnownSnapshot| {
+        backup.cluster_id == restored.cluster_id || backup.saved_at > restored.saved_at
+    };
+    judge.candidates_not_contained_in(path).into_iter().any(is_later)
+}
+
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
 pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {

@@ -21,6 +21,7 @@ use crate::{
             folders, keys, move_in,
             restore::{self, Delivery, Remains, previous, rebuild},
             snapshot::Snapshot,
+            way_back,
         },
         members::{
             budget,
@@ -167,7 +168,8 @@ fn build_restore_state(
         to_delete,
         to_move: move_in::parts(given),
         to_copy: rebuild::volumes_to_copy(given),
-        replaces_served: !restored.is_rebuild() && folders::would_replace_used_data(desired, live),
+        is_rollback: !restored.is_rebuild()
+            && (folders::would_replace_used_data(desired, live) || way_back::leaves_out_later_writes(given)),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

@@ -129,7 +129,8 @@ warning_codes! {
         /// Retention deletes backups that it would have kept without this plan.
         // Needs `--allow-delete` if an existing snapshot is affected.
         BackupsDeleted: Prevented,
-        ChangeLogHasNewerWrites: NotYetPrevented,
+        // See `NewerBackupLeftOut`.
+        ChangeLogHasNewerWrites: Prevented,
         /// The members already serve data that lacks writes, and nobody has approved that.
         ContinuesWithOlderData: NeedsRollback,
         /// The stack file gives members without PVCs a disk limit at which they are all evicted.
@@ -150,7 +151,8 @@ warning_codes! {
         // Requested with `--recover`.
         MismatchedVolumeIgnored: Requested,
         /// A backup has writes that the chosen data lacks.
-        NewerBackupLeftOut: NotYetPrevented,
+        // Needs `--allow-rollback` if the restored backup is known to be the older one.
+        NewerBackupLeftOut: Prevented,
         /// After `destroy` or `release`, the next start would serve data that lacks writes.
         NextStartServesOlderData: ExistingFault,
         /// The members run with defaults of an earlier release, which can lose all data.

@@ -18,7 +18,7 @@ use etcdctl_stack::{
 use crate::harness::{
     records::{run, snapshot},
     warnings::warns_of,
-    worlds::{CLUSTER, NOW, World, claim, codes, stack, titles},
+    worlds::{CLUSTER, NOW, World, claim, codes, days, stack, titles},
 };
 
 /// Every member exits, because its log is damaged.
@@ -194,6 +194,35 @@ fn backup_of_another_cluster_is_offered_as_an_alternative_to_recovery() {
     }
     world.intent.restore = Some(Restore::Survivors);
     warns_of(&world.plan(), "may leave out writes of cluster 7");
+}
+
+#[test]
+fn restoring_a_lost_stack_needs_allow_rollback_if_it_leaves_out_a_later_backup() {
+    let backup = |path: &str, cluster_id, revision, day| KnownSnapshot {
+        path: path.into(),
+        cluster_id,
+        revision,
+        saved_at: days(day),
+        bytes: 9,
+    };
+    let monday = || backup("/backups/monday.db", CLUSTER, 40, -2);
+    for (what, backups, is_rollback) in [
+        ("the only backup", vec![monday()], false),
+        ("later writes", vec![backup("/backups/tuesday.db", CLUSTER, 90, -1), monday()], true),
+        ("no later writes", vec![backup("/backups/tuesday.db", CLUSTER, 40, -1), monday()], false),
+        ("a later cluster", vec![backup("/backups/tuesday.db", Id(7), 9, -1), monday()], true),
+        ("an earlier cluster", vec![monday(), backup("/backups/sunday.db", Id(7), 90, -3)], false),
+        ("a file from elsewhere", vec![backup("/backups/tuesday.db", CLUSTER, 90, -1)], false),
+    ] {
+        for storage in ["", "[storage]\nkind = 'memory'\n"] {
+            let mut world = World::with_namespace();
+            world.desired = stack(storage);
+            world.intent.restore = snapshot();
+            world.live.snapshots.found = backups.clone();
+            let plan = world.unchecked_plan();
+            assert_eq!((codes(&plan), plan.needs().rollback), (vec![], is_rollback), "{what} {storage}");
+        }
+    }
 }
 
 #[test]

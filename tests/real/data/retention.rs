@@ -197,7 +197,7 @@ fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id(
     let undecided = print(with_keys(&place, "plan", &["--restore", "latest"]).expect(1));
     says(&undecided, &[file_name(&paths[0]), file_name(&paths[1])]);
     with_keys(&place, "backups", &["--auto-approve", "--delete", file_name(&paths[0])]).expect(3);
-    place.apply(&["--restore", paths[1].as_str().expect("a path")]);
+    place.apply(&["--restore", paths[1].as_str().expect("a path"), "--allow-rollback"]);
     assert_eq!(has(&place, "only-in"), "first");
     back_up(&place, "restored");
     with_keys(&place, "backups", &["--auto-approve", "--delete", file_name(&paths[0])]).expect(0);

@@ -122,7 +122,9 @@ fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
     streamed.loses_its_namespace();
     streamed.namespace_with_keys();
     says(&place.sees(&["--restore @end"]), &[&format!("change log: revision {seen}")]);
-    println!("{}", place.apply(&["--restore", &precious]).stderr);
+    let refused = place.tool("apply", &["--auto-approve", "--restore", &precious]).expect(3);
+    says(&refused, &["may leave out writes", "--allow-rollback"]);
+    println!("{}", place.apply(&["--restore", &precious, "--allow-rollback"]).stderr);
     assert!(place.put(&["key", "again"]) > seen);
     let ready = place.kubectl(&[
         "get",

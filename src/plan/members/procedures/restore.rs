@@ -286,5 +286,5 @@ fn switch_directory_step(
 ) -> Step {
     Step::new(title, first.into_iter().chain([window(inputs, &Window::Sealed)]).collect())
         .requires([Precondition::Replicas { one_of: vec![0] }])
-        .costing(remaining.replaces_served.then_some(Cost::Rollback))
+        .costing(remaining.is_rollback.then_some(Cost::Rollback))
 }

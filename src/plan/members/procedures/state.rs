@@ -210,8 +210,8 @@ pub struct Restoring {
     pub has_survivors: bool,
     /// Members that need new PVCs, because their volumes are gone or too small.
     pub to_delete: BTreeSet<usize>,
-    /// Whether clients may have used the data being replaced. If so, the restore is a rollback.
-    pub replaces_served: bool,
+    /// Whether clients may have used newer data, which is now on the volumes or in another backup.
+    pub is_rollback: bool,
 }
 
 /// Whether etcd has room for writes.
