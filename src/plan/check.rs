@@ -29,6 +29,7 @@ pub mod applications;
 pub mod backup_volume;
 mod cron_jobs;
 pub mod guard;
+pub mod open_ports;
 mod permissions;
 pub mod placement;
 pub mod quota;

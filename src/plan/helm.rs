@@ -100,7 +100,7 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
     let objects = live.objects.iter().filter(|(key, _)| needs.delete.contains(&Named::from(*key)));
     let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
     uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
-    let versions = if needs.safeguards().is_empty() { Vec::new() } else { cron_job_versions(live) };
+    let versions = if needs.safeguards().is_empty() { Vec::new() } else { safeguarded_object_versions(live) };
     uids.extend(versions.iter().map(String::as_str));
     uids.sort_unstable();
     let mut bound_to = vec![json!(stack), json!(plan.needs()), json!(uids)];
@@ -123,11 +123,12 @@ fn identify_loss(stack: &Stack, live: &Live) -> Value {
     ])
 }
 
-/// Returns the UID and generation of each CronJob. A safeguard has no UID, so without these, a token that once lowered
-/// `backup.keep` would lower it again after it was raised.
-fn cron_job_versions(live: &Live) -> Vec<String> {
-    let cron_jobs = live.objects.iter().filter(|(key, _)| key.kind == Kind::CronJob);
-    let metadata = cron_jobs.filter_map(|(_, object)| Some(&object.found()?.body["metadata"]));
+/// Returns the UID and generation of each CronJob and NetworkPolicy. A safeguard has no UID, so without these, a token
+/// that once lowered `backup.keep` would lower it again after it was raised.
+fn safeguarded_object_versions(live: &Live) -> Vec<String> {
+    let objects =
+        live.objects.iter().filter(|(key, _)| [Kind::CronJob, Kind::NetworkPolicy].contains(&key.kind));
+    let metadata = objects.filter_map(|(_, object)| Some(&object.found()?.body["metadata"]));
     metadata.map(|metadata| format!("{}/{}", metadata["uid"], metadata["generation"])).collect()
 }
 

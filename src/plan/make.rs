@@ -19,7 +19,7 @@ use jiff::Timestamp;
 
 use super::{
     Check, Draft, Intent, WarningCode, action_hashes,
-    check::{applications, backup_volume},
+    check::{applications, backup_volume, open_ports},
     data::{
         data_place, encryption,
         misdirected::Misdirected,
@@ -97,6 +97,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     emptied_nodes::add_autoscaler_risk(plan, desired, &observed.live, intent);
     earlier_snapshot::require_confirmation(plan, desired, &observed.live, intent);
     backup_volume::check(plan, desired, &observed.live, intent);
+    open_ports::check(plan, desired, &observed.live);
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);
     giving_up::add_warnings(plan, desired, observed, intent);

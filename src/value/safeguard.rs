@@ -19,10 +19,13 @@ pub enum Safeguard {
     BackupHistory,
     /// If the bucket's Secret has private keys, one of them can decrypt new backups.
     BackupKeyCheck,
+    /// The NetworkPolicy keeps restricting the ports that nothing else protects.
+    NetworkPolicy,
 }
 
 impl Safeguard {
-    const ALL: [Safeguard; 2] = [Safeguard::BackupHistory, Safeguard::BackupKeyCheck];
+    const ALL: [Safeguard; 3] =
+        [Safeguard::BackupHistory, Safeguard::BackupKeyCheck, Safeguard::NetworkPolicy];
 
     /// Returns the safeguard that a value of `--allow-delete` names, or `None` if the value names anything else.
     pub fn named(named: &Named) -> Option<Safeguard> {
@@ -34,6 +37,7 @@ impl Safeguard {
         let name = match self {
             Safeguard::BackupHistory => "backup-history",
             Safeguard::BackupKeyCheck => "backup-key-check",
+            Safeguard::NetworkPolicy => "network-policy",
         };
         Named { kind: Kind::Safeguard, name: name.to_owned() }
     }
@@ -44,6 +48,7 @@ impl Safeguard {
         match self {
             Safeguard::BackupHistory => "lets scheduled backups delete older backups",
             Safeguard::BackupKeyCheck => "relies on backups that no known private key can decrypt",
+            Safeguard::NetworkPolicy => "opens a port that only the NetworkPolicy protects",
         }
     }
 

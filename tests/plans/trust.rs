@@ -5,4 +5,5 @@ pub mod bindings;
 pub mod certificates;
 pub mod existing;
 pub mod modes;
+pub mod open_ports;
 pub mod rotation;

@@ -70,6 +70,7 @@ fn warning_code(safeguard: Safeguard) -> WarningCode {
     match safeguard {
         Safeguard::BackupHistory => WarningCode::BackupsDeleted,
         Safeguard::BackupKeyCheck => WarningCode::BackupKeyMismatch,
+        Safeguard::NetworkPolicy => WarningCode::PortOpened,
     }
 }
 

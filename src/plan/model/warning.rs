@@ -68,6 +68,8 @@ enum Rank {
 pub enum WhyNoConsent {
     /// Every plan with this warning already needs `--allow-data-loss`.
     NeedsDataLoss,
+    /// Every plan with this warning already needs `--allow-delete`.
+    NeedsDelete,
     /// Every plan with this warning already needs `--allow-rollback`.
     NeedsRollback,
     /// Wherever the harm is real, the plan needs an allowance or the run stops. The warning also appears elsewhere.
@@ -221,6 +223,8 @@ warning_codes! {
         OpenWatchesKeepAccess: NotYetPrevented,
         /// A user of the move's source gets the password in the stack's Secret.
         PasswordReplaced: Requested,
+        /// The NetworkPolicy stops restricting a port that nothing else protects.
+        PortOpened: NeedsDelete,
         ReviewNoLongerRequired: Requested,
         RoleLosesPermission: FailsVisibly,
         /// The stack refuses clients that the move's source accepts.

@@ -51,6 +51,15 @@ pub fn is_client_blocked(policies: &[&Value], port: u16, client: Client<'_>) -> 
     !policies.is_empty() && !policies.iter().any(may_admit)
 }
 
+/// Whether a policy leaves a port of the pods that it selects open to every source.
+pub fn admits_everyone(policy: &Value, port: u16, port_name: &str) -> bool {
+    let is_open = |rule: &Value| {
+        is_empty_or_any_matches(&rule["ports"], |allowed| matches_port(allowed, port, port_name))
+            && items(&rule["from"]).next().is_none()
+    };
+    !restricts(policy, "Ingress") || items(&policy["spec"]["ingress"]).any(is_open)
+}
+
 /// Whether a policy lets an address that belongs to no pod reach the metrics port.
 pub fn admits_address_to_metrics(policy: &Value, port: u16, address: Ipv4Addr) -> bool {
     let is_in_block = |peer: &Value| {

@@ -54,6 +54,7 @@ pub fn back_every_warning(plan: &Plan) {
         let why = warning.code.why_no_consent();
         let is_true = match why {
             WhyNoConsent::NeedsDataLoss => !needs.data_loss.is_empty(),
+            WhyNoConsent::NeedsDelete => !needs.delete.is_empty(),
             WhyNoConsent::NeedsRollback => needs.rollback,
             _ => continue,
         };
