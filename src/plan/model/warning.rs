@@ -190,7 +190,8 @@ warning_codes! {
     }
     AccessHarm {
         /// The adopted pods lose sidecars, or options that limit access.
-        AdoptionDropsPodSettings: NotYetPrevented,
+        // The adoption is blocked if it would accept a certificate that the members reject now.
+        AdoptionDropsPodSettings: Prevented,
         AdoptionDropsPorts: FailsVisibly,
         AdvertisedHostNotInCertificate: FailsVisibly,
         /// The NetworkPolicy blocks the tunnel of Istio's ambient mode.

@@ -11,8 +11,6 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::Value;
-
 use super::adopt::is_adoption_requested;
 use crate::{
     desired::Desired,
@@ -23,8 +21,8 @@ use crate::{
     value::{
         certificate::Side,
         member::{Id, quorum},
-        object::{Object, etcd_container, other_containers},
-        options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
+        object::{Object, other_containers},
+        options::{data_folder, has_self_signed_peers},
         service_ports,
         shell::backquoted,
     },
@@ -207,11 +205,8 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
 pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
     let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);
-    let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
-    let has_option = |spec: &Value, name: &str| {
-        etcd_container(spec, "/containers").is_some_and(|etcd| option(etcd, name).is_some())
-    };
-    let limits = LIMITS_ON_ACCESS.into_iter().filter(|name| has_option(old, name) && !has_option(new, name));
+    let old = &found.body["spec"]["template"]["spec"];
+    let limits = running_options::dropped_access_limits(given.desired, &found).into_iter();
     let containers = other_containers(old).map(|name| format!("container {}", backquoted(name)));
     let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!losses.is_empty()).then(|| {

@@ -58,6 +58,7 @@ pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent
         client_port_refusal(desired, &observed.live)
             .map(|refusal| blocked(refusal).with_stack_key("inherited.client_service")),
     );
+    reasons.extend(running_options::dropped_access_limit_refusals(desired, found).into_iter().map(blocked));
     let other_user = process_user::refusal(desired, &observed.live, found);
     reasons.extend(other_user.map(|refusal| blocked(refusal).with_stack_key("pod.run_as_user")));
     reasons.extend(former_owners::git_ops_blocker(desired, observed, found));

@@ -1,5 +1,5 @@
-//! Checks the etcd options that the members run with. The adoption is refused if those options are unknown, or if they
-//! put data where the stack would not find it.
+//! Checks the etcd options that the members run with. The adoption is refused if those options are unknown, if they
+//! put data where the stack would not find it, or if they reject certificates that the stack would accept.
 
 use serde_json::Value;
 
@@ -8,7 +8,10 @@ use crate::{
     desired::Desired,
     value::{
         object::{NOT_SHOWN, Object},
-        options::{Refusal, data_path, separate_log, sources_elsewhere, unseen, wal_directory_on_volume},
+        options::{
+            LIMITS_ON_ACCESS, Refusal, data_path, option, separate_log, sources_elsewhere, unseen,
+            wal_directory_on_volume,
+        },
         shell::sanitize_untrusted,
     },
     world::observed::{Live, Lookup},
@@ -39,6 +42,37 @@ fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
         ),
         help: "plan against the cluster, or against a new recording".to_owned(),
     })
+}
+
+/// Returns the options that make the members reject valid certificates now, but that the stack does not set.
+pub fn dropped_access_limits(desired: &Desired, set: &Object) -> Vec<&'static str> {
+    let value = |set: &Object, name: &str| option(set.etcd()?, name);
+    let is_dropped = |name: &&str| {
+        value(set, name).is_some_and(|old| !old.is_empty()) && value(&desired.stateful_set, name).is_none()
+    };
+    LIMITS_ON_ACCESS.into_iter().filter(is_dropped).collect()
+}
+
+/// Refuses an adoption that keeps trusting a CA, but drops a limit on its certificates, such as a revocation list.
+pub fn dropped_access_limit_refusals(desired: &Desired, set: &Object) -> Vec<Refusal> {
+    let keeps_ca = |name: &&str| {
+        if name.starts_with("peer-") {
+            desired.names.peer_tls && desired.stack.tls.existing.peer.is_some()
+        } else {
+            desired.checks_certificates()
+        }
+    };
+    let refusal = |name: &str| Refusal {
+        why: format!(
+            "its members reject some certificates because of `--{name}`, and would accept them after the \
+             adoption"
+        ),
+        help: format!(
+            "set `{name}` under `[etcd.extra_args]`, and mount any file that it names. If you no longer need \
+             the option, set it to \"\", or first remove it with the tool that deployed the cluster"
+        ),
+    };
+    dropped_access_limits(desired, set).into_iter().filter(keeps_ca).map(refusal).collect()
 }
 
 /// Refuses the adoption if a member would not find all of its data after a restart. Every member is checked,

@@ -144,6 +144,26 @@ fn adoption_warns_about_dropped_options_set_outside_the_stateful_set() {
 }
 
 #[test]
+fn adoption_is_blocked_until_the_stack_file_says_what_becomes_of_a_revocation_list() {
+    let mut world = all_with(&[("client-crl-file", "/crl/revoked.pem")]);
+    let said = refusal(&world);
+    assert!(said.contains("`--client-crl-file`") && said.contains("`[etcd.extra_args]`"), "{said}");
+    for value in ["/crl/revoked.pem", ""] {
+        let file = format!("{INHERITED}[etcd.extra_args]\nclient-crl-file = '{value}'\n");
+        world.desired = settle(&stack(&file), &world.live);
+        assert_eq!(reasons(&world.plan()), [], "{value}");
+    }
+}
+
+#[test]
+fn adoption_is_blocked_by_a_dropped_peer_restriction_if_the_peer_ca_stays() {
+    let mut world = all_with(&[("peer-cert-allowed-cn", "member")]);
+    let file = format!("{INHERITED}[tls.existing]\npeer_secret = 'peers'\n");
+    world.desired = settle(&stack(&file), &world.live);
+    assert!(refusal(&world).contains("`--peer-cert-allowed-cn`"));
+}
+
+#[test]
 fn recording_keeps_only_the_etcd_options_that_planning_needs() {
     let world = all_with(&[("wal-dir", "/store/log"), ("initial-cluster-token", "hunter2")]);
     let text = Recording::of("orders", "etcd-orders", &world.observed()).expect("a recording").text();
