@@ -73,6 +73,22 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
+fn soak_probe_in_a_script_refuses_a_custom_image_from_the_journal() {
+    let shop = shop();
+    let (place, _) = serving(&shop, 1, "", "");
+    let journal = place.get("configmap", "s-journal").to_string();
+    let edited =
+        journal.replace("[[tls.users]]", r"[image]\\nrepository = 'example.invalid/etcd'\\n[[tls.users]]");
+    place.kubectl_with(&serde_json::from_str(&edited).expect("JSON"), &["replace"]);
+    let command = format!("etcdctl-stack probe -n {} s --from {}", place.namespace, shop.namespace);
+    let refused = place.types(&command).expect(1);
+    println!("{}", refused.stderr);
+    says(&refused, &["example.invalid/etcd", "no pod was started", "--print-file"]);
+    assert_eq!(probes_in(&shop), [] as [Value; 0]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_probe_reports_setup_and_login_failures_and_leaves_no_pod() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "login = \"password\"\n", "");

@@ -216,7 +216,7 @@ async fn find_obstacle(
 /// Prints the image and Secret that the pod will use.
 ///
 /// If a custom image comes from the journal, someone else could have chosen it. An interactive user is therefore asked
-/// to confirm the image first.
+/// to confirm the image first, and a script is refused.
 fn confirm_and_announce(
     Probing { desired, sender, .. }: Probing<'_>,
     pod: &Object,
@@ -231,7 +231,19 @@ fn confirm_and_announce(
         sanitize_untrusted(&probe::image(desired))
     );
     let is_from_journal = global.namespace.is_some();
-    if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY && can_prompt() {
+    if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY {
+        if !can_prompt() {
+            let why = format!(
+                "not checked: no pod was started, because anyone who can apply this stack could have chosen \
+                 the image of {what}"
+            );
+            let help = format!(
+                "probe with a stack file that you trust instead of `-n`. To get the applied file for review, run \
+                 `etcdctl-stack history {} --print-file`",
+                desired.names.as_cli_arguments()
+            );
+            return Err(output.error(&why, Some(&help)));
+        }
         let question = format!(
             "The image is not from {DEFAULT_REPOSITORY}. The image name was read from the journal, and \
              anyone with permission to apply this stack can edit the journal. Start {what}? Only `yes` will \
