@@ -16,7 +16,8 @@ use crate::{
     plan::{
         Action, Caller, Intent, Plan,
         after_restore::{client_restart_warning, only_sets_users},
-        backup_test, settings_before,
+        backup_test::{self, Verdict},
+        settings_before,
         way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
@@ -146,7 +147,7 @@ impl<'a> Locked<'a> {
         } else {
             self.finish_and_verify(planned, report, &options, stop, events).await
         };
-        self.test_backup_if_due(planned, &report, stop, events).await;
+        self.test_backup_if_due(planned, &mut report, stop, events).await;
         let total_steps = self.steps_before() + plan.steps.len();
         Box::pin(old_source::check_source_stays_stopped(
             &self.world,
@@ -261,11 +262,11 @@ impl<'a> Locked<'a> {
         }
     }
 
-    /// Tests the backup after a completed run. A failed test is only a warning.
+    /// Tests the backup after a completed run. Marks the run as stopped if a test that must pass has failed.
     async fn test_backup_if_due(
         &self,
         planned: &Planned,
-        report: &Report,
+        report: &mut Report,
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) {
@@ -280,16 +281,27 @@ impl<'a> Locked<'a> {
             events(note("testing the backup, for up to 6 minutes"));
         }
         let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
+        let warning = |text| Event::Warning { code: "apply::backup_test".to_owned(), text };
         match Box::pin(self.world.test_backup(stop, say_waiting)).await {
-            Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
-            None if is_slow && planned.desired.stack.hibernate => {
+            Verdict::Failed(text) if backup_test::must_pass(&planned.desired, &planned.plan.intended) => {
+                events(warning(text));
+                report.outcome = Outcome::Stopped {
+                    number: report.done + 1,
+                    title: "test the backup".to_owned(),
+                    reason: "the plan was applied, but the scheduled backups have failed their test"
+                        .to_owned(),
+                    details: Vec::new(),
+                };
+            }
+            Verdict::Failed(text) | Verdict::Inconclusive(text) => events(warning(text)),
+            Verdict::NoProblem if is_slow && planned.desired.stack.hibernate => {
                 events(note(
                     "a pod can access the bucket, but the connection to etcd was not tested because the \
                      stack is hibernating",
                 ));
             }
-            None if is_slow => events(note("the backup has passed its test")),
-            None => {}
+            Verdict::NoProblem if is_slow => events(note("the backup has passed its test")),
+            Verdict::NoProblem => {}
         }
     }
 

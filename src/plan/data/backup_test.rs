@@ -1,4 +1,4 @@
-//! Decides when a run tests the backup, and how long `status` reports a failed test.
+//! Decides when a run tests the backup, whether a failed test fails the run, and how long `status` reports a failed test.
 //!
 //! For example, an `apply` changes the bucket, and its test fails at 10:00. `status` reports that failure, and the
 //! next `apply` tests again. Once the CronJob has saved a backup at 11:00, `status` no longer reports it.
@@ -17,7 +17,7 @@ use crate::{
         streamer::is_rolled_out,
     },
     world::{
-        observed::{FailedTest, Live},
+        observed::{FailedTest, Intended, Live},
         rules::{policies::isolates, restorer::OLDER_IMAGE},
     },
 };
@@ -33,6 +33,23 @@ pub fn is_due(desired: &Desired, live: &Live, plan: &Draft) -> bool {
     let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);
     plan.intended.end.is_none()
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
+}
+
+/// What a backup test has shown. The text is a warning for the user.
+pub enum Verdict {
+    /// The test passed, or this machine has nothing to test.
+    NoProblem,
+    /// The test could not run in full, so it says nothing about the settings.
+    Inconclusive(String),
+    /// Backups do not work.
+    Failed(String),
+}
+
+/// Returns true if a failed test also fails the run, because nobody would see the scheduled backups fail. A restore
+/// succeeds regardless, since a recovery may only have permission to read the bucket.
+pub fn must_pass(desired: &Desired, intended: &Intended) -> bool {
+    let is_scheduled = desired.stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some());
+    is_scheduled && intended.restore.is_none() && intended.put_back.is_none()
 }
 
 /// Returns the last backup test's failure, unless the CronJob has since saved a backup or the streamer has since
@@ -152,7 +169,10 @@ mod tests {
     use super::*;
     use crate::{
         desired::{backup_test_pod, desired},
-        world::observed::Lookup,
+        world::observed::{
+            Lookup,
+            journal::{Restored, Source},
+        },
     };
 
     fn with_backup(keys: &str) -> Desired {
@@ -177,6 +197,16 @@ mod tests {
         assert_eq!(hint("Ingress", refused), None);
         assert_eq!(hint("Egress", "listing s3://c failed: AccessDenied"), None);
         assert_eq!(hint("Egress", "a-0: cannot be reached: Connection refused"), None);
+    }
+
+    #[test]
+    fn failed_test_fails_the_run_only_with_a_schedule_and_without_a_restore() {
+        let mut desired = with_backup("");
+        assert!(must_pass(&desired, &Intended::default()));
+        let restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+        assert!(!must_pass(&desired, &Intended { restore, ..Intended::default() }));
+        desired.stack.backup.as_mut().unwrap().schedule = None;
+        assert!(!must_pass(&desired, &Intended::default()));
     }
 
     #[test]

@@ -66,7 +66,10 @@ fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
     let first = place.tool("backup", &["--snapshot-dir", "kept"]).expect(0).stdout.trim().to_owned();
     fault(&["reject", &place.namespace, "never-0"]);
     place.write(&file(&server, IMAGE, "keep = 9"));
-    says(&place.apply(&[]), &["has failed its test", "never-0: cannot be reached: Connection refused"]);
+    says(
+        &place.tool("apply", &["--auto-approve"]).expect(5),
+        &["has failed its test", "never-0: cannot be reached: Connection refused"],
+    );
     says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["has failed its test"]);
 
     // The bucket refuses this machine, so a second pod stores what this machine has got from the member.
@@ -126,7 +129,7 @@ fn soak_refused_bucket_connection_is_reported_with_the_egress_network_policy() {
          spec: { podSelector: {}, policyTypes: [Egress] }",
     );
     says(
-        &place.apply(&[]),
+        &place.tool("apply", &["--auto-approve"]).expect(5),
         &["has failed its test", "Connection refused", "NetworkPolicy `deny`", &format!("server, {address}")],
     );
 }

@@ -40,7 +40,9 @@ fn scheduled_snapshots_are_verified_and_can_be_restored() {
     place.write(&format!(
         "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{IMAGE}\"\nsecret = \"bucket\"\n"
     ));
-    says(&place.apply(&[]), &["copies all data to s3://", "has failed its test", "\"bucket\" not found"]);
+    let failed = place.tool("apply", &["--auto-approve"]).expect(5);
+    println!("{}", failed.stderr);
+    says(&failed, &["copies all data to s3://", "has failed its test", "\"bucket\" not found"]);
     says(&place.tool("status", &[]), &["has failed its test"]);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
 

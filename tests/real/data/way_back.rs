@@ -222,7 +222,10 @@ fn soak_invalid_bucket_is_reported_and_session_token_is_not_sent_to_a_stored_end
     let streamed = Streamed::new("tested", 1, "");
     let place = &streamed.place;
     streamed.edit("s3://backups", "s3://b/p");
-    says(&place.apply(&["--json"]), &["apply::backup_test", "InvalidBucketName"]);
+    says(
+        &place.tool("apply", &["--auto-approve", "--json"]).expect(5),
+        &["apply::backup_test", "InvalidBucketName"],
+    );
     says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["has failed its test"]);
     says(&place.tool("backups", &[]).expect(1), &["correct its name"]);
     streamed.edit("s3://b/p", "s3://backups");

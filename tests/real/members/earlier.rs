@@ -128,7 +128,8 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
     let before = stored();
     for (name, key) in [("daily", "keep_daily = 2"), ("compress", "compress = true")] {
         place.write(&months::file(&server, earlier, key));
-        says(&place.apply(&SHORTER_HISTORY), &["Update `backup.image`"]);
+        let applied = place.tool("apply", &[&["--auto-approve"], &SHORTER_HISTORY[..]].concat());
+        says(&applied.expect(5), &["Update `backup.image`"]);
         let (succeeded, log) = job(&place, name);
         assert!(!succeeded && log.contains("unexpected argument"), "{log}");
         place.kubectl(&["delete", "job", name, "--cascade=foreground"]).expect(0);

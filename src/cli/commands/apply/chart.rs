@@ -22,7 +22,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::when,
-    plan::{Caller, destination::Database, helm},
+    plan::{Caller, backup_test, destination::Database, helm},
     report::{unfinished, unread},
     stack::helm::{IN_JOBS, Release},
     value::{
@@ -182,6 +182,11 @@ async fn explain_failure(
     }
     if let Some(expected) = &arguments.how.expect {
         reasons.extend(helm::describe_digest_mismatch(expected, &loaded.text, &plan, live));
+    }
+    if plan.is_empty()
+        && let Some(failed) = &live.failed_backup_test
+    {
+        reasons.push(commands.complete_in_text(&backup_test::describe_recorded(failed), None));
     }
     if reasons.is_empty() {
         reasons.push(format!(

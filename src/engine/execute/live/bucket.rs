@@ -14,7 +14,7 @@ use crate::{
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
     engine::execute::{Failure, Stop, World as _},
-    plan::backup_test::{UNFINISHED, describe, describe_untested, egress_hint, older_image_failure},
+    plan::backup_test::{UNFINISHED, Verdict, describe, describe_untested, egress_hint, older_image_failure},
     value::{
         object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY, streamer::is_rolled_out,
         transfer::Update,
@@ -130,21 +130,19 @@ impl LiveWorld {
 
     /// Tests the backup for at most six minutes, or until `stop`, and records the result for `status`.
     ///
-    /// Returns a warning if the test fails, if its pod never starts, or if `backup.image` is too old to run the test.
-    /// Returns `None` if the test passes, or if this machine has nothing to test. `say_waiting` is told what the test
-    /// is waiting for.
-    pub(crate) async fn test_backup(
-        &self,
-        stop: &Stop,
-        mut say_waiting: impl FnMut(String),
-    ) -> Option<String> {
-        let stack = &self.helper_pod_runner().ok()?.desired.stack;
+    /// The test is inconclusive if its pod never starts, or if `backup.image` is too old to run it. `say_waiting` is
+    /// told what the test is waiting for.
+    pub(crate) async fn test_backup(&self, stop: &Stop, mut say_waiting: impl FnMut(String)) -> Verdict {
+        let Ok(desired) = self.helper_pod_runner().map(|runner| runner.desired) else {
+            return Verdict::NoProblem;
+        };
+        let stack = &desired.stack;
         // Skip the test if backups use no pods and this machine has no bucket credentials. The user might run `backup`
         // on another machine.
         if stack.bucket_for_pods().is_none()
             && Store::in_bucket(stack).is_some_and(|store| !store.has_credentials())
         {
-            return None;
+            return Verdict::NoProblem;
         }
         let end = Instant::now() + START_TIMEOUT + TEST_TIMEOUT + POLICY_DELAY;
         let cut_short = async {
@@ -165,14 +163,14 @@ impl LiveWorld {
             Ok(()) => None,
             Err(Setback::Failed(failure)) => Some(failure.to_string()),
             Err(Setback::NotStarted(why)) => {
-                return Some(describe_untested(self.helper_pod_runner().ok()?.desired, &why));
+                return Verdict::Inconclusive(describe_untested(desired, &why));
             }
         };
         if why.as_deref() == Some(OLDER_IMAGE) {
-            why = older_image_failure(self.helper_pod_runner().ok()?.desired);
+            why = older_image_failure(desired);
             if why.is_none() {
                 drop(self.writer.record_backup_test(&self.names, None).await);
-                return Some(format!(
+                return Verdict::Inconclusive(format!(
                     "the backup was not fully tested, because {OLDER_IMAGE}: push this build's image \
                      with a new tag, set `backup.image` to it, and apply"
                 ));
@@ -188,7 +186,7 @@ impl LiveWorld {
         }
         let failed = why.map(|why| FailedTest { at: self.now(), why });
         drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
-        failed.as_ref().map(describe)
+        failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&failed)))
     }
 
     /// Deletes the pod of a test that was cut short, and returns how far the test got.

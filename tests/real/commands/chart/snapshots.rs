@@ -4,7 +4,7 @@ use super::{CHART, place};
 use crate::harness::{
     cleaning::Finally,
     kubernetes::{Ended, Place, fault, kubectl, run, says, skip_unless_may_break, try_fault, wait_until},
-    s3::IMAGE,
+    s3::{IMAGE, SECRET, server, store_keys},
 };
 
 fn install(place: &Place, values: &str) -> Ended {
@@ -59,6 +59,27 @@ fn soak_release_under_an_autoscaler_only_stops_members_on_cloud_disks_without_co
     place.kubectl(&["annotate", "--overwrite", "pvc", "data-shop-etcd-0", on_cloud_disk]).expect(0);
     place.helm("uninstall shop").expect(0);
     assert!(place.is_stopped());
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_chart_job_fails_and_says_why_if_scheduled_backups_fail_their_test() {
+    skip_unless_may_break!("a bucket");
+    let place = place("shop");
+    let server = server();
+    store_keys(&place, SECRET);
+    let backup = format!(
+        ",backup.bucket=s3://missing,backup.endpoint=http://{},backup.secret=bucket,backup.schedule=@yearly",
+        server.address
+    );
+    // The hook would repeat the test four times.
+    install(&place, &format!("{backup} --no-hooks"));
+    place.kubectl(&["wait", "jobs", "--all", "--for=condition=Failed", "--timeout=300s"]).expect(0);
+    let log = place.kubectl(&["logs", "-l", "job-name", "--tail=-1"]).expect(0).stdout;
+    println!("{log}");
+    let (_, reason) = log.split_once("could not apply its values").expect("the Job's reason");
+    let again = format!("`etcdctl-stack apply -n {} shop-etcd`", place.namespace);
+    assert!(reason.contains("the backup has failed its test") && reason.contains(&again), "{reason}");
 }
 
 const KARPENTER_CRD: &str = "
