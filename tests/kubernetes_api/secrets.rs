@@ -88,8 +88,9 @@ async fn no_observed_state_or_output_contains_a_secret() {
         let adopt = wanted.secrets.iter().map(|secret| (&secret.object.key).into()).collect();
         let reader = cluster().await.reader();
         for intent in [Intent::default(), Intent { adopt, ..Intent::default() }] {
-            let read =
-                gather(None, Purpose::Run, &reader, &wanted.stack, &intent, || NOW).await.expect("a cluster");
+            let read = gather(Default::default(), Purpose::Run, &reader, &wanted.stack, &intent, || NOW)
+                .await
+                .expect("a cluster");
             let made = plan(PlanInputs::new(&read.desired, &read.observed, &intent, NOW));
             assert!(!read.observed.proposals.is_empty());
             unmarked(&format!("{manager}: the plan"), &format!("{:?}", made));

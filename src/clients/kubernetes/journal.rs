@@ -19,14 +19,14 @@ use crate::{
     world::observed::{
         Journal, Lookup,
         journal::{
-            FIFTH_FORMAT, FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT, SEVENTH_FORMAT,
-            SIXTH_FORMAT, THIRD_FORMAT,
+            EIGHTH_FORMAT, FIFTH_FORMAT, FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT,
+            SEVENTH_FORMAT, SIXTH_FORMAT, THIRD_FORMAT,
         },
     },
 };
 
 /// The formats that this release can read. A journal without a format version is in the first format.
-const KNOWN_FORMATS: [&str; 8] = [
+const KNOWN_FORMATS: [&str; 9] = [
     FIRST_FORMAT,
     SECOND_FORMAT,
     THIRD_FORMAT,
@@ -34,6 +34,7 @@ const KNOWN_FORMATS: [&str; 8] = [
     FIFTH_FORMAT,
     SIXTH_FORMAT,
     SEVENTH_FORMAT,
+    EIGHTH_FORMAT,
     FORMAT_VERSION,
 ];
 

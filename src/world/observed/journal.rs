@@ -37,7 +37,10 @@ use crate::value::{
 
 /// The format version, `MAJOR.MINOR`. Increment it whenever you add a field or a value, or change what one means.
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
-pub const FORMAT_VERSION: &str = "1.7";
+pub const FORMAT_VERSION: &str = "1.8";
+
+/// The last format without [`Intended::undone`] and [`Run::settings_before`].
+pub(crate) const EIGHTH_FORMAT: &str = "1.7";
 
 /// The last format without [`Journal::expect_required_since`].
 pub(crate) const SEVENTH_FORMAT: &str = "1.6";
@@ -163,8 +166,11 @@ impl Journal {
                 Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
             };
-        if self.expect_required_since.is_some() {
+        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some() || run.settings_before.is_some())
+        {
             FORMAT_VERSION
+        } else if self.expect_required_since.is_some() {
+            EIGHTH_FORMAT
         } else if self.run.as_ref().is_some_and(uses_compressed_snapshot) {
             SEVENTH_FORMAT
         } else if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_pvc) {
