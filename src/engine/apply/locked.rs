@@ -148,6 +148,7 @@ impl<'a> Locked<'a> {
             self.finish_and_verify(planned, report, &options, stop, events).await
         };
         self.test_backup_if_due(planned, &mut report, stop, events).await;
+        self.record_success(planned, &mut report).await;
         let total_steps = self.steps_before() + plan.steps.len();
         Box::pin(old_source::check_source_stays_stopped(
             &self.world,
@@ -223,7 +224,6 @@ impl<'a> Locked<'a> {
             self.report_remaining_steps(&last_plan, remaining, &mut report).await;
             break;
         }
-        self.record_success(planned, &mut report).await;
         report
     }
 
