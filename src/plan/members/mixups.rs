@@ -1,16 +1,17 @@
 //! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
 
 use crate::{
+    desired::Names,
     plan::{Blocked, Code, Draft, WarningCode},
     world::{
         observed::{Mixup, journal::Restored},
-        roster::Roster,
+        roster::{Known, Roster},
     },
 };
 
 /// Blocks the plan unless it replaces each affected member, restores the cluster or destroys or releases the stack.
 /// Otherwise a restart could let such a member serve the wrong data again.
-pub fn check(plan: &mut Draft, roster: &Roster<'_>) {
+pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     let intended = &plan.intended;
     let mut reasons = Vec::new();
     for known in roster.members() {
@@ -44,8 +45,15 @@ pub fn check(plan: &mut Draft, roster: &Roster<'_>) {
             )));
         }
     }
-    // Drop the plan's other blocking reasons, which would wrongly describe these members as dead.
-    if !reasons.is_empty() {
-        plan.blocked = reasons;
+    if reasons.is_empty() {
+        return;
     }
+    // Drop the plan's other blocking reasons, which would wrongly describe these members as dead. But without
+    // `cluster.data_folder`, a volume that looks empty is no other member's, so those reasons may well be right.
+    let may_all_be_empty = names.own_folder.is_none()
+        && roster.members().filter_map(Known::mixup).all(|mixup| *mixup == Mixup::Unseen);
+    if may_all_be_empty {
+        reasons.append(&mut plan.blocked);
+    }
+    plan.blocked = reasons;
 }

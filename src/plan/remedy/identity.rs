@@ -11,11 +11,12 @@ use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker};
 use crate::{
     plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
-    world::roster::Known,
+    world::{observed::Mixup, roster::Known},
 };
 
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
-/// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup.
+/// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup, or if
+/// another fault has to be fixed first.
 pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.mixup().is_some()).collect();
@@ -24,6 +25,10 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
         return None;
     }
     advise_stopping_mixed_up_pods(given, &mixed_up).map(Advice::from).or_else(|| {
+        let (fallback, what_it_does) = plan_fallback_for_lost_volumes(given, &mixed_up);
+        if !fallback.plan.is_applicable() && may_wait_for_other_fault(given, &mixed_up) {
+            return None;
+        }
         let pods = member_names(&mixed_up);
         let namespace = &given.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
@@ -32,9 +37,21 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
             pods.join(" and "),
             pods.join(" "),
         );
-        let step = Remedy::ByHand { what: describe_fallback_for_lost_volumes(given, &mixed_up) };
+        let step = Remedy::ByHand { what: describe_fallback(given, &mixed_up, fallback, &what_it_does) };
         Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
     })
+}
+
+/// Whether the other rules should advise if the fallback is blocked. A volume that merely looks empty may well be
+/// empty, and then there is no volume to give back.
+///
+/// With `cluster.data_folder`, members that have swapped their volumes look the same, so that needs a sign of another
+/// fault. Otherwise the other rules would advise a restore although all data is there.
+fn may_wait_for_other_fault(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> bool {
+    let is_down =
+        |known: &Known<'_>| known.record.is_some() && known.mixup().is_none() && known.answer().is_none();
+    mixed_up.iter().all(|known| known.mixup() == Some(&Mixup::Unseen))
+        && (desired.names.own_folder.is_none() || roster.has_quorum() || roster.members().any(is_down))
 }
 
 fn member_names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
@@ -69,10 +86,9 @@ fn advise_stopping_mixed_up_pods(
     })
 }
 
-/// Says what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
-/// recover otherwise. A replacement deletes the PVCs, so the text first says how to retain their volumes. If the
-/// plan is blocked, the text suggests an alternative.
-fn describe_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
+/// Plans what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
+/// recover otherwise. Also returns a phrase that says what the plan does.
+fn plan_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> (PlannedAdvice, String) {
     let (intent, what) = if given.roster.has_quorum() {
         let replace = mixed_up
             .iter()
@@ -93,7 +109,18 @@ fn describe_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>])
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
-    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(given, intent);
+    (PlannedAdvice::plan_with_needed_flags(given, intent), what)
+}
+
+/// Describes the fallback for lost volumes. A replacement deletes the PVCs, so the text first says how to retain their
+/// volumes. If the plan is blocked, the text suggests an alternative.
+fn describe_fallback(
+    given: Given<'_>,
+    mixed_up: &[&Known<'_>],
+    fallback: PlannedAdvice,
+    what: &str,
+) -> String {
+    let PlannedAdvice { intent, plan, .. } = fallback;
     let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
     let volumes = replaced.iter().filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|list, volume| format!("{list} {volume}")).map(|volumes| {
