@@ -8,6 +8,7 @@ pub mod certificate;
 pub mod claim_metadata;
 pub mod crash_log;
 pub(crate) mod cron;
+pub mod data_directory;
 pub mod field;
 pub(crate) mod git_ops;
 pub(crate) mod hook;

@@ -18,7 +18,10 @@ use serde_json::{Value, json};
 use super::{Names, labels};
 use crate::{
     stack::Stack,
-    value::object::{DATA_MOUNT, Object},
+    value::{
+        data_directory,
+        object::{DATA_MOUNT, Object},
+    },
 };
 
 /// The ConfigMap key for the WAL path. Only present if the stack sets `inherited.wal_dir`.
@@ -57,9 +60,15 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
 }
 
 /// Sets the data directory in the ConfigMap's `data`, along with the WAL path if the stack sets
-/// `inherited.wal_dir`.
+/// `inherited.wal_dir`. If `data` has an open window, a named directory is given by its checked path, so that no
+/// member starts empty beside data in the shared directory.
 pub(crate) fn set_data_dir(data: &mut Value, names: &Names, folder: &str) {
-    data["data-folder"] = json!(folder);
+    let is_open = data["initial-cluster"].as_str().is_some_and(|list| list != SEALED);
+    data["data-folder"] = if is_open && data_directory::is_named(folder) {
+        json!(data_directory::checked_path(folder))
+    } else {
+        json!(folder)
+    };
     if names.inherited.wal_dir.is_some() {
         data[LOG_FOLDER] = json!(wal_path_for(names, folder));
     }
@@ -114,7 +123,8 @@ impl Window {
 
 /// Returns the data directory named in a bootstrap ConfigMap.
 pub fn data_folder(object: &Object) -> Option<&str> {
-    object.body.pointer("/data/data-folder")?.as_str()
+    let path = object.body.pointer("/data/data-folder")?.as_str()?;
+    Some(data_directory::split_checked_path(path).map_or(path, |(_, folder)| folder))
 }
 
 /// Returns the `initial-cluster-token` of a bootstrap ConfigMap.

@@ -9,6 +9,7 @@ use crate::{
     value::{
         canonical::sha256_of_text,
         certificate::Side,
+        data_directory,
         member::{DataPlace, Member, same_address},
         object::{DATA_MOUNT, Kind, ObjectKey, Scope},
         shell::fill_stack_placeholder,
@@ -111,9 +112,22 @@ impl Names {
         self.key_with_name_or_suffix(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
     }
 
-    /// The name of the initial data directory on each volume, before any restore.
+    /// The data directory of a cluster for which no other directory is recorded.
     pub fn data_folder(&self) -> &str {
-        self.inherited.data_dir.as_deref().unwrap_or("data")
+        self.inherited.data_dir.as_deref().unwrap_or(data_directory::SHARED)
+    }
+
+    /// The directory to bootstrap a new cluster in. `None` if the stack file determines the directory, or if members
+    /// have no volumes that could be mixed up.
+    pub fn named_folder(&self) -> Option<String> {
+        let is_default = !self.data_in_pods && self.own_folder.is_none() && self.inherited.is_nothing();
+        is_default.then(|| data_directory::named(&self.namespace, &self.stack))
+    }
+
+    /// Whether other stacks keep their data elsewhere than members that use the directory `folder`. To such members,
+    /// another stack's volume looks empty.
+    pub(crate) fn has_unique_data_path(&self, folder: &str) -> bool {
+        self.own_folder.is_some() || folder != self.data_folder() || data_directory::is_named(folder)
     }
 
     /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.

@@ -82,6 +82,7 @@ mod same_data;
 mod save_snapshot;
 mod set_peer_urls;
 mod several_restarts;
+mod shared_data;
 mod template_change;
 mod unanswered;
 mod until;

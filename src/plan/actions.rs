@@ -25,6 +25,7 @@ use crate::{
     desired::{self, Desired, SecretRequest, Window, with_replicas},
     value::{
         certificate::Writes,
+        data_directory,
         field::takeover::{self, Predecessor},
         member::Id,
         object::{Object, ObjectKey},
@@ -172,8 +173,10 @@ pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
         inputs.live.object(&names.bootstrap()),
     );
     let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
-    if inputs.folder.is_none() {
-        fill.push(Fill::DataFolder);
+    match inputs.folder.as_deref() {
+        None => fill.push(Fill::DataFolder),
+        Some(folder) if joins_first_member && data_directory::is_named(folder) => fill.push(Fill::LiveFolder),
+        Some(_) => {}
     }
     apply(inputs, &with_data_directory(window, names, inputs.folder.as_deref()), fill)
 }

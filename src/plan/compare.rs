@@ -269,11 +269,11 @@ impl Comparison {
         let Some((confidence, after)) = self.dry_run_result(given, object) else { return };
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
         let mut change = match found {
-            None if confidence == Confidence::Verified => {
+            None => {
                 let sent = with_live_membership(desired, &observed.live, object);
-                Change { wanted: object.body.clone(), ..creation_change(&sent, confidence, &after, defaults) }
+                let after = if confidence == Confidence::Verified { &after } else { &sent.body };
+                Change { wanted: object.body.clone(), ..creation_change(&sent, confidence, after, defaults) }
             }
-            None => creation_change(object, confidence, &after, defaults),
             Some(found) if !unchangeable.is_empty() => {
                 let (change, how) = recreate::change(object, found, &after, &unchangeable, defaults);
                 self.recreated.insert(object.key.clone(), how);

@@ -150,8 +150,9 @@ pub(super) struct ClusterSection {
     /// A directory name for this stack's data. Each member keeps its data under `NAME/POD` on its volume, so it
     /// never starts with the data of another member, or of a stack with a different value. `init` sets this key
     /// to the namespace's name. If stacks could get each other's volumes, even across Kubernetes clusters, give
-    /// each its own value before the first apply, because it cannot change later. By default, the data directory
-    /// has the same path on every volume.
+    /// each its own value before the first apply, because it cannot change later. By default, a new cluster keeps
+    /// its data in `data.NAMESPACE.STACK`, which protects it from the volumes of other stacks, but not from those
+    /// of its other members.
     #[schemars(extend("examples" = ["etcd-orders"]))]
     pub data_folder: Option<String>,
 }

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::value::shell::sanitize_untrusted;
+use crate::value::{data_directory::has_met_shared_data, shell::sanitize_untrusted};
 
 mod hindrance;
 
@@ -43,6 +43,8 @@ const V2_KEYS: &str = "it has data from the old v2 API, so etcd 3.6 cannot start
     back to the previous 3.5 release and apply. Then see \"Before etcd 3.6\" in docs/migrating.md";
 const TOO_NEW: &str =
     "its data was written by a newer version of etcd: set `cluster.version` to that version";
+const SHARED_DATA: &str = "its volume already has etcd data in the directory `data`, which this cluster \
+    does not use. Check whose data that is, then give the member an empty volume";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 /// The error that a new member exits with if it cannot fetch the member list from any peer.
@@ -140,6 +142,9 @@ pub fn loss(log: &str) -> Option<Loss> {
 
 /// Returns an explanation of a crash log for the user, or `None` if the error is not recognized.
 pub fn meaning(log: &str) -> Option<&'static str> {
+    if has_met_shared_data(log) {
+        return Some(SHARED_DATA);
+    }
     find_os_error(log)
         .map(Hindrance::explanation_text)
         .or_else(|| find_known_error_pattern(log).map(|(_, meaning, _)| *meaning))

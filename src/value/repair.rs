@@ -106,8 +106,8 @@ impl fmt::Display for Repair {
 pub(crate) const MAY: &str = "may.";
 
 /// Explains why `lost-volume` does not repair every empty volume. Shown in plans and in the guard's Event.
-pub(crate) const EMPTY_VOLUME_RULE: &str = "when `cluster.data_folder` is set, an empty volume looks the \
-    same as another member's volume. `lost-volume` therefore repairs a member only if its volume was \
+pub(crate) const EMPTY_VOLUME_RULE: &str = "this stack has a data directory of its own, so an empty volume \
+    looks the same as someone else's volume. `lost-volume` therefore repairs a member only if its volume was \
     provisioned for a new PVC";
 
 /// Returns the repairs that the guard's mandate ConfigMap allows.

@@ -31,6 +31,17 @@ pub fn founded(members: usize) -> Simulator {
     world
 }
 
+/// A stack whose bootstrap an earlier release has begun, so that its members use the shared directory.
+pub fn in_shared_directory(desired: Desired) -> Simulator {
+    let world = Simulator::new(desired);
+    let mut bootstrap = world.desired.bootstrap.clone();
+    bootstrap.body["metadata"]["uid"] = "earlier".into();
+    bootstrap.body["metadata"]["resourceVersion"] = "0".into();
+    world.state.borrow_mut().use_folder(&bootstrap);
+    world.state.borrow_mut().objects.insert(bootstrap.key.clone(), bootstrap);
+    world
+}
+
 /// How plans and runs ended.
 #[derive(Debug)]
 pub enum End {

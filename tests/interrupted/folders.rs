@@ -11,6 +11,7 @@ use etcdctl_stack::{
     desired::{data_folder, restored_folder},
     engine::execute::Failure,
     value::{
+        data_directory::SHARED,
         member::{Alarm, Role},
         object::{Object, ObjectKey, items},
     },
@@ -49,6 +50,8 @@ pub struct Folders {
     pub copies: BTreeSet<String>,
     /// Whether a folder's data was written below `cluster.data_folder`.
     is_below: BTreeMap<String, bool>,
+    /// The volumes that the next PVC of an ordinal is bound to, each with its folder and the data in there.
+    pub retained: BTreeMap<usize, (String, Data)>,
     /// A snapshot that the test has.
     pub kept: Vec<u64>,
     /// The path of the snapshot that the pod has received, and when its status begins to show that.
@@ -77,7 +80,9 @@ impl State {
                 return;
             }
         }
-        if !self.pods.is_empty() {
+        // Members without data may fall back on the shared folder, because they leave nothing behind.
+        let falls_back = |ordinal: &usize| folder == SHARED && self.data(*ordinal).is_none();
+        if !self.pods.keys().all(falls_back) {
             self.against(format!("members were sent to folder {folder} while pods were there"));
         }
         let mut next = self.folders.data.remove(&folder).unwrap_or_default();
@@ -97,6 +102,28 @@ impl State {
         self.folders.acknowledged.insert(left, acknowledged);
         (self.leader, self.foundings) = (None, self.foundings.max(1));
         self.rules.begins_anew = true;
+    }
+
+    /// Gives a new PVC the data of its retained volume, if there is one.
+    pub fn bind_retained_volume(&mut self, ordinal: usize) {
+        let Some((folder, data)) = self.folders.retained.remove(&ordinal) else { return };
+        let claim = self.claims.get_mut(&ordinal).expect("a new PVC");
+        if folder == self.folders.in_use {
+            claim.data = Some(data);
+            self.foundings = self.foundings.max(1);
+        } else {
+            self.folders.data.entry(folder).or_default().insert(claim.uid.clone(), data);
+        }
+    }
+
+    /// Whether `path` leads through a database file on a member's volume.
+    pub fn is_path_blocked(&self, ordinal: usize, path: &str) -> bool {
+        let Some((folder, _)) = path.split_once("/member/snap/db/") else { return false };
+        if folder == self.folders.in_use {
+            return self.data(ordinal).is_some();
+        }
+        let uid = &self.claims[&ordinal].uid;
+        self.folders.data.get(folder).is_some_and(|data| data.contains_key(uid))
     }
 
     /// What the volumes that still exist have in this data directory.

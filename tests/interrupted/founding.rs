@@ -1,7 +1,7 @@
 //! Tests bootstrapping a new cluster, with faults injected at one or two of the calls.
 
 use crate::{
-    drive::{fault_stride, goal, interrupted, nothing_wrong, stack, stride},
+    drive::{fault_stride, goal, in_shared_directory, interrupted, nothing_wrong, stack, stride},
     simulator::{Ended, Fault, Simulator},
 };
 
@@ -92,4 +92,58 @@ fn resumed_bootstrap_is_blocked_if_the_first_pvc_was_recreated() {
     let plan = world.plan();
     let codes: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect();
     assert_eq!(codes, ["plan::founding_claim"]);
+}
+
+const NAMED: &str = "data.ns.orders";
+
+/// A new stack whose member `ordinal` gets the volume of `earlier`, of which Kubernetes has no record.
+fn on_retained_volume(earlier: &Simulator, members: usize, ordinal: usize) -> Simulator {
+    goal(1).reached_from(earlier).expect("a cluster");
+    earlier.write_a_key();
+    earlier.let_time_pass(5);
+    let data = earlier.read().data(0).cloned().expect("its data");
+    assert!(!data.log.keys.is_empty());
+    let world = simulator(members);
+    world.state.borrow_mut().folders.retained.insert(ordinal, (earlier.read().folders.in_use.clone(), data));
+    world
+}
+
+#[test]
+fn new_cluster_is_bootstrapped_in_a_named_directory_that_its_pvcs_record() {
+    let world = simulator(3);
+    goal(3).reached_from(&world).expect("a cluster");
+    let state = world.read();
+    assert_eq!(state.objects[&state.names.bootstrap()].body["data"]["data-folder"], NAMED);
+    assert_eq!(state.journal.as_ref().and_then(|journal| journal.folder.as_deref()), Some(NAMED));
+    assert_eq!(Vec::from_iter(state.claims.values().map(|claim| claim.folder.as_deref())), [Some(NAMED); 3]);
+}
+
+#[test]
+fn bootstrap_on_a_retained_volume_finds_its_data_after_a_fault_at_any_call() {
+    for (earlier, folder) in [(in_shared_directory(stack(1, "")), "data"), (simulator(1), NAMED)] {
+        let start = on_retained_volume(&earlier, 2, 0);
+        let old = earlier.read().data(0).cloned().expect("its data");
+        let whole = start.clone();
+        whole.run(&whole.plan());
+        assert!(whole.plan().is_empty(), "one run is enough for `{folder}`");
+        for (call, fault) in (0..whole.calls()).flat_map(|call| Fault::ALL.map(|fault| (call, fault))) {
+            let world = start.clone();
+            world.fault(call, fault);
+            let case = format!("`{folder}`, {fault:?} at call {call}");
+            goal(2).reached_from(&world).unwrap_or_else(|why| panic!("{case}: {why}"));
+            let state = world.read();
+            assert_eq!(state.folders.in_use, folder, "{case}");
+            for data in [0, 1].map(|ordinal| state.data(ordinal).expect("a member")) {
+                assert!(data.cluster == old.cluster && data.log.keys.starts_with(&old.log.keys), "{case}");
+            }
+        }
+    }
+}
+
+#[test]
+fn member_does_not_join_a_new_cluster_beside_data_in_the_shared_directory() {
+    let world = on_retained_volume(&in_shared_directory(stack(1, "")), 2, 1);
+    let ended = format!("{:?}", world.run(&world.plan()));
+    assert!(ended.contains("already has etcd data in the directory `data`"), "{ended}");
+    assert!(world.read().data(1).is_none());
 }

@@ -22,7 +22,10 @@ use futures::FutureExt;
 use jiff::SignedDuration;
 use serde_json::json;
 
-use crate::{drive::goal, simulator::Simulator};
+use crate::{
+    drive::{goal, in_shared_directory},
+    simulator::Simulator,
+};
 
 mod all_pods;
 mod chaos;
@@ -48,9 +51,11 @@ fn stack(sections: &str, guard: &str) -> Desired {
     desired(&parse_and_check("orders.toml", &text).unwrap_or_else(|findings| panic!("{findings:?}")).stack)
 }
 
-/// The same, bootstrapped and idle.
+/// The same, bootstrapped and idle. With `lost-volume`, the stack uses the shared directory, because only there does a
+/// wiped volume count as lost.
 fn guarded(sections: &str, guard: &str) -> Simulator {
-    let world = Simulator::new(stack(sections, guard));
+    let new = if guard.contains("lost-volume") { in_shared_directory } else { Simulator::new };
+    let world = new(stack(sections, guard));
     goal(world.desired.stack.members.into()).reached_from(&world).expect("a cluster");
     world.begin();
     world

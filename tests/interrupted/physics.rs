@@ -189,6 +189,7 @@ impl State {
                 claim = pending;
             }
             self.claims.insert(ordinal, claim);
+            self.bind_retained_volume(ordinal);
         }
         if self.obstacles.refuses_pods {
             return;
@@ -298,6 +299,7 @@ impl State {
             list: text("initial-cluster"),
             state: text("initial-cluster-state"),
             token: text("initial-cluster-token"),
+            folder: text("data-folder"),
         })
     }
 
@@ -305,6 +307,9 @@ impl State {
         self.note_started_version(ordinal);
         let finds_it = self.finds_its_data(ordinal);
         let ended = match self.data(ordinal) {
+            _ if self.is_path_blocked(ordinal, &env.folder) => {
+                Err(format!("open /var/lib/etcd/{}: not a directory", env.folder))
+            }
             Some(_) if !finds_it => {
                 Err("couldn't find local name in the initial cluster configuration".into())
             }

@@ -10,8 +10,11 @@ use serde_json::json;
 
 use crate::{drive::founded, simulator::Simulator};
 
+/// Stores a bootstrap ConfigMap, but keeps the data directory.
 fn store(world: &Simulator, object: &Object) {
     let mut state = world.state.borrow_mut();
+    let object = &mut object.clone();
+    object.body["data"]["data-folder"] = json!(state.folders.in_use);
     let uid = state.objects.get(&object.key).and_then(Object::uid).map(str::to_owned);
     state.store(object, uid.as_deref(), None).expect("stored");
 }

@@ -245,10 +245,12 @@ impl State {
     /// A window is for a member that has never started, and only bootstraps once.
     fn judge_window(&mut self, object: &Object) {
         let log = self.furthest().unwrap_or_default();
+        let is_unchanged =
+            self.objects.get(&object.key).is_some_and(|live| live.body["data"] == object.body["data"]);
         match Window::read(&self.names, object) {
             None => self.against(format!("a window that nobody can read: {}", object.body["data"])),
             Some(Window::Sealed) => {}
-            Some(Window::Founding) if self.foundings == 0 => {}
+            Some(Window::Founding) if self.foundings == 0 || is_unchanged => {}
             Some(Window::Founding) => self.against("a founding window after the founding".to_owned()),
             Some(Window::Joining { ordinal, .. }) => {
                 let member = log.at(&self.urls[ordinal]);

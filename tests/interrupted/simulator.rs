@@ -129,6 +129,7 @@ pub struct Env {
     pub list: String,
     pub state: String,
     pub token: String,
+    pub folder: String,
 }
 
 /// The state of a pod's container.

@@ -6,6 +6,7 @@ pub mod ending;
 pub mod kept;
 pub mod keys;
 pub mod moving;
+mod named_folder;
 mod own_folder;
 pub mod pod_progress;
 mod rebuilding;

@@ -8,6 +8,7 @@ pub mod late;
 pub mod months;
 pub mod moving_in;
 pub mod restoring;
+pub mod retained;
 pub mod retention;
 pub mod runners;
 pub mod scheduled;

@@ -39,7 +39,15 @@ fn bucket(server: &Server) -> String {
 
 /// A stack whose guard runs. It has the name that `deploy/guard.yaml` uses.
 fn guarded(sections: &str, guard: &str) -> Place {
-    let place = place_with_keys("orders", &file(sections, guard));
+    with_running_guard(place_with_keys("orders", &file(sections, guard)))
+}
+
+/// The same in the shared directory, where `lost-volume` repairs every empty volume.
+fn guarded_in_shared_directory(sections: &str, guard: &str) -> Place {
+    with_running_guard(place_with_keys("orders", &file(sections, guard)).in_shared_directory())
+}
+
+fn with_running_guard(place: Place) -> Place {
     run(place.apply_command().envs(crate::harness::s3::KEYS)).expect(0);
     place.guard_runs();
     place

@@ -103,7 +103,8 @@ fn soak_guard_replaces_a_provisioned_volume_that_was_wiped() {
     let Some(_provisioner) = install_provisioner() else { return };
     let guard =
         format!("[guard]\nimage = '{IMAGE}'\nrepairs = ['lost-volume']\nskip_snapshot = true\nwait = '3s'\n");
-    let place = Place::applied("orders", &format!("{}{STORAGE}{guard}", members(3)));
+    let place = Place::new("orders", &format!("{}{STORAGE}{guard}", members(3))).in_shared_directory();
+    place.apply(&[]);
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let load = Load::start(&place);
     let wiped = volume_of(&place, "data-orders-1");

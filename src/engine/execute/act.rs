@@ -12,7 +12,7 @@ use super::{
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
-    desired::{CLUSTER_ID, STACK_LABEL, expiry, install, set_data_dir},
+    desired::{CLUSTER_ID, STACK_LABEL, data_folder, expiry, install, set_data_dir},
     plan::{Action, Expects, Fill},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Claim, Conflict, Lookup, Pod},
@@ -301,6 +301,12 @@ impl<W: World> Run<'_, W> {
                         .data_dir_to_use(live)
                         .ok_or_else(|| Halt::because("no snapshot was restored"))?;
                     set_data_dir(&mut body.body["data"], self.names, &folder);
+                }
+                (Fill::LiveFolder, _) => {
+                    let folder = live
+                        .and_then(data_folder)
+                        .ok_or_else(|| Halt::because(format!("`{}` names no data directory", object.key)))?;
+                    set_data_dir(&mut body.body["data"], self.names, folder);
                 }
                 (Fill::ClusterId, _) => {
                     let id =

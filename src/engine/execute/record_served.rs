@@ -20,6 +20,7 @@ use crate::{
         reconcile::{Reconciled, Sources, reconcile},
     },
     value::{
+        data_directory,
         member::Role,
         object::{Object, ObjectKey},
         source::Demands,
@@ -67,7 +68,11 @@ impl<W: World> Run<'_, W> {
         let Reconciled { journal, record, unreadable } = reconcile(self.names, sources);
         self.journal = journal;
         self.volumes = Volumes { record, written: None, is_stored_unreadable: unreadable.is_some() };
-        self.switch_journal_data_dir(bootstrap_folder);
+        // If both the journal and the ConfigMap were deleted, only the PVCs know a named directory.
+        let annotated = claims.into_iter().find_map(|claim| claim.folder);
+        let named =
+            annotated.filter(|folder| self.journal.folder.is_none() && data_directory::is_named(folder));
+        self.switch_journal_data_dir(bootstrap_folder.or(named));
         Ok(())
     }
 

@@ -267,7 +267,7 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Returns true if the pod's process has exited and the kubelet has not restarted it yet.
-fn has_exited(pod: &Pod) -> bool {
+pub(super) fn has_exited(pod: &Pod) -> bool {
     let ended = pod.trouble.as_ref().is_some_and(|trouble| EXIT_REASONS.contains(&trouble.reason.as_str()));
     ended && !pod.terminating && !pod.ready
 }

@@ -279,9 +279,10 @@ impl<W: World> Run<'_, W> {
     /// journal.
     pub(super) fn switch_journal_data_dir(&mut self, bootstrap_folder: Option<String>) {
         let Some(folder) = bootstrap_folder else { return };
+        self.journal.follow_bootstrap(&folder);
         self.journal.use_folder(&folder);
         self.journal.set_previous_to_last_served_directory(&self.volumes.record.served);
-        // A recreated journal has no record of an earlier restore that switched directories.
+        // A recreated journal has no record of the directory.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);
         }

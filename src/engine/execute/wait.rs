@@ -11,8 +11,9 @@ impl<W: World> Run<'_, W> {
     /// Polls until the condition in `wait` holds, reporting progress. After the step timeout, fails with a diagnosis
     /// of the member that it was waiting for.
     ///
-    /// Some waits do extra work on each poll: they record the bootstrap PVC, delete an outdated pod that would never
-    /// start, fail if a member has lost its data or cannot start, or write a Raft entry to unblock a starting member.
+    /// Some waits do extra work on each poll: they record the bootstrap PVC, switch to data that is already on it,
+    /// delete an outdated pod that would never start, fail if a member has lost its data or cannot start, or write a
+    /// Raft entry to unblock a starting member.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut last_nudge_check = self.world.now();
         self.watched = Watched::default();
@@ -23,6 +24,9 @@ impl<W: World> Run<'_, W> {
             let Some((ordinal, missing)) = run.check_wait_condition(wait).await? else {
                 return Ok(Probe::Done(()));
             };
+            if let Wait::Founded { .. } = wait {
+                run.switch_to_shared_data_if_found().await?;
+            }
             if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
                 run.delete_outdated_pod(ordinal).await?;
             }

@@ -10,7 +10,7 @@ use crate::{
         Desired,
         guard::{describe_grant_commands, repairs_needing_cluster_view},
     },
-    plan::{Warning, WarningCode},
+    plan::{Warning, WarningCode, model::facts::data_folder},
     value::{
         object::{Kind, items},
         repair::{EMPTY_VOLUME_RULE, Repair, repairs_in_mandate},
@@ -54,12 +54,12 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<Warning> {
         .collect()
 }
 
-/// Returns true if the plan writes a mandate that allows the `lost-volume` repair, and `cluster.data_folder` is set.
-/// That setting limits which empty volumes the guard can repair.
+/// Returns true if the plan writes a mandate that allows the `lost-volume` repair, and the members' data has a
+/// unique path. Such a path limits which empty volumes the guard can repair.
 pub fn enables_limited_volume_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
-    desired.names.own_folder.is_some()
+    desired.names.has_unique_data_path(&data_folder(desired, live))
         && desired.claim.is_some()
         && repairs_in_mandate(&mandate.body).contains(&Repair::LostVolume)
         && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])

@@ -16,6 +16,7 @@ use crate::{
     desired::{Desired, VOLUME_RECORD},
     plan::{Blocked, Code},
     value::{
+        data_directory,
         member::DataPlace,
         object::{DATA_MOUNT, items},
         shell::{backquoted, sanitize_untrusted},
@@ -54,8 +55,8 @@ pub fn check_location_unchanged(desired: &Desired, live: &Live) -> Option<Blocke
     Some(blocked)
 }
 
-/// Compares the stack file with the data location in the journal. `active` is the data directory in use, and is only
-/// set if the stack has been restored.
+/// Compares the stack file with the data location in the journal. `active` is the data directory in use, unless that
+/// is the default.
 fn check_recorded_location(
     desired: &Desired,
     recorded: &DataPlace,
@@ -78,6 +79,9 @@ fn check_recorded_location(
         ),
         _ if recorded.folder != wanted.folder => {
             let place = match active {
+                Some(named) if data_directory::is_named(named) => {
+                    format!("in the directory {}", backquoted(named))
+                }
                 Some(restored) if *restored != recorded.folder => format!(
                     "in the directory {}, which a restore created to replace {}",
                     backquoted(restored),

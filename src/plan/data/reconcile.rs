@@ -45,6 +45,14 @@ pub(crate) struct Reconciled {
 /// result.
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     let Sources { mut journal, bootstrap_folder, claims } = sources;
+    match bootstrap_folder {
+        Some(folder) => journal.follow_bootstrap(folder),
+        // The bootstrap has put nothing on a volume yet, so it can start as a new one would.
+        None if claims.is_empty() => {
+            names.named_folder().iter().for_each(|new| journal.follow_bootstrap(new))
+        }
+        None => {}
+    }
     let annotations = PvcAnnotations::of(names, claims);
     let (stored, unreadable) = match newest_volume_record(claims) {
         Ok(stored) => (stored.filter(|record| !is_record_outdated(record, &annotations)), None),
@@ -109,9 +117,9 @@ fn newest_volume_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String
 /// The annotations of the first PVC that has a cluster ID. Runs annotate the PVCs in order, so those are the newest.
 struct PvcAnnotations<'a> {
     cluster_id: Option<Id>,
-    /// The data directory. Only set once the stack has been restored.
+    /// The data directory. Not set if it is `default_folder`.
     folder: Option<&'a str>,
-    /// The directory of a stack that was never restored.
+    /// The directory of a cluster for which no other is recorded.
     default_folder: &'a str,
 }
 

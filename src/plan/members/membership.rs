@@ -19,7 +19,7 @@ use crate::{
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
     },
-    value::{certificate::Side, field::Path, object::Object},
+    value::{certificate::Side, data_directory, field::Path, object::Object},
     world::observed::Unread,
 };
 
@@ -278,7 +278,9 @@ fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let switches = moves.iter().any(|moved| moved.before.restore.is_some());
     let switched =
         with_data_directory(bootstrap.clone(), &given.desired.names, given.data_folder().as_deref());
-    let folders = if switches {
+    // An open window gives a named directory by its checked path.
+    let checks_path = opens && given.data_folder().as_deref().is_some_and(data_directory::is_named);
+    let folders = if switches || checks_path {
         found(bootstrap).map(|live| contested(&switched, live, &facts::folder_fields()))
     } else {
         None

@@ -7,18 +7,21 @@ use crate::{
     plan::{Blocked, Code},
     value::{
         certificate::{Facts, Shows},
+        data_directory,
         field::{self, Owned, Owner, Path},
         member::{Id, Status},
         object::{Object, ObjectKey},
         options::option,
         version::Version,
     },
-    world::observed::{Live, Members, Observed},
+    world::observed::{Live, Lookup, Members, Observed},
 };
 
 /// Returns the members' active data directory, which a restore may have changed. The sources are, in order: the
 /// journal, the bootstrap ConfigMap, the PVC annotations and the stack file. The fallbacks are needed because the
 /// journal can be deleted, and `destroy` deletes the bootstrap ConfigMap.
+///
+/// For a stack that does not exist yet, returns the directory that its cluster will be bootstrapped in.
 pub fn data_folder(desired: &Desired, live: &Live) -> String {
     let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
     let from_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
@@ -26,7 +29,21 @@ pub fn data_folder(desired: &Desired, live: &Live) -> String {
         Some(journal) => journal.folder.as_deref(),
         None => from_config_map(),
     };
-    known.or_else(from_pvcs).unwrap_or(desired.names.data_folder()).to_owned()
+    let named = || from_config_map().filter(|folder| data_directory::is_named(folder));
+    if let Some(folder) = known.or_else(from_pvcs).or_else(named) {
+        return folder.to_owned();
+    }
+    let new = desired.names.named_folder().filter(|_| has_no_trace_of_a_cluster(desired, live));
+    new.unwrap_or_else(|| desired.names.data_folder().to_owned())
+}
+
+/// Returns true if the stack is known to have no StatefulSet, bootstrap ConfigMap, PVC or recorded cluster.
+fn has_no_trace_of_a_cluster(desired: &Desired, live: &Live) -> bool {
+    let is_absent = |key| live.objects.get(&key).is_none_or(Lookup::is_absent);
+    is_absent(desired.names.stateful_set())
+        && is_absent(desired.names.bootstrap())
+        && live.claims.found().is_some_and(Vec::is_empty)
+        && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
 /// Returns the cluster ID recorded in the journal, on the StatefulSet or on the PVCs. Any one source is enough, but

@@ -55,6 +55,6 @@ fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
         Fill::ClusterId if !is_bootstrapped => {
             unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
         }
-        Fill::ClusterId | Fill::LiveToken | Fill::Install => {}
+        Fill::ClusterId | Fill::LiveToken | Fill::LiveFolder | Fill::Install => {}
     }
 }

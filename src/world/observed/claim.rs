@@ -18,7 +18,7 @@ pub struct Claim {
     pub phase: String,
     /// The ID of the cluster whose data the PVC holds, from an annotation.
     pub cluster_id: Option<Id>,
-    /// The data directory of the cluster `cluster_id`, from an annotation that is set after a restore.
+    /// The data directory of the cluster `cluster_id`, from an annotation. Not set for the default directory.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
     /// The value of `cluster.data_folder`, from an annotation that is set along with the cluster ID.

@@ -10,7 +10,7 @@ use super::{
     Claim, Served,
     journal::{DormantCluster, Journal, Made},
 };
-use crate::value::{access::SecretVersion, member::Id, object::Object, source::Phase};
+use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
 
 impl Journal {
     /// Makes the dormant cluster in `folder` current, and the current cluster dormant. Does nothing if no dormant
@@ -37,6 +37,21 @@ impl Journal {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, outgoing);
+    }
+
+    /// During the bootstrap of an empty cluster, records that the members use `folder`. That is a named directory, or
+    /// the shared directory if the first member has found data there. Neither change leaves a dormant cluster behind.
+    pub(crate) fn follow_bootstrap(&mut self, folder: &str) {
+        if self.founding.is_none() || self.cluster_id.is_some() || self.is_restored() {
+            return;
+        }
+        match self.folder.as_deref() {
+            None if data_directory::is_named(folder) => self.folder = Some(folder.to_owned()),
+            Some(named) if data_directory::is_named(named) && folder == data_directory::SHARED => {
+                self.folder = None
+            }
+            _ => {}
+        }
     }
 
     /// Points `--restore previous` at the data directory that last served clients, if that directory is now

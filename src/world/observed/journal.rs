@@ -94,7 +94,7 @@ pub struct Journal {
     /// The etcd users and roles that runs have created.
     #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
-    /// The active data directory. `None` if the stack has only ever had one.
+    /// The active data directory. `None` if the stack has only ever had the default, `Names::data_folder`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
     /// The data directory that `--restore previous` returns to.

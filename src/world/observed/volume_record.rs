@@ -18,7 +18,7 @@ use super::{
     journal::{DormantCluster, Journal, Made, Source},
     served::Served,
 };
-use crate::value::source::Demands;
+use crate::value::{data_directory, source::Demands};
 
 /// The format version. Increment it whenever you add a field or a value, or change what one means.
 const FORMAT: u32 = 1;
@@ -55,10 +55,11 @@ impl VolumeRecord {
         serde_json::from_str(text).map_err(|error| error.to_string())
     }
 
-    /// Whether runs maintain a record for this stack. They do if the stack has a data directory other than the default,
-    /// or if a move is in progress.
+    /// Whether runs maintain a record for this stack. They do if the stack has a data directory other than the one
+    /// that it was bootstrapped in, or if a move is in progress.
     pub fn is_kept_for(journal: &Journal) -> bool {
-        journal.folder.is_some() || !journal.set_aside.is_empty() || journal.moving.is_some()
+        let has_switched = journal.folder.as_deref().is_some_and(|folder| !data_directory::is_named(folder));
+        has_switched || !journal.set_aside.is_empty() || journal.moving.is_some()
     }
 
     /// Whether the record should be written to these PVCs. `folder` is the active data directory.

@@ -18,7 +18,7 @@
 
 use super::Known;
 use crate::{
-    desired::Names,
+    desired::{Names, data_folder},
     value::crash_log::{self, Hindrance, Loss},
     world::{
         observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
@@ -89,10 +89,12 @@ impl<'a> Diagnosis<'a> {
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let has_os_error = log.any(|line| crash_log::find_os_error_message(&line.text).is_some());
         let loss = if has_os_error { None } else { known.crash_output().and_then(crash_log::loss) };
-        // If each member's data directory has a different name, another member's volume looks empty to etcd. So
-        // missing data counts as a mixup whenever the volume could belong to someone else.
-        let is_suspected_mixup =
-            names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_wrong_volume();
+        // If the data directory has a unique path, someone else's volume looks empty to etcd. So missing data counts
+        // as a mixup whenever the volume could belong to someone else.
+        let folder = live.object(&names.bootstrap()).and_then(data_folder).unwrap_or(names.data_folder());
+        let is_suspected_mixup = names.has_unique_data_path(folder)
+            && loss == Some(Loss::VolumeEmpty)
+            && known.may_have_wrong_volume(reading);
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.mixup_that_caused_stop());
         Diagnosis {
             evidence,
@@ -172,11 +174,13 @@ impl Known<'_> {
     }
 
     /// Whether a recorded member is down and might have the volume of another member or cluster. Returns `false` for a
-    /// newly provisioned volume, which we recognise because its name ends in the new PVC's UID.
-    fn may_have_wrong_volume(&self) -> bool {
+    /// newly provisioned volume, which we recognise because its name ends in the new PVC's UID. Also returns
+    /// `false` for the new PVC of a removed member, which is expected to be empty.
+    fn may_have_wrong_volume(&self, reading: Option<&EtcdReading>) -> bool {
+        let is_removed = self.listed.is_none() && reading.is_some_and(|reading| reading.linearizable);
         self.claim.zip(self.record).is_some_and(|(claim, record)| {
-            let is_new = claim.uid != record.claim_uid
-                && claim.volume.as_ref().is_some_and(|name| name.ends_with(&claim.uid));
+            let is_provisioned = claim.volume.as_ref().is_some_and(|name| name.ends_with(&claim.uid));
+            let is_new = claim.uid != record.claim_uid && (is_provisioned || is_removed);
             !is_new && self.answer().is_none() && self.id().is_none_or(|id| id == record.id)
         })
     }

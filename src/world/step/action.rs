@@ -483,6 +483,9 @@ pub enum Fill {
     /// The data directory that a snapshot was restored into. Once the members use it, the value is read from the
     /// live object's `data.data-folder`.
     DataFolder,
+    /// The live object's `data.data-folder`. It differs from the planned value if the first member has found data from
+    /// an earlier release on its volume.
+    LiveFolder,
     /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
     /// The UID of the journal's ConfigMap, with which pods mark the backups that they store. The backup CronJob also gets

@@ -180,25 +180,31 @@ fn a_second_lost_volume_within_a_day_opens_the_breaker() {
 }
 
 #[test]
-fn guard_repairs_only_newly_provisioned_volumes_when_the_data_folder_is_set() {
-    let on = |uid: Option<&str>, volume: &str| {
-        let mut guard = wiped(&format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'"));
-        let claim = &mut guard.world.claims()[1];
-        if let Some(uid) = uid {
-            (claim.uid, claim.cluster_id) = (uid.into(), None);
-        }
-        claim.volume = Some(volume.replace("UID", &claim.uid));
-        guard.decides(0).needed
-    };
-    assert_eq!(on(None, "pvc-UID"), [].into());
-    assert_eq!(on(Some("another"), "local-7"), [].into());
-    assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into());
+fn guard_repairs_only_newly_provisioned_volumes_if_the_data_has_a_unique_path() {
+    let setting = "[cluster]\ndata_folder = 'ours'";
+    for (lines, folder) in [(setting, "data"), ("", "data.etcd-orders.orders"), ("", "data-7")] {
+        let on = |uid: Option<&str>, volume: &str| {
+            let mut guard = wiped(&format!("{LOST_VOLUME}\n{lines}"));
+            let bootstrap = guard.world.desired.names.bootstrap();
+            guard.world.body(&bootstrap)["data"]["data-folder"] = folder.into();
+            guard.world.journal().folder = Some(folder.into());
+            let claim = &mut guard.world.claims()[1];
+            if let Some(uid) = uid {
+                (claim.uid, claim.cluster_id) = (uid.into(), None);
+            }
+            claim.volume = Some(volume.replace("UID", &claim.uid));
+            guard.decides(0).needed
+        };
+        assert_eq!(on(None, "pvc-UID"), [].into(), "{folder}");
+        assert_eq!(on(Some("another"), "local-7"), [].into(), "{folder}");
+        assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into(), "{folder}");
+    }
 }
 
 #[test]
 fn plan_and_guard_explain_why_an_empty_volume_is_not_repaired_if_data_folder_is_set() {
     let settings = format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'");
-    let rule = "an empty volume looks the same as another member's";
+    let rule = "an empty volume looks the same as someone else's";
     wiped(&settings).is_blocked(rule);
     let warnings = |settings: &str, volumes| {
         let mut world = World::with_namespace();
@@ -209,7 +215,8 @@ fn plan_and_guard_explain_why_an_empty_volume_is_not_repaired_if_data_folder_is_
     let provisioned = warnings(&settings, Lookup::Absent);
     assert!(provisioned.contains(rule) && !provisioned.contains("no provisioner"), "{provisioned}");
     assert!(warnings(&settings, Lookup::Found(Vec::new())).contains("no provisioner"));
-    assert!(!warnings(LOST_VOLUME, Lookup::Absent).contains(rule));
+    assert!(warnings(LOST_VOLUME, Lookup::Absent).contains(rule));
+    assert!(!World::wanting(&file(LOST_VOLUME)).plan().warning_texts().concat().contains(rule));
     assert!(!World::applied(&file(&settings)).plan().warning_texts().concat().contains(rule));
 }
 

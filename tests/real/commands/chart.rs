@@ -255,7 +255,7 @@ fn soak_parent_chart_migrates_from_the_bitnami_subchart_under_load() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_wiped_member_is_replaced_by_the_command_that_a_guard_event_suggests() {
-    let place = place("paged");
+    let place = place("paged").in_shared_directory();
     place
         .helm(&format!("install paged {CHART} --set tool.image={IMAGE},storage.size=1Gi,guard.mode=report"))
         .expect(0);

@@ -20,9 +20,9 @@ pub fn restored(name: &str, count: usize) -> Place {
 }
 
 fn point_at_original_data(place: &Place) {
-    let patch = r#"{"data":{"data-folder":"data"}}"#;
+    let patch = serde_json::json!({ "data": { "data-folder": place.named_directory() } }).to_string();
     place
-        .kubectl(&["patch", "configmap", &format!("{}-bootstrap", place.name), "--type=merge", "-p", patch])
+        .kubectl(&["patch", "configmap", &format!("{}-bootstrap", place.name), "--type=merge", "-p", &patch])
         .expect(0);
 }
 
@@ -49,7 +49,11 @@ fn soak_stale_bootstrap_config_map_cannot_roll_back_data_without_approval() {
     place.write(&members(3));
     says(
         &runs(&place, "apply", &[]).expect(3),
-        &["in the directory `data`, and not", "last served", "--allow-rollback"],
+        &[
+            &format!("in the directory `{}`, and not", place.named_directory()),
+            "last served",
+            "--allow-rollback",
+        ],
     );
     place.types(&advised(&place, " 1. ")).expect(0);
     place.is_settled(3);
@@ -92,7 +96,16 @@ fn soak_status_offers_original_or_restored_data_despite_an_edited_stateful_set()
     place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
     place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.35"]).expect(0);
     let status = runs(&place, "status", &[]);
-    says(&status, &["Next: choose", "It discards any writes that are only in the data directory `data`"]);
+    says(
+        &status,
+        &[
+            "Next: choose",
+            &format!(
+                "It discards any writes that are only in the data directory `{}`",
+                place.named_directory()
+            ),
+        ],
+    );
     assert!(after(&status.stdout, " 2. ")[0].contains("--take"));
     place.types(after(&status.stdout, " 1. ")[0]).expect(0);
     assert_eq!(has(&place, "key"), "new");

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::harness::{
     amid::names_one_of,
-    changing::{founded, members},
+    changing::{founded, founded_in_shared_directory, members},
     killing::{When, apply_killed, killed_after_each_step, killed_in},
     kubernetes::{Ended, Place, run, says, wait_until},
     load::Load,
@@ -242,7 +242,7 @@ fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn recover_rebuilds_the_cluster_after_three_of_five_volumes_are_lost() {
-    let place = founded("survivor", 5);
+    let place = founded_in_shared_directory("survivor", 5);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
     says(&place.tool("plan", &["--recover"]).expect(3), &["the cluster has a quorum"]);
     lose_volumes(&place, &[0, 1, 3]);

@@ -29,8 +29,9 @@ fn chooses(place: &Place, status: &Ended, words: &str) -> Ended {
     ))
 }
 
-fn volume(place: &Place) -> String {
-    try_fault(&["volume", &place.namespace, &place.claim(&place.member(0))]).stdout.trim().to_owned()
+fn data_path(place: &Place) -> String {
+    let volume = try_fault(&["volume", &place.namespace, &place.claim(&place.member(0))]).stdout;
+    format!("{}/{}", volume.trim(), place.data_directory())
 }
 
 /// A stack whose `key` is `new`, a copy of its volume in which it is `old`, and its revision.
@@ -41,7 +42,7 @@ fn copied(name: &str) -> (Streamed, tempfile::TempDir, i64) {
     for _ in 0..2 {
         place.put(&["key", "old"]);
     }
-    run(Command::new("cp").args(["-a", &format!("{}/data", volume(place))]).arg(copy.path())).expect(0);
+    run(Command::new("cp").args(["-a", &data_path(place)]).arg(copy.path().join("data"))).expect(0);
     let [.., last] = [(); 4].map(|()| place.put(&["key", "new"]));
     streamed.is_up_to_date();
     (streamed, copy, last)
@@ -146,7 +147,7 @@ fn soak_status_stops_offering_the_newer_change_log_once_older_volumes_are_adopte
     let (streamed, copy, last) = copied("adopted");
     let place = &streamed.place;
     fault(&["freeze", &place.namespace]);
-    run(Command::new("cp").arg("-a").arg(copy.path().join("data")).arg(volume(place))).expect(0);
+    run(Command::new("cp").arg("-aT").arg(copy.path().join("data")).arg(data_path(place))).expect(0);
     fault(&["restore", &place.namespace, &place.namespace]);
     let status = place.sees(&["adopts the objects"]);
     says(&status, &["Next: choose", "--restore @end", &format!("revision {last}")]);

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, time::Duration};
 
-use super::{MEMORY, guarded};
+use super::{MEMORY, guarded, guarded_in_shared_directory};
 use crate::harness::{
     identities::Identity,
     kubernetes::{Place, fault, skip_unless_may_break, try_fault},
@@ -42,7 +42,8 @@ fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
     skip_unless_may_break!("a volume that is not mounted");
-    let place = guarded("", "repairs = [\"lost-volume\"]\nwait = \"60s\"\nskip_snapshot = true");
+    let place =
+        guarded_in_shared_directory("", "repairs = [\"lost-volume\"]\nwait = \"60s\"\nskip_snapshot = true");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
     let volume = try_fault(&["volume", &place.namespace, "data-orders-1"]).expect(0).stdout;

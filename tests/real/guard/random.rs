@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::{Log, MEMORY, bucket, drains::Drained, guarded};
+use super::{Log, MEMORY, bucket, drains::Drained, guarded, guarded_in_shared_directory};
 use crate::harness::{
     identities::Identity,
     kubernetes::{Place, run, skip_unless_may_break, try_fault},
@@ -136,7 +136,10 @@ fn soak_alone_guarded_stacks_keep_quorum_and_all_writes_under_random_faults() {
     let server = server();
     let pods =
         guarded(&format!("{MEMORY}[pod]\nlabels = {{ soak = \"drained\" }}\n"), "repairs = [\"lost-pod\"]");
-    let volumes = guarded(&bucket(&server), "repairs = [\"lost-volume\", \"replicas\"]\nwait = \"3s\"");
+    let volumes = guarded_in_shared_directory(
+        &bucket(&server),
+        "repairs = [\"lost-volume\", \"replicas\"]\nwait = \"3s\"",
+    );
     let _granted = Identity::beside(&volumes, "deployer", &["apply.yaml", "guard.yaml"]);
     // The other guard is never restarted, so it would show if its memory grew.
     let (loads, _logs) = ([&pods, &volumes].map(Load::start), [&pods, &volumes].map(Log));

@@ -7,7 +7,7 @@ use jiff::SignedDuration;
 use k8s_openapi::ByteString;
 use serde_json::json;
 
-use super::{bucket, guarded};
+use super::{bucket, guarded, guarded_in_shared_directory};
 use crate::{
     harness::{
         identities::Identity,
@@ -27,7 +27,7 @@ fn snapshots(place: &Place) -> usize {
 fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() {
     skip_unless_may_break!("a wiped volume");
     let server = server();
-    let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
+    let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let load = Load::start(&place);
     let claim = || place.uid("pvc", "data-orders-1");
@@ -58,7 +58,7 @@ fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() 
 fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
     skip_unless_may_break!("a wiped volume");
     let server = server();
-    let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
+    let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     store_keys(&place, "another");
     place.restart_guard();
     let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));

@@ -1,9 +1,12 @@
 //! Helpers for tests that change a running stack. They apply a stack file, then check that the cluster
 //! matches it and that only the expected pods changed.
 
+use std::fs;
+
+use etcdctl_stack::{desired::desired, stack::parse_and_check, value::field::OURS};
 use serde_json::{Value, json};
 
-use crate::harness::kubernetes::{Ended, Place, fault, run, says, try_fault, wait_until};
+use crate::harness::kubernetes::{Ended, Place, fault, kubectl, run, says, try_fault, wait_until};
 
 /// Words of a member that lost its volume and stays out.
 pub const STAYS_OUT: &str = "couldn't find local name";
@@ -26,6 +29,13 @@ pub fn founded(name: &str, count: usize) -> Place {
     Place::applied(name, &members(count))
 }
 
+/// The same in the shared directory. See [`Place::in_shared_directory`].
+pub fn founded_in_shared_directory(name: &str, count: usize) -> Place {
+    let place = Place::new(name, &members(count)).in_shared_directory();
+    place.apply(&[]);
+    place
+}
+
 /// A pod: name, uid, restarts.
 type Pod = (String, String, i64);
 
@@ -36,6 +46,30 @@ impl Place {
         let place = Place::new(name, rest);
         place.apply(&[]);
         place
+    }
+
+    /// Makes a new stack use the directory `data`, as if an earlier release had begun its bootstrap. An empty volume
+    /// then counts as lost. In a named directory it could be someone else's, because this cluster's volumes are static.
+    #[track_caller]
+    pub fn in_shared_directory(self) -> Self {
+        if kubectl(&["get", "namespace", &self.namespace]).code != 0 {
+            self.create_namespace();
+        }
+        let text = fs::read_to_string(&self.file).expect("the stack file");
+        let bootstrap = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack).bootstrap;
+        self.kubectl_with(&bootstrap.body, &["apply", "--server-side", "--field-manager", OURS]);
+        self
+    }
+
+    /// The directory that a new cluster of this stack is bootstrapped in.
+    pub fn named_directory(&self) -> String {
+        format!("data.{}.{}", self.namespace, self.name)
+    }
+
+    /// The directory that the members use.
+    pub fn data_directory(&self) -> String {
+        let bootstrap = self.get("configmap", &format!("{}-bootstrap", self.name));
+        bootstrap["data"]["data-folder"].as_str().expect("a directory").to_owned()
     }
 
     /// Applies to the end, with these further flags.

@@ -14,7 +14,7 @@ use crate::{
 /// The folder with a member's log and database.
 pub fn files(place: &Place, member: &str) -> PathBuf {
     let volume = try_fault(&["volume", &place.namespace, &place.claim(member)]).expect(0).stdout;
-    PathBuf::from(volume.trim()).join("data/member")
+    PathBuf::from(volume.trim()).join(place.data_directory()).join("member")
 }
 
 /// Freezes all three members, does something to their files, and ends them. The leader goes last, so its
@@ -55,7 +55,7 @@ fn recovery_loses_no_writes_after_a_power_cut_damages_every_wal() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_recovery_loses_no_writes_with_two_missing_wals_and_one_damaged_database() {
     skip_unless_may_break!("damaged volumes");
-    let place = Place::new("logless", &steady(3));
+    let place = Place::new("logless", &steady(3)).in_shared_directory();
     let mut person = OnCall::of(&place);
     power_cut(&place, |all| {
         damage_database(&place, &all[0]);
@@ -69,7 +69,7 @@ fn soak_recovery_loses_no_writes_with_two_missing_wals_and_one_damaged_database(
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_offers_a_restore_after_recovery_finds_the_only_volume_empty() {
     skip_unless_may_break!("a wiped volume");
-    let place = Place::new("empty", &members(1));
+    let place = Place::new("empty", &members(1)).in_shared_directory();
     let mut person = OnCall::of(&place);
     place.tool("backup", &["--no-drill"]).expect(0);
     place.wipe("empty-0");

@@ -1,6 +1,6 @@
 //! Tests members whose volumes hold the data of another member or another cluster.
 
-use std::{fs, process::Command};
+use std::{fs, path::PathBuf, process::Command};
 
 use super::{damage::files, on_call::OnCall};
 use crate::harness::{
@@ -17,7 +17,13 @@ fn meanwhile(place: &Place, members: &[&str], change: impl FnOnce()) {
     members.iter().for_each(|member| fault(&["kill", &place.namespace, member]));
 }
 
-/// A stack in which these members have the data of another stack, whose revision is higher.
+/// The root of a member's volume.
+fn volume(place: &Place, member: &str) -> PathBuf {
+    files(place, member).ancestors().nth(2).expect("a volume").to_owned()
+}
+
+/// A stack in which these members have the data of another stack, whose revision is higher, in their own directory.
+/// That happens if both stacks use the shared directory, or have the same namespace and name.
 fn with_foreign_data(name: &str, members: &[&str]) -> Place {
     let (place, other) = (founded(name, 3), founded("other", 1));
     place.put(&["key", "ours"]);
@@ -110,8 +116,6 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
     let (place, other) = (Place::new("own", "[cluster]\ndata_folder = 'ours'\n"), founded("other", 1));
     place.apply(&[]);
     place.put(&["key", "ours"]);
-    let volume =
-        |place: &Place, member| files(place, member).ancestors().nth(2).expect("a volume").to_owned();
     let (one, two) = (volume(&place, "own-1"), volume(&place, "own-2"));
     let swap = || {
         fs::rename(one.join("ours"), two.join("aside")).expect("the tests run as root");
@@ -128,7 +132,11 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
     meanwhile(&place, &["own-1", "own-2"], || {
         for own in [&one, &two] {
             fs::rename(own.join("ours"), own.join("gone")).expect("the tests run as root");
-            run(Command::new("cp").arg("-a").arg(volume(&other, "other-0").join("data")).arg(own)).expect(0);
+            run(Command::new("cp")
+                .arg("-a")
+                .arg(volume(&other, "other-0").join(other.data_directory()))
+                .arg(own))
+            .expect(0);
         }
     });
     let status = place.sees(&["own-1 finds none of its own data", "own-2 finds none", "--recover"]);
@@ -136,4 +144,28 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");
     assert!(files(&place, "own-1").join("snap/db").exists());
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack() {
+    skip_unless_may_break!("a foreign volume");
+    let (place, other) = (founded("orders", 3), founded("orders", 1));
+    place.put(&["key", "ours"]);
+    other.put(&["key", "theirs"]);
+    let (own, theirs) = (volume(&place, "orders-1"), volume(&other, "orders-0"));
+    meanwhile(&place, &["orders-1"], || {
+        fault(&["wipe", &place.namespace, "data-orders-1"]);
+        run(Command::new("cp").arg("-aT").arg(&theirs).arg(&own)).expect(0);
+    });
+    let foreign = own.join(other.data_directory()).join("member/snap/db");
+    let before = fs::read(&foreign).expect("their database");
+    place.stays_out("orders-1");
+    let status = place.sees(&["orders-1 finds none of its own data", "its own volume back"]);
+    println!("{}", status.stdout);
+    assert!(!place.is_ready("orders-1"));
+    assert!(fs::read(&foreign).expect("their database") == before, "their data was changed");
+    place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "ours");
 }

@@ -17,7 +17,7 @@ use crate::harness::{
 fn soak_raising_the_quota_and_replacing_a_wiped_member_repairs_a_full_cluster() {
     skip_unless_may_break!("a wiped volume");
     let file = |quota: &str| format!("{}[etcd]\nquota = \"{quota}\"\n", members(3));
-    let place = Place::new("full", &file("32Mi"));
+    let place = Place::new("full", &file("32Mi")).in_shared_directory();
     let mut person = OnCall::of(&place);
     run(&mut place.filler(&["-keys", "400", "-size", "100000"]));
     person.sees(&["NOSPACE"]);
@@ -65,7 +65,7 @@ fn soak_alone_memory_limit_can_be_raised_while_members_are_being_oom_killed() {
 fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
     skip_unless_may_break!("damaged volumes");
     let checks = "extra_args.corrupt-check-time = \"5s\"";
-    let place = Place::new("both", &format!("{}{checks}\n", steady(3)));
+    let place = Place::new("both", &format!("{}{checks}\n", steady(3))).in_shared_directory();
     let mut person = OnCall::of(&place);
     let leader = place.leader();
     let followers: Vec<_> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();

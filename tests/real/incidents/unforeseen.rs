@@ -131,8 +131,8 @@ fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
     }
     for (member, folder) in &folders {
         // With a free inode, etcd would start between its crashes, and briefly restore the quorum.
-        let script = r#"cd "$1"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M,nr_inodes=100 full "$1"
-                        cp -a --sparse=always data "$1"; rm -r data; cd "$1"
+        let script = r#"cd "$1"; rm -f data.*/member/wal/*.tmp; mount -t tmpfs -o size=80M,nr_inodes=100 full "$1"
+                        cp -a --sparse=always data.* "$1"; rm -r data.*; cd "$1"
                         cat /dev/zero > filler || true; seq 100 | xargs touch || true"#;
         shell(script, folder).expect(0);
         place.delete_pods(&[member, "--grace-period=1"]);

@@ -108,7 +108,7 @@ fn soak_data_from_a_restore_that_an_earlier_release_undid_needs_approval_to_be_s
     place.kubectl(&["delete", "configmap", "undone-journal"]).expect(0);
     says(
         &place.tool("apply", &["--auto-approve"]).expect(3),
-        &["in the directory `data`", "--allow-rollback"],
+        &[&format!("in the directory `{}`", place.named_directory()), "--allow-rollback"],
     );
     place.types(&advised(&place, " 1. ")).expect(0);
     assert_eq!(has(&place, "key"), "newest");

@@ -17,7 +17,8 @@ const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
     skip_unless_may_break!("reading volumes");
-    let place = Place::applied("nights", "[cluster]\nversion = \"3.5.35\"\n");
+    let place = Place::new("nights", "[cluster]\nversion = \"3.5.35\"\n").in_shared_directory();
+    place.apply(&[]);
     let mut load = Load::start(&place);
     upgrades(&place, &load);
     load.during("--maintain", || place.apply(&["--maintain"]));

@@ -9,7 +9,7 @@ use std::fs;
 use serde_json::Value;
 
 use crate::harness::{
-    changing::{founded, members, names, only_these_changed, steady},
+    changing::{founded, founded_in_shared_directory, members, names, only_these_changed, steady},
     kubernetes::{Place, says, skip_unless_may_break, wait_until},
     load::Load,
 };
@@ -172,7 +172,7 @@ fn loses_its_volume(place: &Place, member: &str) {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
     skip_unless_may_break!("a wiped volume");
-    let place = founded("replace", 3);
+    let place = founded_in_shared_directory("replace", 3);
     let load = Load::start(&place);
     let follower = place.follower();
     load.during("a follower loses its volume", || loses_its_volume(&place, &follower));

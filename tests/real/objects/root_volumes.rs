@@ -30,7 +30,7 @@ pub fn spare_host_volume(place: &Place) -> ClusterWide {
 }
 
 fn volume(place: &Place, ordinal: usize, claim: &Value) -> ClusterWide {
-    fs::create_dir(folder(place, ordinal)).expect("a writable folder");
+    fs::create_dir_all(folder(place, ordinal)).expect("a writable folder");
     let name = format!("{}-{ordinal}", place.namespace);
     let volume: Value = json!({
         "apiVersion": "v1", "kind": "PersistentVolume",

@@ -12,6 +12,7 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::value::{
+    data_directory::split_checked_path,
     object::items,
     options::{is_under_mount, runs_etcd_directly},
 };
@@ -31,6 +32,10 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
     }
     let name = options.get("name").map_or("default", String::as_str);
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
+    // A member of a released stack may still run with the path that it first started with.
+    if let Some((mount, folder)) = split_checked_path(&path) {
+        return format!("{mount}{folder}");
+    }
     let listed = targets().find(|(link, _)| link.ends_with("/cwd")).map(|(_, target)| target);
     // `workingDir` is only reliable without a start script, which may have changed directory.
     let declared = if runs_etcd_directly(etcd) { etcd["workingDir"].as_str() } else { None };
@@ -95,6 +100,7 @@ mod tests {
             (("name", "kv-0"), "", &direct, "/data/kv-0.etcd"),
             (("data-dir", "./db"), "", &direct, "/data/db"),
             (("data-dir", "../db"), "", &direct, "../db"),
+            (("data-dir", "/db/data/member/snap/db/../../../../data.a.b"), "", &direct, "/db/data.a.b"),
             (("cors", "*"), "", &script, "default.etcd"),
         ] {
             let options = [(option.0.to_owned(), option.1.to_owned())].into();
