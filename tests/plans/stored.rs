@@ -5,4 +5,5 @@ pub mod guarded;
 pub mod journals;
 pub mod recorded;
 pub mod required;
+mod safeguarded;
 pub mod saved;
