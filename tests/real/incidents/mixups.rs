@@ -106,7 +106,7 @@ fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluste
     place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");
-    assert!(files(&place, "two-1").exists());
+    assert!(volume(&place, "two-1").join(place.named_directory()).join("member").exists());
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
     place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");
-    assert!(files(&place, "own-1").join("snap/db").exists());
+    assert!(one.join(other.data_directory()).join("member/snap/db").exists());
 }
 
 #[test]
