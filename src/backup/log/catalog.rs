@@ -10,7 +10,7 @@ use jiff::Timestamp;
 
 use super::{Error, notes::Note, timeline::Timeline};
 use crate::{
-    backup::snapshot::{Kept, listing::Listing},
+    backup::snapshot::{Kept, destroyed::Backup, listing::Listing},
     value::{
         member::Id,
         point::{Point, format_utc_seconds, split_url_and_revision},
@@ -99,19 +99,30 @@ impl Catalog {
     pub fn from_listing(listing: Listing<Kept>, timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
         let Listing { snapshots, skipped, destroy_marks } = listing;
         let mut catalog = Catalog { skipped, ..Catalog::new(snapshots, timelines, choice) };
-        let is_destroyed = |time, uid: Option<&str>| destroy_marks.iter().any(|mark| mark.covers(time, uid));
+        let is_destroyed = |backup: Backup<'_>| destroy_marks.iter().any(|mark| mark.covers(&backup));
         let ancestry = &mut catalog.known.ancestry;
         for snapshot in &catalog.snapshots {
-            if is_destroyed(snapshot.saved_at, snapshot.kubernetes_cluster.as_deref()) {
+            let Kept { saved_at, marks, kubernetes_cluster, .. } = snapshot;
+            let kubernetes_cluster = kubernetes_cluster.as_deref();
+            if is_destroyed(Backup { began: *saved_at, ended: *saved_at, marks, kubernetes_cluster }) {
                 ancestry.destroyed.insert(name(snapshot).to_owned());
             }
-            if let Some(uid) = &snapshot.kubernetes_cluster {
-                ancestry.kubernetes_clusters.insert(snapshot.path.display().to_string(), uid.clone());
+            if let Some(uid) = kubernetes_cluster {
+                ancestry.kubernetes_clusters.insert(snapshot.path.display().to_string(), uid.to_owned());
             }
         }
-        // A streamer can store its last segment after the `destroy`, so a timeline is judged by its start.
-        let timelines = catalog.timelines.iter().filter(|timeline| is_destroyed(timeline.name.began, None));
-        ancestry.destroyed.extend(timelines.map(|timeline| timeline.name.to_string()));
+        for timeline in &catalog.timelines {
+            let marks = timeline.marks();
+            let backup = Backup {
+                began: timeline.name.began,
+                ended: timeline.end().1,
+                marks: &marks,
+                kubernetes_cluster: None,
+            };
+            if is_destroyed(backup) {
+                ancestry.destroyed.insert(timeline.name.to_string());
+            }
+        }
         catalog
     }
 

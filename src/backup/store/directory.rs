@@ -48,10 +48,9 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use crate::backup::snapshot::destroyed::DestroyMark;
 
     #[test]
-    fn destroy_mark_in_format_1_covers_earlier_snapshots_except_those_of_another_kubernetes_cluster() {
+    fn destroy_mark_in_format_1_spares_later_snapshots_and_those_of_another_running_stack() {
         let folder = Path::new("tests/fixtures/marks/destroyed-1");
         let catalog = catalog(Place { folder, namespace: "shop", stack: "orders" }).unwrap();
         assert_eq!(
@@ -60,8 +59,8 @@ mod tests {
         );
         assert_eq!((catalog.known.ancestry.kubernetes_clusters.len(), catalog.skipped.len()), (3, 0));
 
-        let kubernetes_cluster = catalog.snapshots[0].kubernetes_cluster.clone();
-        let mark = DestroyMark { at: "2027-01-03T03:00:00Z".parse().unwrap(), kubernetes_cluster };
+        let listing = directory::list(Place { folder, namespace: "shop", stack: "orders" }).unwrap();
+        let mark = &listing.destroy_marks[0];
         assert!(folder.join(mark.file_name("shop", "orders")).exists());
     }
 }

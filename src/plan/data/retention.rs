@@ -36,7 +36,7 @@ use crate::{
 /// that is affected.
 pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, now: Timestamp) {
     let Some(shortening) = Shortening::find(plan, desired, live) else { return };
-    let is_affected = shortening.affects_any(&own_backups(plan, &live.snapshots), now);
+    let is_affected = shortening.affects_any(&OwnBackups::find(plan, live), now);
     let is_listed = live.snapshots != Snapshots::default() && live.snapshots.unread.is_none();
     if is_listed && !is_affected {
         return;
@@ -96,9 +96,10 @@ impl Shortening {
 
     /// Returns true if one of these backups may be deleted because of the change. The listing does not say which
     /// snapshots are proven, so this errs on the side of true.
-    fn affects_any(&self, backups: &[&KnownSnapshot], now: Timestamp) -> bool {
-        let snapshots = Vec::from_iter(backups.iter().filter(|backup| !backup.is_change_log_end()));
-        let has_log = snapshots.len() < backups.len();
+    fn affects_any(&self, backups: &OwnBackups<'_>, now: Timestamp) -> bool {
+        let snapshots = Vec::from_iter(backups.current.iter().filter(|backup| !backup.is_change_log_end()));
+        let all = || backups.current.iter().chain(&backups.replaced);
+        let has_log = all().any(|backup| backup.is_change_log_end());
         let days: BTreeSet<_> =
             snapshots.iter().map(|snapshot| TimeZone::UTC.to_datetime(snapshot.saved_at).date()).collect();
         // The next backup adds a snapshot before it deletes any, and may be the first of a new day.
@@ -110,7 +111,7 @@ impl Shortening {
                 let is_expired = |backup: &&KnownSnapshot| {
                     now.duration_since(backup.saved_at).as_secs() > seconds.cast_signed()
                 };
-                (has_log || from.is_some()) && backups.iter().any(is_expired)
+                (has_log || from.is_some()) && all().any(is_expired)
             }
             Reduction::Schedule { .. } => !snapshots.is_empty(),
         })
@@ -161,13 +162,27 @@ fn starts_log(reduction: &Reduction) -> bool {
     matches!(reduction, Reduction::Continuous { from: None, .. })
 }
 
-/// Returns this cluster's backups in the bucket or on the PVC. Retention deletes no local files, and no backups of other
-/// clusters.
-fn own_backups<'a>(plan: &Draft, listing: &'a Snapshots) -> Vec<&'a KnownSnapshot> {
-    let cluster = plan.recorded.or(plan.etcd.as_ref().map(|etcd| etcd.cluster_id));
-    let is_in_store =
-        |backup: &KnownSnapshot| backup.is_change_log_end() || Cloud::of(&backup.path).is_some();
-    listing.found.iter().filter(|backup| Some(backup.cluster_id) == cluster && is_in_store(backup)).collect()
+/// The stack's backups in the bucket or on the PVC. Retention deletes no local files, and no backups of other stacks.
+struct OwnBackups<'a> {
+    current: Vec<&'a KnownSnapshot>,
+    /// The backups of the clusters that restores have replaced. Their snapshots are kept, but their change log expires.
+    replaced: Vec<&'a KnownSnapshot>,
+}
+
+impl<'a> OwnBackups<'a> {
+    fn find(plan: &Draft, live: &'a Live) -> Self {
+        let cluster = plan.recorded.or(plan.etcd.as_ref().map(|etcd| etcd.cluster_id));
+        let is_in_store =
+            |backup: &&KnownSnapshot| backup.is_change_log_end() || Cloud::of(&backup.path).is_some();
+        let in_store = live.snapshots.found.iter().filter(is_in_store);
+        let is_replaced = |backup: &&KnownSnapshot| {
+            live.journal.found().is_some_and(|journal| journal.is_dormant(backup.cluster_id))
+        };
+        OwnBackups {
+            current: in_store.clone().filter(|backup| Some(backup.cluster_id) == cluster).collect(),
+            replaced: in_store.filter(is_replaced).collect(),
+        }
+    }
 }
 
 /// Reads the settings from a CronJob. Returns `None` if the CronJob does not store backups.

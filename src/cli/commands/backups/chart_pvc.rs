@@ -62,7 +62,7 @@ impl ChartPvc {
     /// Records on the PVC that the stack's data was deleted on purpose, so that a new release needs no token.
     pub async fn mark_destroyed(&self, at: Timestamp, global: &Global, output: &Output) {
         let Some(store) = Store::in_bucket(&self.as_backup_claim.checked.stack) else { return };
-        let mark = DestroyMark { at, kubernetes_cluster: None };
+        let mark = DestroyMark::for_all_installs(at);
         let marked = with_progress(store.mark_destroyed(&mark), output);
         if let Err(error) = with_reader_pod(&self.as_backup_claim, global, Reads::Names, marked).await {
             let what = format!("could not record in `{}` that you deleted the data: {error}", self.address);

@@ -109,7 +109,11 @@ impl LiveWorld {
         let stores: Vec<Store<'_>> =
             folders.map(|folder| Store::in_folder(stack, folder)).chain(Store::in_bucket(stack)).collect();
         let marked = self.while_renewing_lock(async {
-            let mark = DestroyMark { at: self.now(), kubernetes_cluster: self.reader.cluster_uid().await };
+            let journal = self.reader.object(&self.names.journal()).await;
+            let install = journal.found().and_then(|journal| journal.uid().zip(journal.created()));
+            let (install, since) = install.ok_or_else(|| refused("the journal cannot be read"))?;
+            let kubernetes_cluster = self.reader.cluster_uid().await;
+            let mark = DestroyMark { at: self.now(), since, install: install.to_owned(), kubernetes_cluster };
             for store in stores {
                 match store.mark_destroyed(&mark).await {
                     Err(error) if !error.is_missing_bucket() => return Err(refused(error)),
