@@ -67,4 +67,6 @@ pub struct SafeguardSettings {
     pub retention: Option<StoreRetention>,
     /// `backup.encrypt_to`.
     pub encrypt_to: Vec<String>,
+    /// The names of the ports that the NetworkPolicy does not open to everyone.
+    pub restricted_ports: Vec<String>,
 }

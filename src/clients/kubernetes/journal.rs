@@ -38,6 +38,9 @@ const KNOWN_FORMATS: [&str; 9] = [
     FORMAT_VERSION,
 ];
 
+/// The ConfigMap's key for the last run's `settings_before`. Earlier releases ignore it, and drop it when they write.
+const SETTINGS_BEFORE: &str = "settings_before.v1";
+
 /// The version of the journal's ConfigMap that was read or written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version {
@@ -191,6 +194,9 @@ impl Writer {
             }, "annotations": protected(BTreeMap::new()) },
             "data": { "format_version": journal.format(), "journal": text },
         });
+        if let Some(settings) = journal.run.as_ref().and_then(|run| run.settings_before.as_ref()) {
+            body["data"][SETTINGS_BEFORE] = json!(json!(settings).to_string());
+        }
         let response = match read {
             None => {
                 let path = path::collection(Kind::ConfigMap, key.namespace.as_deref());
@@ -236,6 +242,23 @@ fn parse_version(body: &Value) -> Version {
 
 fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
     let text = body.pointer("/data/journal").and_then(Value::as_str).ok_or("it has no key `journal`")?;
-    let journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    let mut journal: Journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    if let Some((run, settings)) = journal.run.as_mut().zip(body["data"][SETTINGS_BEFORE].as_str()) {
+        run.settings_before = Some(serde_json::from_str(settings).map_err(|error| error.to_string())?);
+    }
     Ok((journal, parse_version(body)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn earlier_settings_in_format_1_are_read_from_beside_the_journal() {
+        let settings = include_str!("../../../tests/fixtures/journals/settings_before.v1.json");
+        let journal = include_str!("../../../tests/fixtures/journals/1.8.json");
+        let body = json!({ "data": { "journal": journal, "settings_before.v1": settings } });
+        let read = parse_journal(&body).unwrap().0.run.unwrap().settings_before;
+        assert_eq!(json!(read), serde_json::from_str::<Value>(settings).unwrap());
+    }
 }

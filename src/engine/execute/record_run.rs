@@ -118,7 +118,7 @@ impl<W: World> Run<'_, W> {
         self.clear_missing_keys_annotation().await?;
         let now = self.world.now();
         if let Some(run) = &mut self.journal.run {
-            run.finished_at = Some(now);
+            run.finish(now);
         }
         self.write_journal().await
     }
@@ -225,7 +225,7 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     world.hold_lock().await?;
     let mut journal = world.journal().await?;
     if let Some(run) = &mut journal.run {
-        run.finished_at.get_or_insert(world.now());
+        run.finish(run.finished_at.unwrap_or(world.now()));
     }
     world.write_journal(&journal).await
 }

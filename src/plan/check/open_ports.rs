@@ -6,26 +6,24 @@
 
 use std::collections::BTreeSet;
 
-use jiff::Timestamp;
-
 use crate::{
     desired::{Desired, accepted_clients},
     plan::{
         Action, Draft,
-        model::{facts::live_port, safeguards::GivenUp},
+        model::{
+            facts::live_port,
+            safeguards::{GivenUp, last_applied_settings},
+        },
     },
-    value::{certificate::Shows, field, object::Object, safeguard::Safeguard},
-    world::{
-        observed::{Journal, Live},
-        rules::policies::admits_everyone,
-    },
+    value::{certificate::Shows, safeguard::Safeguard},
+    world::{observed::Live, rules::policies::admits_everyone},
 };
 
 /// Adds a cost and a warning if the plan deletes or changes the NetworkPolicy, and that opens an unprotected port.
 pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let key = desired.names.network_policy();
     let Some(policy) = live.object(&key) else { return };
-    if plan.intended.end.is_some() || is_from_unfinished_run(policy, live) {
+    if plan.intended.end.is_some() {
         return;
     }
     let changes_policy = |action: &Action| match action {
@@ -36,12 +34,16 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let Some(step) = plan.steps.iter().position(|step| step.actions.iter().any(changes_policy)) else {
         return;
     };
+    let applied = last_applied_settings(live);
     let mut opened = Vec::new();
     for (name, port) in unprotected_ports(desired) {
         let old_port = live_port(desired, live, name).and_then(|old| old.try_into().ok()).unwrap_or(port);
         let will_be_open =
             desired.network_policy.as_ref().is_none_or(|wanted| admits_everyone(&wanted.body, port, name));
-        if will_be_open && !admits_everyone(&policy.body, old_port, name) {
+        // If only a failed run has restricted the port, reverting that run needs no consent.
+        let was_restricted =
+            applied.as_ref().is_none_or(|applied| applied.restricted_ports.iter().any(|port| port == name));
+        if will_be_open && was_restricted && !admits_everyone(&policy.body, old_port, name) {
             opened.push(format!("the {name} port"));
         }
     }
@@ -72,15 +74,4 @@ fn unprotected_ports(desired: &Desired) -> Vec<(&'static str, u16)> {
         ports.push(("peer", names.ports.peer));
     }
     ports
-}
-
-/// Returns true if a run wrote the policy and then failed. That run must be revertible without consent, because
-/// `helm rollback` cannot pass a token.
-fn is_from_unfinished_run(policy: &Object, live: &Live) -> bool {
-    let Some(run) = live.journal.found().and_then(Journal::unfinished) else { return false };
-    // The API server records whole seconds.
-    let started_at = run.earliest_start.unwrap_or(run.started_at).as_second();
-    let ours = field::owners(&policy.body).into_iter().filter(|owner| owner.is_us());
-    let mut writes = ours.filter_map(|owner| owner.time?.parse::<Timestamp>().ok());
-    writes.any(|time| time.as_second() >= started_at)
 }

@@ -9,14 +9,17 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    desired::parse_applied_stack,
+    desired::{Desired, desired, parse_applied_stack},
     plan::{Action, Cost, Draft, Step, WarningCode},
-    stack::Stack,
+    stack::{Backup, Stack},
     value::{
         object::ObjectKey,
         safeguard::{Safeguard, SafeguardSettings},
     },
-    world::observed::{Live, journal::Run},
+    world::{
+        observed::{Live, journal::Run},
+        rules::policies::admits_everyone,
+    },
 };
 
 /// A safeguard that a plan gives up.
@@ -76,8 +79,16 @@ fn warning_code(safeguard: Safeguard) -> WarningCode {
 
 /// Returns the settings of a stack that the safeguards compare.
 pub(crate) fn settings_of(stack: &Stack) -> SafeguardSettings {
-    let Some(backup) = &stack.backup else { return SafeguardSettings::default() };
-    SafeguardSettings { retention: Some(backup.store_retention()), encrypt_to: backup.encrypt_to.clone() }
+    let Desired { network_policy, names, .. } = desired(stack);
+    let is_restricted = |(name, port): &(&str, u16)| {
+        network_policy.as_ref().is_some_and(|policy| !admits_everyone(&policy.body, *port, name))
+    };
+    let ports = [("client", names.ports.client), ("peer", names.ports.peer)].into_iter();
+    SafeguardSettings {
+        retention: stack.backup.as_ref().map(Backup::store_retention),
+        encrypt_to: stack.backup.as_ref().map(|backup| backup.encrypt_to.clone()).unwrap_or_default(),
+        restricted_ports: ports.filter(is_restricted).map(|(name, _)| name.to_owned()).collect(),
+    }
 }
 
 /// Returns the settings of the last `apply` that succeeded, or of the stack's first run until one has. Returns

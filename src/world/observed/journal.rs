@@ -39,7 +39,7 @@ use crate::value::{
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
 pub const FORMAT_VERSION: &str = "1.8";
 
-/// The last format without [`Intended::undone`] and [`Run::settings_before`].
+/// The last format without [`Intended::undone`].
 pub(crate) const EIGHTH_FORMAT: &str = "1.7";
 
 /// The last format without [`Journal::expect_required_since`].
@@ -166,8 +166,7 @@ impl Journal {
                 Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
             };
-        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some() || run.settings_before.is_some())
-        {
+        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some()) {
             FORMAT_VERSION
         } else if self.expect_required_since.is_some() {
             EIGHTH_FORMAT
@@ -308,11 +307,20 @@ pub struct Run {
     pub stack: String,
     /// The settings of the last `apply` that succeeded, while they differ from those in `stack`. `None` if they are the
     /// same or unknown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    ///
+    /// They are stored beside the journal, so that an older image can still roll back a failed Helm upgrade.
+    #[serde(skip)]
     pub settings_before: Option<SafeguardSettings>,
 }
 
 impl Run {
+    /// Marks the run as finished. A finished rebuild is forgotten, so that an older guard can read the journal again.
+    pub fn finish(&mut self, now: Timestamp) {
+        self.finished_at = Some(now);
+        self.intended.undone = None;
+        self.intended.restore.take_if(|restore| restore.is_rebuild());
+    }
+
     /// Returns an empty run with this start time.
     pub fn started(started_at: Timestamp) -> Self {
         Run {

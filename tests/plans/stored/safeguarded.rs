@@ -1,5 +1,4 @@
-//! The stored files of an undo that was killed in its second phase, after an edit to `[backup]`, and a saved plan that
-//! gives up a safeguard.
+//! The stored files of an undo that was killed in its second phase, and a saved plan that gives up a safeguard.
 
 use etcdctl_stack::{
     output::plan_file::Saved,
@@ -7,6 +6,8 @@ use etcdctl_stack::{
     world::{observed::Journal, recording::Recording},
 };
 use serde_json::{Value, json};
+
+use crate::harness::worlds::NOW;
 
 const JOURNAL: &str = include_str!("../../fixtures/journals/1.8.json");
 const RECORDING: &str = include_str!("../../fixtures/recordings/1.10.json");
@@ -17,22 +18,12 @@ fn parse(text: &str) -> Value {
 }
 
 #[test]
-fn journal_needs_format_1_8_only_for_a_rebuild_or_for_earlier_backup_settings() {
-    let journal: Journal = serde_json::from_str(JOURNAL).unwrap();
-    assert_eq!(json!(journal), parse(JOURNAL));
-    for (keeps_rebuild, keeps_settings, format) in
-        [(true, false, "1.8"), (false, true, "1.8"), (false, false, "1.0")]
-    {
-        let mut journal = journal.clone();
-        let run = journal.run.as_mut().unwrap();
-        if !keeps_rebuild {
-            run.intended = Default::default();
-        }
-        if !keeps_settings {
-            run.settings_before = None;
-        }
-        assert_eq!(journal.format(), format);
-    }
+fn journal_needs_format_1_8_only_until_the_rebuild_has_finished() {
+    let mut journal: Journal = serde_json::from_str(JOURNAL).unwrap();
+    assert_eq!((json!(journal), journal.format()), (parse(JOURNAL), "1.8"));
+    journal.run.as_mut().unwrap().finish(NOW);
+    assert_eq!(journal.format(), "1.0");
+    assert!(!json!(journal).to_string().contains("\"rebuild\""));
 }
 
 #[test]

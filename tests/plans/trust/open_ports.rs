@@ -1,16 +1,13 @@
 //! Plans that remove a NetworkPolicy's restrictions, on ports where the members do or do not authenticate.
 
 use etcdctl_stack::{
-    plan::{Ending, needed, settle},
-    value::field::OURS,
-    world::observed::journal::Intended,
+    plan::{Ending, needed, settings_before, settle},
+    world::observed::journal::Run,
 };
-use serde_json::json;
 
 use crate::harness::{
-    records::run,
     warnings::warns_of,
-    worlds::{World, days, stack},
+    worlds::{NOW, World, stack, stack_file},
 };
 
 const POLICY: &str = "[network]\npolicy = true\n";
@@ -59,12 +56,14 @@ fn destroy_needs_no_allowance_for_the_network_policy() {
 
 #[test]
 fn reverting_the_policy_of_a_failed_run_needs_no_allowance() {
-    for (written_at, is_needed) in [(days(0), false), (days(-1), true)] {
+    for (before_the_run, is_needed) in [("", false), (LIMITED, true)] {
+        let file = |network: &str| stack_file(&format!("{NO_CLIENT_CERTIFICATES}{network}"));
+        let succeeded = Run { stack: file(before_the_run), ..Run::started(NOW) };
+        let settings_before = settings_before(&succeeded, &file(LIMITED));
         let mut world = changed(NO_CLIENT_CERTIFICATES, LIMITED, "");
-        world.journal().run = Some(run(Intended::default(), None));
-        let key = world.desired.names.network_policy();
-        world.body(&key)["metadata"]["managedFields"] =
-            json!([{ "manager": OURS, "operation": "Apply", "time": written_at, "fieldsV1": {} }]);
-        assert_eq!(needs_flag(&world), is_needed, "{written_at}");
+        world.journal().run =
+            Some(Run { stack: file(LIMITED), settings_before, finished_at: Some(NOW), ..succeeded });
+        let flags = needed(&world.unchecked_plan()).flags();
+        assert_eq!(flags.iter().any(|flag| flag == FLAG), is_needed, "{before_the_run}");
     }
 }
