@@ -281,9 +281,11 @@ impl<'a> Locked<'a> {
             events(note("testing the backup, for up to 6 minutes"));
         }
         let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
+        let must_pass =
+            backup_test::must_pass(&planned.desired, &planned.observed.live, &planned.plan.intended);
         let warning = |text| Event::Warning { code: "apply::backup_test".to_owned(), text };
         match Box::pin(self.world.test_backup(stop, say_waiting)).await {
-            Verdict::Failed(text) if backup_test::must_pass(&planned.desired, &planned.plan.intended) => {
+            Verdict::Failed(text) if must_pass => {
                 events(warning(text));
                 report.outcome = Outcome::Stopped {
                     number: report.done + 1,

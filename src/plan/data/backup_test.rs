@@ -17,7 +17,7 @@ use crate::{
         streamer::is_rolled_out,
     },
     world::{
-        observed::{FailedTest, Intended, Live},
+        observed::{FailedTest, Intended, Live, Lookup},
         rules::{policies::isolates, restorer::OLDER_IMAGE},
     },
 };
@@ -47,9 +47,14 @@ pub enum Verdict {
 
 /// Returns true if a failed test also fails the run, because nobody would see the scheduled backups fail. A restore
 /// succeeds regardless, since a recovery may only have permission to read the bucket.
-pub fn must_pass(desired: &Desired, intended: &Intended) -> bool {
-    let is_scheduled = desired.stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some());
-    is_scheduled && intended.restore.is_none() && intended.put_back.is_none()
+///
+/// A key that is known to be wrong always fails the test. It does not fail the run, because the plans that rely on the
+/// key need consent, and all others must go ahead.
+pub fn must_pass(desired: &Desired, live: &Live, intended: &Intended) -> bool {
+    let Some(backup) = &desired.stack.backup else { return false };
+    let keys = live.backup_keys.as_ref().and_then(Lookup::found);
+    let has_wrong_key = keys.is_some_and(|keys| keys.contradicts(&backup.encrypt_to));
+    backup.schedule.is_some() && !has_wrong_key && intended.restore.is_none() && intended.put_back.is_none()
 }
 
 /// Returns the last backup test's failure, unless the CronJob has since saved a backup or the streamer has since
@@ -169,10 +174,7 @@ mod tests {
     use super::*;
     use crate::{
         desired::{backup_test_pod, desired},
-        world::observed::{
-            Lookup,
-            journal::{Restored, Source},
-        },
+        world::observed::journal::{Restored, Source},
     };
 
     fn with_backup(keys: &str) -> Desired {
@@ -202,11 +204,11 @@ mod tests {
     #[test]
     fn failed_test_fails_the_run_only_with_a_schedule_and_without_a_restore() {
         let mut desired = with_backup("");
-        assert!(must_pass(&desired, &Intended::default()));
+        assert!(must_pass(&desired, &Live::unread(), &Intended::default()));
         let restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
-        assert!(!must_pass(&desired, &Intended { restore, ..Intended::default() }));
+        assert!(!must_pass(&desired, &Live::unread(), &Intended { restore, ..Intended::default() }));
         desired.stack.backup.as_mut().unwrap().schedule = None;
-        assert!(!must_pass(&desired, &Intended::default()));
+        assert!(!must_pass(&desired, &Live::unread(), &Intended::default()));
     }
 
     #[test]

@@ -5,6 +5,7 @@ use crate::{
     desired::{Desired, parse_applied_stack},
     plan::{
         Cost, Draft, Intent, Step, Warning, WarningCode,
+        data::backup_test,
         model::{
             given::Given,
             safeguards::{GivenUp, last_applied_settings},
@@ -48,10 +49,12 @@ pub fn check_private_keys(plan: &mut Draft, desired: &Desired, live: &Live, inte
 }
 
 /// Returns true if the private keys decide whether the plan needs consent. For a blocked plan, they decide the flags of
-/// the suggested command, which may replace a member.
+/// the suggested command, which may replace a member. They also decide whether a failed backup test fails the run.
 pub fn depends_on_private_keys(plan: &Draft, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     desired.stack.private_key_secret().is_some()
-        && (!plan.blocked.is_empty() || step_that_relies_on_keys(plan, desired, live, intent).is_some())
+        && (!plan.blocked.is_empty()
+            || backup_test::is_due(desired, live, plan)
+            || step_that_relies_on_keys(plan, desired, live, intent).is_some())
 }
 
 /// Returns the index of the step that applies a new `backup.encrypt_to`, or else of the first step that deletes data.

@@ -111,12 +111,12 @@ fn edited(before: &str, after: &str) -> Scene {
 }
 
 #[test]
-fn snapshots_and_private_keys_are_only_read_if_consent_depends_on_them() {
+fn snapshots_and_private_keys_are_only_read_if_consent_or_the_backup_test_depends_on_them() {
     let reads =
         |scene: &Scene| [reads::Read::Snapshots, reads::Read::BackupKeys].map(|read| scene.needs(read));
     assert_eq!(reads(&edited(&keeping(28), &keeping(28))), [false, false]);
-    assert_eq!(reads(&edited(&keeping(28), &keeping(29))), [false, false]);
-    assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [true, false]);
+    assert_eq!(reads(&edited(&keeping(28), &keeping(29))), [false, true]);
+    assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [true, true]);
     let unencrypted = keeping(28).replace("encrypt_to", "#");
     assert_eq!(reads(&edited(&unencrypted, &keeping(28))), [false, true]);
 }
