@@ -14,8 +14,8 @@ use crate::{
         model::facts::recorded_cluster,
     },
     world::{
-        observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup, Snapshots},
-        rules::way_back::{Judge, Lineage},
+        observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
+        rules::way_back::Judge,
     },
 };
 
@@ -48,24 +48,12 @@ pub fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
     plan.steps.iter().any(Step::begins_bootstrap) && !restores && !has_bootstrap_begun(live)
 }
 
-/// Returns the backups that have data which this stack may have lost.
-fn backups_of_lost_data(live: &Live) -> Snapshots {
-    let Snapshots { ancestry, .. } = &live.snapshots;
-    let is_from_elsewhere = |backup: &KnownSnapshot| {
-        let both = ancestry.kubernetes_clusters.get(&backup.path).zip(live.target.cluster_uid.found());
-        both.is_some_and(|(saved_in, planned_in)| saved_in != planned_in)
-    };
-    let copies = Lineage::of(&live.snapshots, None).copies;
-    let not_destroyed = copies.iter().filter(|copy| !ancestry.destroyed.contains(copy.name));
-    let lost = not_destroyed
-        .filter_map(|copy| copy.known)
-        .filter(|backup| backup.revision > EMPTY_REVISION && !is_from_elsewhere(backup));
-    Snapshots { found: lost.cloned().collect(), ..live.snapshots.clone() }
-}
-
 /// Returns the newest backup that has data which this stack may have lost.
 pub fn newest_backup_of_lost_data(live: &Live) -> Option<KnownSnapshot> {
-    backups_of_lost_data(live).found.into_iter().max_by_key(|backup| (backup.saved_at, backup.revision))
+    way_back::backups_of_lost_data(live)
+        .found
+        .into_iter()
+        .max_by_key(|backup| (backup.saved_at, backup.revision))
 }
 
 /// Requires `--allow-rollback` if the plan creates an empty cluster in place of one that may have been lost. Clients
@@ -98,7 +86,7 @@ impl Draft {
 }
 
 fn lost_data_warning(live: &Live) -> Option<Warning> {
-    let lost = backups_of_lost_data(live);
+    let lost = way_back::backups_of_lost_data(live);
     let message = match way_back::help_for_choices(&Judge::of(&lost)) {
         Some(help) => format!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \

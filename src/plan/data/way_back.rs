@@ -15,9 +15,9 @@ use crate::{
     },
     value::{member::Id, object::Object},
     world::{
-        observed::{Journal, KnownSnapshot, Live},
+        observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
         roster::Known,
-        rules::way_back::{Judge, describe_writes_in},
+        rules::way_back::{Judge, Lineage, describe_writes_in},
     },
 };
 
@@ -91,6 +91,22 @@ pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'
     judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()
 }
 
+/// Returns the backups that have data which this stack may have lost. Leaves out those whose data a `destroy` has
+/// deleted, and local snapshots from another Kubernetes cluster.
+pub fn backups_of_lost_data(live: &Live) -> Snapshots {
+    let Snapshots { ancestry, .. } = &live.snapshots;
+    let is_from_elsewhere = |backup: &KnownSnapshot| {
+        let both = ancestry.kubernetes_clusters.get(&backup.path).zip(live.target.cluster_uid.found());
+        both.is_some_and(|(saved_in, planned_in)| saved_in != planned_in)
+    };
+    let copies = Lineage::of(&live.snapshots, None).copies;
+    let not_destroyed = copies.iter().filter(|copy| !ancestry.destroyed.contains(copy.name));
+    let lost = not_destroyed
+        .filter_map(|copy| copy.known)
+        .filter(|backup| backup.revision > EMPTY_REVISION && !is_from_elsewhere(backup));
+    Snapshots { found: lost.cloned().collect(), ..live.snapshots.clone() }
+}
+
 /// Returns true if the backup being restored is known to lack later writes that another backup has. Such a restore is a
 /// rollback even if the stack has no data left.
 ///
@@ -99,8 +115,10 @@ pub fn leaves_out_later_writes(Given { desired, observed, intended, .. }: Given<
     let Some(path) = intended.restored_backup() else { return false };
     let judge = judge(desired, &observed.live);
     let Some((_, restored)) = judge.locate(path) else { return false };
+    let lost = backups_of_lost_data(&observed.live).found;
     let is_later = |backup: &KnownSnapshot| {
-        backup.cluster_id == restored.cluster_id || backup.saved_at > restored.saved_at
+        backup.cluster_id == restored.cluster_id
+            || backup.saved_at > restored.saved_at && lost.contains(backup)
     };
     judge.candidates_not_contained_in(path).into_iter().any(is_later)
 }

@@ -81,6 +81,24 @@ fn local_snapshot_needs_consent_unless_it_is_known_to_be_from_another_kubernetes
 }
 
 #[test]
+fn restore_needs_no_consent_for_a_later_snapshot_from_another_kubernetes_cluster() {
+    let mut world = lost(40);
+    world.intent.restore = snapshot();
+    let monday = world.live.snapshots.found[0].clone();
+    let path = "/backups/staging.db".to_owned();
+    let saved_at = NOW + SignedDuration::from_hours(24);
+    world.live.snapshots.found.push(KnownSnapshot {
+        path: path.clone(),
+        cluster_id: Id(8),
+        saved_at,
+        ..monday
+    });
+    assert!(needs_consent(&world));
+    world.live.snapshots.ancestry.kubernetes_clusters.insert(path, "staging".to_owned());
+    assert!(!needs_consent(&world));
+}
+
+#[test]
 fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
     let mut world = World::with_namespace();
     world.live.snapshots.unread = Some("the bucket refuses the key".to_owned());
