@@ -37,12 +37,13 @@ pub fn data_folder(desired: &Desired, live: &Live) -> String {
     new.unwrap_or_else(|| desired.names.data_folder().to_owned())
 }
 
-/// Returns true if the stack is known to have no StatefulSet, bootstrap ConfigMap, PVC or recorded cluster.
+/// Returns true if the stack is known to have no StatefulSet, bootstrap ConfigMap or recorded cluster. A PVC without
+/// a recorded cluster may have been created for a static volume, and the checked path finds any old data on it.
 fn has_no_trace_of_a_cluster(desired: &Desired, live: &Live) -> bool {
     let is_absent = |key| live.objects.get(&key).is_none_or(Lookup::is_absent);
     is_absent(desired.names.stateful_set())
         && is_absent(desired.names.bootstrap())
-        && live.claims.found().is_some_and(Vec::is_empty)
+        && live.claims.found().is_some()
         && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
