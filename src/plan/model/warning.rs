@@ -220,7 +220,8 @@ warning_codes! {
         /// With auth, etcd's HTTP API refuses certificates that have a common name.
         HttpClientsLockedOut: FailsVisibly,
         NewClientCa: FailsVisibly,
-        OldPasswordKept: NotYetPrevented,
+        // The plan is blocked if the stack file names another Secret than before.
+        OldPasswordKept: ExistingFault,
         OpenWatchesKeepAccess: NotYetPrevented,
         /// A user of the move's source gets the password in the stack's Secret.
         PasswordReplaced: Requested,
