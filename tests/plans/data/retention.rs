@@ -10,7 +10,7 @@ use etcdctl_stack::{
         settings_before, settle, unknown,
     },
     value::{member::Id, object::Object},
-    world::observed::{Intended, KnownSnapshot, Lookup, Snapshots, journal::Run},
+    world::observed::{DormantCluster, Intended, KnownSnapshot, Lookup, Snapshots, journal::Run},
 };
 use serde_json::{Value, json};
 
@@ -115,6 +115,16 @@ fn more_frequent_schedule_needs_consent_once_there_is_a_snapshot() {
     let hourly = nightly.replace("0 3 * * *", "@hourly");
     let with = |ages: &[i64]| needs_consent(&plan_with(after_applying(&nightly), listing(ages), &hourly));
     assert_eq!([with(&[]), with(&[3])], [false, true]);
+}
+
+#[test]
+fn shorter_change_log_needs_consent_for_the_log_of_a_cluster_that_a_restore_has_replaced() {
+    let mut snapshots = listing(&[0, 2]);
+    snapshots.found[1].cluster_id = Id(0xdead);
+    let mut world = after_applying(&file("continuous = '72h'"));
+    let replaced = DormantCluster { cluster_id: Some(Id(0xdead)), ..DormantCluster::default() };
+    world.journal().set_aside.insert("earlier".to_owned(), replaced);
+    assert!(needs_consent(&plan_with(world, snapshots, &file("continuous = '36h'"))));
 }
 
 #[test]
