@@ -129,7 +129,7 @@ fn soak_refused_bucket_connection_is_reported_with_the_egress_network_policy() {
          spec: { podSelector: {}, policyTypes: [Egress] }",
     );
     says(
-        &place.tool("apply", &["--auto-approve"]).expect(5),
+        &place.tool("apply", &["--auto-approve", "--allow-rollback"]).expect(5),
         &["has failed its test", "Connection refused", "NetworkPolicy `deny`", &format!("server, {address}")],
     );
 }

@@ -40,7 +40,8 @@ fn scheduled_snapshots_are_verified_and_can_be_restored() {
     place.write(&format!(
         "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{IMAGE}\"\nsecret = \"bucket\"\n"
     ));
-    let failed = place.tool("apply", &["--auto-approve"]).expect(5);
+    // Without the Secret, nothing can rule out an earlier cluster.
+    let failed = place.tool("apply", &["--auto-approve", "--allow-rollback"]).expect(5);
     println!("{}", failed.stderr);
     says(&failed, &["copies all data to s3://", "has failed its test", "\"bucket\" not found"]);
     says(&place.tool("status", &[]), &["has failed its test"]);
