@@ -23,7 +23,8 @@ fn finds_its_data(place: &Place, directory: &str) {
     kubectl(&["delete", "pv", &format!("{}-0", place.namespace)]).expect(0);
     drop(volume);
     let _volume = host_volume(place, 0);
-    let applied = place.apply(&[]);
+    // The stack has a snapshot, and no plan can see what the volume holds.
+    let applied = place.apply(&["--allow-rollback"]);
     if directory == "data" {
         says(&applied, &["already has etcd data in the directory `data`"]);
     }

@@ -167,7 +167,7 @@ fn soak_status_dates_a_stopped_streamer_truly_and_notes_the_gap() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_latest_names_both_installations_after_a_namespace_is_restored() {
+fn soak_latest_names_both_installations_of_a_restored_namespace_only_once_the_stack_is_lost() {
     skip_unless_may_break!("restoring a namespace");
     let server = server();
     let place = with_bucket_secret("revived", &in_bucket(&server, "token = 'fixed'", ""));
@@ -177,7 +177,12 @@ fn soak_latest_names_both_installations_after_a_namespace_is_restored() {
     wait_until("the member is back", 120, || place.is_ready("revived-0"));
     place.apply(&["--adopt-restored"]);
     place.put(&["key", "second"]);
-    with_keys(&place, "backup", &[]).expect(0);
+    let own = with_keys(&place, "backup", &[]).expect(0).stdout;
+    let own = own.trim().rsplit('/').next().expect("a name");
+    says(&with_keys(&place, "plan", &["--restore", "latest"]).expect(3), &[own]);
+
+    // Without a journal, nothing says which installation is meant.
+    place.deletes_its_namespace();
     let refused = with_keys(&place, "plan", &["--restore", "latest"]).expect(1);
     println!("{}", refused.stderr);
     says(&refused, &["two installations"]);
