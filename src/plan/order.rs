@@ -30,7 +30,7 @@ use super::{
     trust::{access::Changes, applications, rotation},
 };
 use crate::{
-    desired::{Desired, SecretRequest, Window},
+    desired::{Desired, SecretRequest, Window, install},
     value::{
         certificate::{Side, Writes},
         object::{Kind, Object, ObjectKey},
@@ -275,9 +275,12 @@ fn add_streamer_step(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
 /// Builds the step that applies the backup CronJob, if the CronJob has to wait for the client Service.
 fn deferred_backup_step(inputs: &Inputs<'_>) -> Option<Step> {
     let key = inputs.desired.names.backup();
-    let cron_job = inputs.desired.schedules.iter().find(|object| object.key == key)?;
-    (is_backup_deferred(inputs) && inputs.changed.contains(&key))
-        .then(|| Step::new(format!("apply {key}"), vec![apply(inputs, cron_job, Vec::new())]))
+    let mut cron_job = inputs.desired.schedules.iter().find(|object| object.key == key)?.clone();
+    // If the plan recreates the Service, the CronJob only looks unchanged because it has the old Service's IP.
+    let has_old_ip = install::service_ip_in(&cron_job.body).is_some();
+    install::set_service_ip(&mut cron_job.body, None);
+    (is_backup_deferred(inputs) && (inputs.changed.contains(&key) || has_old_ip))
+        .then(|| Step::new(format!("apply {key}"), vec![apply(inputs, &cron_job, Vec::new())]))
 }
 
 /// Returns true if the client Service has yet to get its cluster IP, which the backup CronJob records.
