@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::{SignedDuration, civil::DateTime};
 
 use crate::harness::{
     kubernetes::{Place, kubectl, run, says, skip_unless_may_break},
@@ -12,6 +12,8 @@ use crate::harness::{
     typing::quoted,
 };
 
+/// The format of the time in a snapshot's name.
+const TIME: &str = "%Y%m%dT%H%M%SZ";
 const ONE_MEMBER: &str = "[cluster]\nmembers = 1\n[storage]\nsize = '1Gi'\non_destroy = 'delete'\n";
 
 fn with_bucket(server: &Server, rest: &str) -> String {
@@ -95,13 +97,13 @@ fn soak_bucket_that_does_not_exist_counts_as_empty() {
 fn add_older_copies(server: &Server, snapshot: &str, count: i64) {
     let bucket = server.folder.path().join("backups");
     let stem = snapshot.trim_start_matches("s3://backups/").trim_end_matches(".db");
-    let (start, _) = stem.rsplit_once('-').expect("a time");
+    let (start, time) = stem.rsplit_once('-').expect("a time");
     let names = fs::read_dir(&bucket).expect("a bucket").flatten().map(|file| file.file_name());
     let endings: Vec<String> =
         names.filter_map(|name| Some(name.to_str()?.strip_prefix(stem)?.to_owned())).collect();
-    let now = Timestamp::now();
+    let saved_at = DateTime::strptime(TIME, time).expect("a time");
     for hours in 1..=count {
-        let time = (now - SignedDuration::from_hours(hours)).strftime("%Y%m%dT%H%M%SZ");
+        let time = (saved_at - SignedDuration::from_hours(hours)).strftime(TIME);
         for ending in &endings {
             let copy = bucket.join(format!("{start}-{time}{ending}"));
             fs::hard_link(bucket.join(format!("{stem}{ending}")), copy).expect("a new name");
