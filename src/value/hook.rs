@@ -15,6 +15,9 @@ const PROBES: [&str; 3] = ["/livenessProbe", "/readinessProbe", "/startupProbe"]
 /// How the kubelet begins the result of a failed HTTP or TCP probe.
 const NETWORK_PROBE_RESULTS: [&str; 3] = ["Get \"", "HTTP probe failed", "dial tcp"];
 
+/// The termination reasons of a container whose command the runtime could not start.
+const START_FAILURES: [&str; 2] = ["StartError", "ContainerCannotRun"];
+
 /// Precedes the latest message once the kubelet has merged many similar Events into one.
 const COMBINED_EVENTS_PREFIX: &str = "(combined from similar events): ";
 
@@ -69,13 +72,37 @@ pub(crate) fn hide_sidecar_command_lines(pod_spec: &mut Value) {
     }
 }
 
-/// Hides the parts of a kubelet Event that may quote a container's command line, or a hook's or a probe's command and
-/// output.
-pub(crate) fn redact_event(reason: &str, message: &str) -> String {
+/// Hides the parts of an Event or a container's state that may quote a container's command line, or a hook's or a
+/// probe's command and output.
+pub(crate) fn redact_kubelet_message(reason: &str, message: &str) -> String {
     match reason {
         "FailedPreStopHook" | "FailedPostStartHook" => NOT_SHOWN.to_owned(),
+        "PreStopHookError" | "PostStartHookError" => NOT_SHOWN.to_owned(),
         "Unhealthy" | "ProbeWarning" => without_exec_result(message),
+        // An Event such as `FailedSync` repeats the error of a hook under its own reason.
+        _ if message.contains("lifecycle hook (") => NOT_SHOWN.to_owned(),
         _ => without_failed_command(message),
+    }
+}
+
+/// Applies [`redact_kubelet_message`] to the state of each container in a pod's status.
+pub(crate) fn redact_pod_status(status: &mut Value) {
+    for list in ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] {
+        let containers = status.get_mut(list).and_then(Value::as_array_mut);
+        containers.into_iter().flatten().for_each(redact_container_status);
+    }
+}
+
+/// Applies [`redact_kubelet_message`] to a container's current and last state.
+pub(crate) fn redact_container_status(container: &mut Value) {
+    for place in ["/state/waiting", "/state/terminated", "/lastState/terminated"] {
+        let Some(state) = container.pointer_mut(place) else { continue };
+        let reason = state["reason"].as_str().unwrap_or_default();
+        // Once a process has run, the termination message is its own output, from which faults are diagnosed.
+        let is_from_kubelet = place == "/state/waiting" || START_FAILURES.contains(&reason);
+        if let Some(message) = state["message"].as_str().filter(|_| is_from_kubelet) {
+            state["message"] = json!(redact_kubelet_message(reason, message));
+        }
     }
 }
 
@@ -120,13 +147,14 @@ mod tests {
             ("Unhealthy", "Readiness probe failed: command \"sh -c A=hunter2 check\" timed out"),
             ("Unhealthy", "Liveness probe failed: command timed out: \"sh -c A=hunter2 check\""),
             ("Failed", "Error: exec: \"/save --key=hunter2\": stat /save --key=hunter2: no such file"),
+            ("FailedSync", "error: Exec lifecycle hook ([sh -c join hunter2]) for Container \"etcd\" failed"),
             ("ProbeWarning", "Startup probe warning: logged in with hunter2"),
             (
                 "FailedPreStopHook",
                 "Exec lifecycle hook ([sh -c leave hunter2]) for Container \"etcd\" failed",
             ),
         ] {
-            assert!(!redact_event(reason, message).contains("hunter2"), "{message}");
+            assert!(!redact_kubelet_message(reason, message).contains("hunter2"), "{message}");
         }
         for (reason, message) in [
             ("Unhealthy", "Liveness probe failed: Get \"https://10.0.0.1:2379/livez\": EOF"),
@@ -134,10 +162,10 @@ mod tests {
             ("Failed", "Error: exec: \"sh\": executable file not found in $PATH"),
             ("FailedMount", "MountVolume.SetUp failed: secret \"peer\" not found"),
         ] {
-            assert_eq!(redact_event(reason, message), message);
+            assert_eq!(redact_kubelet_message(reason, message), message);
             if reason == "Unhealthy" {
                 let combined = format!("(combined from similar events): {message}");
-                assert_eq!(redact_event(reason, &combined), message);
+                assert_eq!(redact_kubelet_message(reason, &combined), message);
             }
         }
     }

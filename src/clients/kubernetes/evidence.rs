@@ -54,7 +54,7 @@ impl Reader {
             Some(Event {
                 claim: None,
                 reason: redact_and_shorten(reason),
-                message: redact_text(&hook::redact_event(reason, event["message"].as_str()?)),
+                message: redact_text(&hook::redact_kubelet_message(reason, event["message"].as_str()?)),
                 at: last_seen(event).parse().ok(),
             })
         };

@@ -10,7 +10,7 @@ use crate::{
     value::{
         certificate::Side,
         claim_metadata::ClaimMetadata,
-        hook::program,
+        hook::{program, redact_container_status},
         object::{ZONE, etcd_container, items},
         options::{option, port_of},
         quantity::Quantity,
@@ -281,9 +281,10 @@ fn why_not_running(value: &Value) -> Option<Trouble> {
     {
         return Some(parse_reason_and_message(status));
     }
-    let status = etcd_container(value, STATES)?;
+    let mut status = etcd_container(value, STATES)?.clone();
+    redact_container_status(&mut status);
     let now = status.pointer("/state/terminated");
-    let terminated = last_termination(status);
+    let terminated = last_termination(&status);
     let last_words = terminated
         .and_then(|terminated| string_at(terminated, "/message"))
         .map(|words| words.trim().to_owned());
@@ -445,6 +446,28 @@ mod tests {
         let oom_killed = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
         let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
         assert_eq!(trouble_of(waits, oom_killed), Some(killed));
+    }
+
+    #[test]
+    fn only_the_reason_of_a_failed_hook_is_kept() {
+        let message = "Exec lifecycle hook ([sh -c PIN=hunter2; exit 1]) for Container \"etcd\" failed";
+        let waits = json!({ "waiting": { "reason": "PostStartHookError", "message": message } });
+        let hidden = trouble("PostStartHookError", "(not shown)", None, None);
+        assert_eq!(trouble_of(waits.clone(), json!({})), Some(hidden));
+        let oom_killed = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
+        assert_eq!(trouble_of(waits, oom_killed), Some(trouble("OOMKilled", "(not shown)", None, Some(137))));
+    }
+
+    #[test]
+    fn command_that_cannot_be_started_is_reduced_to_its_program() {
+        let message = "runc: exec: \"/start --pin=hunter2\": stat /start --pin=hunter2: no such file";
+        let waits = json!({ "waiting": { "reason": "RunContainerError", "message": message } });
+        let last = json!({ "terminated": { "reason": "StartError", "exitCode": 128, "message": message } });
+        let shown = "runc: exec: /start (not shown)";
+        assert_eq!(
+            trouble_of(waits, last),
+            Some(trouble("RunContainerError", shown, Some(shown), Some(128)))
+        );
     }
 
     #[test]

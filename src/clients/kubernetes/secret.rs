@@ -168,6 +168,7 @@ pub fn hide(body: &mut Value, sent: &Value) {
         body.pointer_mut(&format!("{part}/spec")).into_iter().for_each(hook::hide_arguments);
         hide_foreign_command_lines(body, sent, &applied, &format!("{part}/spec"));
     }
+    body.get_mut("status").into_iter().for_each(hook::redact_pod_status);
 }
 
 /// Hides the command lines of the containers that someone else has added to the pod spec at `place`.
