@@ -102,6 +102,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     vanished::check(plan, desired, &observed.live);
     giving_up::add_warnings(plan, desired, observed, intent);
     retention::check(plan, desired, &observed.live, now);
+    encryption::check_removal(plan, desired, &observed.live, intent);
     encryption::check_private_keys(plan, desired, &observed.live, intent);
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {

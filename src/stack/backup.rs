@@ -177,6 +177,11 @@ impl Stack {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
     }
 
+    /// Returns true if `backup.encrypt_to` has a key.
+    pub(crate) fn encrypts_backups(&self) -> bool {
+        self.backup.as_ref().is_some_and(|backup| !backup.encrypt_to.is_empty())
+    }
+
     /// Returns the Secret in which pods look for private keys. Returns `None` without `backup.encrypt_to` or
     /// `backup.secret`.
     pub(crate) fn private_key_secret(&self) -> Option<ObjectKey> {

@@ -15,6 +15,8 @@ use super::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Safeguard {
+    /// New backups are encrypted if the last applied stack file says so.
+    BackupEncryption,
     /// Existing backups are kept for as long as the last applied stack file says.
     BackupHistory,
     /// If the bucket's Secret has private keys, one of them can decrypt new backups.
@@ -24,8 +26,12 @@ pub enum Safeguard {
 }
 
 impl Safeguard {
-    const ALL: [Safeguard; 3] =
-        [Safeguard::BackupHistory, Safeguard::BackupKeyCheck, Safeguard::NetworkPolicy];
+    const ALL: [Safeguard; 4] = [
+        Safeguard::BackupEncryption,
+        Safeguard::BackupHistory,
+        Safeguard::BackupKeyCheck,
+        Safeguard::NetworkPolicy,
+    ];
 
     /// Returns the safeguard that a value of `--allow-delete` names, or `None` if the value names anything else.
     pub fn named(named: &Named) -> Option<Safeguard> {
@@ -35,6 +41,7 @@ impl Safeguard {
     /// Returns the value of `--allow-delete` that allows a plan to give up this safeguard.
     pub fn allowance(self) -> Named {
         let name = match self {
+            Safeguard::BackupEncryption => "backup-encryption",
             Safeguard::BackupHistory => "backup-history",
             Safeguard::BackupKeyCheck => "backup-key-check",
             Safeguard::NetworkPolicy => "network-policy",
@@ -46,6 +53,7 @@ impl Safeguard {
     /// or the Secret could not be read.
     pub fn effect(self) -> &'static str {
         match self {
+            Safeguard::BackupEncryption => "stops encrypting new backups",
             Safeguard::BackupHistory => "lets scheduled backups delete older backups",
             Safeguard::BackupKeyCheck => "relies on backups that no known private key can decrypt",
             Safeguard::NetworkPolicy => "opens a port that only the NetworkPolicy protects",

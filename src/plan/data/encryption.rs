@@ -1,5 +1,5 @@
-//! Warns when a plan changes how backups are encrypted, and asks for consent if it relies on backups that the stack's
-//! private keys cannot decrypt.
+//! Warns when a plan changes how backups are encrypted. Asks for consent if it stops encrypting them, or relies on
+//! backups that the stack's private keys cannot decrypt.
 
 use crate::{
     desired::{Desired, parse_applied_stack},
@@ -18,6 +18,40 @@ use crate::{
     },
     world::observed::{Live, Lookup},
 };
+
+const OLDER_BACKUPS: &str = "Older backups are not changed, so keep the private keys that decrypt them";
+
+/// Gives up [`Safeguard::BackupEncryption`] if the stack file has lost `backup.encrypt_to`, but still has `[backup]`.
+///
+/// The guard's repairs are exempt, because they only follow a file that a user has applied. So is a `destroy` or
+/// `release` that saves no snapshot.
+pub fn check_removal(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
+    let is_unencrypted = desired.stack.backup.is_some() && !desired.stack.encrypts_backups();
+    let makes_backups = plan.intended.end.is_none() || plan.steps.iter().any(Step::saves_snapshot);
+    if !is_unencrypted || !makes_backups || intent.scope.is_some() {
+        return;
+    }
+    let needs_consent = last_applied_settings(live).is_some_and(|settings| !settings.encrypt_to.is_empty());
+    let last_run_encrypts = public_keys_of_last_run(live).is_some_and(|keys| !keys.is_empty());
+    // Without a schedule, no object has the keys. But a run records the file, which later plans are compared with.
+    if plan.is_empty() && plan.is_applicable() && needs_consent && last_run_encrypts {
+        plan.steps.push(Step::new("record that new backups are not encrypted", Vec::new()));
+    }
+    if plan.is_empty() || !(needs_consent || last_run_encrypts) {
+        return;
+    }
+    let first_step = (!plan.steps.is_empty()).then_some(0);
+    let snapshot = plan.steps.iter().position(Step::saves_snapshot);
+    let cron_job = plan.step_that_applies(&desired.names.backup());
+    plan.give_up(GivenUp {
+        safeguard: Safeguard::BackupEncryption,
+        step: snapshot.into_iter().chain(cron_job).min().or(first_step),
+        needs_consent,
+        message: format!(
+            "new backups will NOT be encrypted, because `backup.encrypt_to` is removed. {OLDER_BACKUPS}"
+        ),
+    });
+}
 
 /// Gives up [`Safeguard::BackupKeyCheck`] if the plan changes `backup.encrypt_to` or deletes data, and the bucket's Secret
 /// has private keys of which none matches. A Secret that cannot be read may be such a Secret.
@@ -75,28 +109,32 @@ fn step_that_relies_on_keys(plan: &Draft, desired: &Desired, live: &Live, intent
     plan.steps.iter().position(deletes_data)
 }
 
-/// Warns if `backup.encrypt_to` has changed since the last run, because a backup cannot be restored without its
-/// private key. Returns `None` if there is no `[backup]`, or if the last run's stack file is unknown.
+/// Warns if `backup.encrypt_to` has new keys since the last run, because a backup cannot be restored without its
+/// private key. Returns `None` if there are no keys, or if the last run's stack file is unknown.
 pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<Warning> {
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
-    let before = match observed.live.journal.found().and_then(|journal| journal.run.as_ref()) {
-        // When planning against a recording, the last run's stack file is not available.
-        Some(run) => {
-            parse_applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default()
-        }
-        None => Vec::new(),
-    };
-    let older = "Older backups are not changed, so keep the private keys that decrypt them";
-    (before != *wanted).then(|| match (before.is_empty(), wanted.is_empty()) {
-        (true, _) => WarningCode::BackupEncryptionEnabled.warning(format!(
+    let before = public_keys_of_last_run(&observed.live)?;
+    if wanted.is_empty() || before == *wanted {
+        return None;
+    }
+    Some(if before.is_empty() {
+        WarningCode::BackupEncryptionEnabled.warning(format!(
             "backups will be encrypted, and cannot be restored without the private key in {VARIABLE}. \
              Keep a copy of that key outside this Kubernetes cluster"
-        )),
-        (_, true) => WarningCode::BackupEncryptionDisabled
-            .warning(format!("new backups will NOT be encrypted. {older}")),
-        _ => WarningCode::BackupKeysChanged.warning(format!(
+        ))
+    } else {
+        WarningCode::BackupKeysChanged.warning(format!(
             "the encryption keys for backups will change. Before you apply, add the new private key to \
-             {VARIABLE}, and keep a copy of it outside this Kubernetes cluster. {older}"
-        )),
+             {VARIABLE}, and keep a copy of it outside this Kubernetes cluster. {OLDER_BACKUPS}"
+        ))
     })
+}
+
+/// Returns `backup.encrypt_to` of the last run, even if that run has failed. Returns `None` if the run's stack file is
+/// unknown, as it is in a recording.
+fn public_keys_of_last_run(live: &Live) -> Option<Vec<String>> {
+    let Some(run) = live.journal.found().and_then(|journal| journal.run.as_ref()) else {
+        return Some(Vec::new());
+    };
+    Some(parse_applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default())
 }

@@ -71,6 +71,7 @@ impl Draft {
 
 fn warning_code(safeguard: Safeguard) -> WarningCode {
     match safeguard {
+        Safeguard::BackupEncryption => WarningCode::BackupEncryptionDisabled,
         Safeguard::BackupHistory => WarningCode::BackupsDeleted,
         Safeguard::BackupKeyCheck => WarningCode::BackupKeyMismatch,
         Safeguard::NetworkPolicy => WarningCode::PortOpened,

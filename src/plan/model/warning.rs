@@ -202,7 +202,8 @@ warning_codes! {
         AuthFoundDisabled: ExistingFault,
         /// Clients that log in with a password hang until they are restarted.
         AuthTokensInvalid: FailsVisibly,
-        BackupEncryptionDisabled: NotYetPrevented,
+        // Needs `--allow-delete`, unless the plan reverts a failed run.
+        BackupEncryptionDisabled: Prevented,
         BackupPvcMissing: ExistingFault,
         BackupPvcUnmountable: OnlyInStatus,
         /// The server certificate lacks a usage that etcd's HTTP API needs.

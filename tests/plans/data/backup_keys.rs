@@ -1,4 +1,4 @@
-//! Plans that rely on backups which the private keys in the bucket's Secret cannot decrypt.
+//! Plans that stop encrypting backups, or rely on backups which the private keys in the bucket's Secret cannot decrypt.
 
 use etcdctl_stack::{
     plan::{Intent, Plan, needed, settle},
@@ -12,7 +12,7 @@ use super::{
 };
 use crate::harness::{
     records::snapshot,
-    worlds::{World, stack},
+    worlds::{NOW, World, stack},
 };
 
 const PUBLIC: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
@@ -92,4 +92,50 @@ fn returning_to_the_public_key_from_before_a_failed_run_needs_no_consent() {
     world.store(stack(&unencrypted()).schedules.remove(0));
     let plan = plan_to(world, secret_with(&["age1other"]), &encrypted());
     assert!(!plan.is_empty() && !needs_consent(&plan));
+}
+
+fn plan_with_right_key(world: World, file: &str) -> Plan {
+    plan_to(world, secret_with(&[PUBLIC]), file)
+}
+
+fn stops_encrypting(plan: &Plan) -> bool {
+    needed(plan).safeguards() == [Safeguard::BackupEncryption]
+}
+
+#[test]
+fn removing_the_public_key_needs_consent_while_backups_continue() {
+    assert!(stops_encrypting(&plan_with_right_key(after_applying(&encrypted()), &unencrypted())));
+    assert!(!stops_encrypting(&plan_with_right_key(after_applying(&encrypted()), "")));
+    assert!(plan_with_right_key(after_applying(&encrypted()), &encrypted()).is_empty());
+}
+
+#[test]
+fn removing_the_public_key_needs_consent_even_if_no_object_changes() {
+    let without_key = "[backup]\nbucket = 's3://backups'\n";
+    let mut world = after_applying(&format!("{without_key}encrypt_to = ['{PUBLIC}']\n"));
+    let plan = plan_with_right_key(world.clone(), without_key);
+    assert!(plan.changes.is_empty() && stops_encrypting(&plan));
+
+    // The run checks that nothing is left to do before it records its success.
+    begin_run(&mut world, without_key, Intended::default()).finished_at = Some(NOW);
+    assert!(plan_with_right_key(world, without_key).is_empty());
+}
+
+#[test]
+fn destroy_without_the_public_key_needs_consent_only_if_it_saves_a_snapshot() {
+    for skip_snapshot in [false, true] {
+        let mut world = destroyed(after_applying(&encrypted()), &[]);
+        world.intent.skip_snapshot = skip_snapshot;
+        assert_eq!(stops_encrypting(&plan_with_right_key(world, &unencrypted())), !skip_snapshot);
+    }
+}
+
+#[test]
+fn reverting_a_failed_run_that_added_the_public_key_is_only_announced() {
+    let mut world = after_applying(&unencrypted());
+    begin_run(&mut world, &encrypted(), Intended::default());
+    world.store(stack(&encrypted()).schedules.remove(0));
+    let plan = plan_with_right_key(world, &unencrypted());
+    assert!(!stops_encrypting(&plan));
+    assert_eq!(plan.safeguards_given_up(), [Safeguard::BackupEncryption].into());
 }
