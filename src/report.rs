@@ -25,9 +25,10 @@ mod unfinished;
 mod unread;
 pub mod waves;
 
+pub use crate::world::observed::audit::{Audit, ChangedNames, NameList};
 pub use action::describe;
-pub(crate) use history::describe_recent_repairs;
 pub use history::{Ended, Entry, History, history};
+pub(crate) use history::{changed_names, describe_recent_repairs};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{reasons, unread};
 pub use since::{LastApply, last_apply};

@@ -6,6 +6,7 @@
 mod advertised;
 mod backup;
 mod broken;
+mod changed_keys;
 mod check;
 mod draft;
 mod file;
@@ -36,6 +37,7 @@ use serde_json::Value;
 
 pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
+pub(crate) use changed_keys::changed_keys;
 pub(crate) use draft::OMISSIONS_HEADING;
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};

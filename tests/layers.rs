@@ -404,6 +404,7 @@ const WORLD_READS: &[&str] = &[
     "hash",
     "journal",
     "keys_to_write",
+    "kubernetes_user",
     "marked_removed",
     "members",
     "members_applied",

@@ -353,8 +353,8 @@ pub enum Command {
     Record(Record),
     /// Show past applies and repairs
     ///
-    /// Lists the runs in the stack's journal, newest first: when, who, which plan, how many
-    /// steps were done, and how it ended. Changes nothing.
+    /// Lists the runs in the stack's journal, newest first: when, by which Kubernetes user, from
+    /// which Git commit, the names of what changed, and how the run ended. Changes nothing.
     #[command(after_help = examples::HISTORY)]
     History(History),
     /// Free the lock of a run that is stuck

@@ -5,7 +5,7 @@
 //! contexts  selects stacks by context, and works on them concurrently
 //! changed   finds the stacks that a branch changes
 //! running   finds the stacks in a Kubernetes cluster
-//! git       reads files from the merge base
+//! git       reads files from the merge base, and finds the commit of a stack file
 //! ```
 
 use serde_json::Value;
@@ -24,7 +24,7 @@ use crate::{engine::stack_file::StackFile, stack::Stack};
 pub mod changed;
 pub mod clashes;
 pub mod contexts;
-mod git;
+pub mod git;
 pub mod running;
 
 /// One of the stack files that a command works on.

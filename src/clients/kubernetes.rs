@@ -9,6 +9,7 @@
 
 mod adopt;
 mod answers;
+mod audit;
 mod backup_job;
 mod backup_test;
 mod binding;

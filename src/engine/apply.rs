@@ -11,6 +11,7 @@ use crate::{
     clients::kubernetes::Error,
     plan::{Allowances, Plan},
     report::{Event, Report},
+    world::observed::audit::Commit,
 };
 
 mod compare;
@@ -31,6 +32,8 @@ pub struct Settings {
     /// Whether the stack file was read from the journal. If so, the run is refused once another run has applied a
     /// different file.
     pub is_file_from_journal: bool,
+    /// The Git commit of the stack file, for the journal.
+    pub commit: Option<Commit>,
     /// Responds to the questions of a `--move-in`.
     pub person: Option<Person>,
 }

@@ -32,7 +32,10 @@ use crate::{
         vanished::first_step_after_data_is_destroyed, way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, describe},
-    world::{observed::Journal, rules::stopping},
+    world::{
+        observed::{Journal, audit::Commit},
+        rules::stopping,
+    },
 };
 
 mod act;
@@ -116,6 +119,8 @@ pub struct Options {
     pub tool_version: String,
     /// The text of the stack file.
     pub stack: String,
+    /// The Git commit of the stack file, if one is known.
+    pub commit: Option<Commit>,
     /// The timeout for each wait within a step.
     pub step_timeout: Duration,
 }

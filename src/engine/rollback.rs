@@ -149,6 +149,7 @@ impl Attempt<'_> {
             steps_before: 0,
             made_namespace: false,
             stack: self.previous.text.clone(),
+            commit: None,
             ..options.clone()
         };
         let change = TemplateChange {

@@ -3,10 +3,16 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::world::observed::{
-    Journal, LeaseHolder,
-    guard::Proofs,
-    journal::{PastRun, Run, Snapshot, StepCount},
+use crate::{
+    plan::{Plan, Subject},
+    stack::changed_keys,
+    value::object::Named,
+    world::observed::{
+        Journal, LeaseHolder,
+        audit::{Audit, ChangedNames},
+        guard::Proofs,
+        journal::{PastRun, Run, Snapshot, StepCount},
+    },
 };
 
 /// The runs of one stack.
@@ -39,6 +45,8 @@ pub struct Entry {
     pub ended: Ended,
     /// A one-line summary of the plan.
     pub summary: String,
+    /// Who made the run and what it changed. `None` if it changed nothing, or if an earlier release made it.
+    pub audit: Option<Audit>,
     /// The snapshot that the run saved, if any.
     pub snapshot: Option<Snapshot>,
     /// The guard's repairs, each with the evidence that justified it. Empty if a user started the run.
@@ -84,16 +92,64 @@ fn latest_run_entry(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
             None => Ended::Stopped,
         },
         summary: run.summary.clone(),
+        audit: run.audit.clone(),
         snapshot: run.snapshot.clone(),
         repairs: run.intended.repairs.clone(),
     }
 }
 
 fn past_run_entry(run: &PastRun) -> Entry {
-    let PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot, repairs } =
-        run.clone();
+    let PastRun {
+        digest,
+        who,
+        tool_version,
+        started_at,
+        finished_at,
+        summary,
+        audit,
+        steps,
+        snapshot,
+        repairs,
+    } = run.clone();
     let ended = if finished_at.is_some() { Ended::Finished } else { Ended::Stopped };
-    Entry { started_at, finished_at, who, digest, tool_version, steps, ended, summary, snapshot, repairs }
+    Entry {
+        started_at,
+        finished_at,
+        who,
+        digest,
+        tool_version,
+        steps,
+        ended,
+        summary,
+        audit,
+        snapshot,
+        repairs,
+    }
+}
+
+/// Names what a run changes if it applies `plan` and records the stack file `text`. `last` is the previous run.
+pub(crate) fn changed_names(plan: &Plan, last: Option<&Run>, text: &str) -> ChangedNames {
+    let settings = match last {
+        // The first release did not record its file, so the changes are unknown.
+        Some(last) if last.stack.is_empty() => Vec::new(),
+        Some(last) => changed_keys(&last.stack, text),
+        None => changed_keys("", text),
+    };
+    let mut users = Vec::new();
+    let mut roles = Vec::new();
+    for change in plan.access.iter().filter(|change| change.verb.is_some()) {
+        match &change.of {
+            Subject::User(name) => users.push(name.clone()),
+            Subject::Role(name) => roles.push(name.clone()),
+            Subject::Auth => {}
+        }
+    }
+    ChangedNames {
+        settings: settings.into_iter().collect(),
+        objects: plan.changes.iter().map(|change| Named::from(&change.key).to_string()).collect(),
+        users: users.into_iter().collect(),
+        roles: roles.into_iter().collect(),
+    }
 }
 
 /// Describes the guard's latest repair, and counts the guard's other runs since the last apply by a user. Returns

@@ -20,6 +20,7 @@ use crate::value::{
 };
 
 pub(crate) mod ancestry;
+pub mod audit;
 mod claim;
 mod dormant;
 mod event;

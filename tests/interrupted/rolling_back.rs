@@ -112,6 +112,7 @@ impl User {
             who: "test".into(),
             tool_version: "test".into(),
             stack: self.file.clone(),
+            commit: None,
             step_timeout: Duration::from_secs(self.step_timeout),
         };
         let mut events = Vec::new();

@@ -350,6 +350,7 @@ impl Simulator {
             who: "test".into(),
             tool_version: "test".into(),
             stack: String::new(),
+            commit: None,
             step_timeout: Duration::from_secs(120),
         };
         self.state.borrow_mut().over = false;

@@ -499,6 +499,10 @@ impl World for Simulator {
         self.read().served_by(via).map(|_| Vec::new())
     }
 
+    async fn kubernetes_user(&self) -> Option<String> {
+        None
+    }
+
     async fn journal(&self) -> Result<Journal, Failure> {
         Ok(self.read().journal.clone().unwrap_or_default())
     }

@@ -166,7 +166,8 @@ impl Place {
 
     /// The kinds of writes that the guard has tried. Asking what it may do is a `create` that stores nothing.
     fn writes_of_guard(&self) -> Vec<String> {
-        let reads = ["get ", "list ", "watch ", "create selfsubjectaccessreviews"];
+        let reads =
+            ["get ", "list ", "watch ", "create selfsubjectaccessreviews", "create selfsubjectreviews"];
         let is_read = |what: &String| reads.iter().any(|start| what.starts_with(start));
         let all = self.requests_of_guard().into_iter().map(|(what, _)| what).filter(|what| !is_read(what));
         all.collect::<std::collections::BTreeSet<_>>().into_iter().collect()

@@ -5,6 +5,7 @@ use etcdctl_stack::{
     report::{Ended, History, history},
     world::observed::{
         Journal, LeaseHolder,
+        audit::{Audit, ChangedNames, Commit, NameList},
         journal::{PastRun, Run, Snapshot, StepCount},
     },
 };
@@ -35,6 +36,7 @@ pub fn run() -> Run {
 fn past(finished_at: Option<Timestamp>) -> PastRun {
     PastRun {
         repairs: Default::default(),
+        audit: None,
         digest: "7f3a91c2".repeat(8),
         who: "ann@laptop/12".into(),
         tool_version: "0.1.0".into(),
@@ -96,4 +98,51 @@ fn history_json_includes_the_outcome_of_each_run() {
     let ended: Vec<&str> = runs.iter().filter_map(|run| run["ended"].as_str()).collect();
     assert_eq!(ended, ["goes_on", "finished", "stopped"]);
     assert_eq!(runs[0]["steps"], serde_json::json!({ "all": 7, "done": 3 }));
+}
+
+fn audited(audit: Audit) -> History {
+    let run = Run { audit: Some(audit), snapshot: None, ..run() };
+    history("orders", "etcd-orders", &Journal { run: Some(run), ..Journal::default() }, None)
+}
+
+#[test]
+fn history_says_who_changed_what() {
+    let list = |names: &[&str]| NameList::from_iter(names.iter().map(ToString::to_string));
+    let history = audited(Audit {
+        kubernetes_user: Some("ann@example.com".into()),
+        commit: Some(Commit { id: "5a0c1f7e".repeat(5), has_uncommitted_changes: true }),
+        changed: ChangedNames {
+            settings: list(&["cluster.members", "auth.users"]),
+            objects: list(&["StatefulSet/orders"]),
+            users: NameList { omitted: 2, ..list(&["app"]) },
+            roles: list(&[]),
+        },
+    });
+    shows(
+        &render::history(&history, WIDE),
+        r#"orders  ·  namespace etcd-orders  ·  1 apply
+
+2027-01-15 08:00 UTC  ·  stopped  ·  3 of 7 steps  ·  plan c04d-5e77
+  by ci@runner/4711, etcdctl-stack 0.2.0
+  Kubernetes user: ann@example.com
+  Git commit: 5a0c1f7e5a0c, with uncommitted changes
+  0 to create, 1 to change, 2 to delete, 7 steps, voters 5 -> 3
+  settings: auth.users, cluster.members
+  objects: StatefulSet/orders
+  etcd users: app, 2 more
+"#,
+    );
+    let json = serde_json::to_value(history).expect("JSON");
+    assert_eq!(
+        json["runs"][0]["audit"]["changed"]["users"],
+        serde_json::json!({ "names": ["app"], "omitted": 2 })
+    );
+}
+
+#[test]
+fn history_says_that_the_kubernetes_user_is_unknown_and_escapes_a_hostile_one() {
+    assert!(render::history(&audited(Audit::default()), WIDE).contains("Kubernetes user unknown"));
+    let hostile = Audit { kubernetes_user: Some("a\u{1b}[2J\n  Git commit: 5a".into()), ..Audit::default() };
+    let text = render::history(&audited(hostile), WIDE);
+    assert!(!text.contains('\u{1b}') && !text.contains("\n  Git commit"), "{text}");
 }

@@ -18,6 +18,7 @@ use crate::{
             snapshots::{self, Resolved},
             stacks,
         },
+        fleet::git,
         process,
         terminal::{commands, consent, events::Events, output::Output, parent::Parent, progress::Progress},
     },
@@ -174,11 +175,13 @@ async fn plan_and_apply(
     let Some(ready) = show_and_check(proposal, PlanRound::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };
+    let is_file_from_journal = global.namespace.is_some();
     let settings = Settings {
         allowances: approving.obtain_allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
-        is_file_from_journal: global.namespace.is_some(),
+        is_file_from_journal,
+        commit: if is_file_from_journal { None } else { git::commit_of(&loaded) },
         person: person::move_prompt_handler(ready.planned(), arguments.stop_source.clone(), output)?,
     };
     // The live progress display would overwrite the prompts of a move.

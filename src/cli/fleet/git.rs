@@ -1,4 +1,4 @@
-//! Runs `git` to read files as they were at the current branch's merge base.
+//! Runs `git` to read files as they were in a commit: the current branch's merge base, or `HEAD`.
 
 use std::{
     cell::RefCell,
@@ -11,7 +11,13 @@ use std::{
 };
 
 use super::Refusal;
-use crate::{clients::input, value::limit};
+use crate::{
+    clients::input,
+    engine::stack_file::{StackFile, parent_directory, shared::normalized},
+    stack::{Shared, Unusable, parse_extended},
+    value::limit,
+    world::observed::audit::Commit,
+};
 
 /// The merge base of `HEAD` and another commit. All paths are absolute.
 pub struct Base {
@@ -78,6 +84,30 @@ impl Base {
     }
 }
 
+/// Returns the commit that is checked out where the stack file is. Returns `None` if that commit does not have the
+/// file, or if `git` is missing or fails.
+///
+/// The commit is compared with the text that is applied, and not with the working tree, because a saved plan has its
+/// own copy of the file.
+pub fn commit_of(loaded: &StackFile) -> Option<Commit> {
+    let path = fs::canonicalize(&loaded.file).ok()?;
+    let folder = path.parent()?;
+    folder.ancestors().find(|above| above.join(".git").exists())?;
+    let id = git_output_line(folder, &["rev-parse", "--verify", "--quiet", "HEAD"]).ok()?;
+    let read = |path: &str| {
+        input::decode(run_git(folder, &["cat-file", "blob", &format!("{id}:./{path}")]).ok()?).ok()
+    };
+    let read_shared = |path: &str| {
+        let name = normalized(&parent_directory(Path::new(&loaded.file)).join(path)).display().to_string();
+        let text = read(path).ok_or_else(|| Unusable::new("it is not committed", "commit the file"))?;
+        Ok(Shared { name, text })
+    };
+    let committed = parse_extended(&loaded.file, &read(path.file_name()?.to_str()?)?, read_shared);
+    // Compare lines, because Git may convert line endings on checkout.
+    let is_committed = committed.is_ok_and(|committed| committed.text.lines().eq(loaded.text.lines()));
+    Some(Commit { id, has_uncommitted_changes: !is_committed })
+}
+
 fn git_output_line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
     run_git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
 }
@@ -103,4 +133,48 @@ fn run_git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, St
     }
     let error_text = input::text(errors.path(), limit::GIT_OUTPUT).map_err(cannot_run)?;
     Err(format!("git says: {}", error_text.lines().next().unwrap_or("nothing")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const STACK: &str = "extends = ['../_shared.toml']\n[stack]\nname = 'a'\nnamespace = 'b'\n";
+
+    #[test]
+    fn commit_is_found_only_for_a_tracked_file_and_says_whether_the_applied_text_differs() {
+        let repository = tempfile::tempdir().unwrap();
+        let git = |arguments: &[&str]| git_output_line(repository.path(), arguments).unwrap();
+        let file = repository.path().join("stacks/a.toml");
+        let share = |members: u8| {
+            fs::write(repository.path().join("_shared.toml"), format!("[cluster]\nmembers = {members}\n"))
+                .unwrap()
+        };
+        let commit = || {
+            let author =
+                ["-c", "user.name=a", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false"];
+            git(&[&author[..], &["commit", "--no-verify", "--allow-empty", "-m", "a"]].concat());
+        };
+        let load = || StackFile::try_load(&file).unwrap();
+        git(&["init"]);
+        fs::create_dir(file.parent().unwrap()).unwrap();
+        fs::write(&file, STACK).unwrap();
+        share(3);
+        assert_eq!(commit_of(&load()), None);
+        commit();
+        assert_eq!(commit_of(&load()), None);
+
+        git(&["add", "."]);
+        commit();
+        let head = |has_uncommitted_changes| {
+            Some(Commit { id: git(&["rev-parse", "HEAD"]), has_uncommitted_changes })
+        };
+        assert_eq!(commit_of(&load()), head(false));
+
+        share(5);
+        let in_saved_plan = load();
+        assert_eq!(commit_of(&in_saved_plan), head(true));
+        share(3);
+        assert_eq!(commit_of(&in_saved_plan), head(true));
+    }
 }

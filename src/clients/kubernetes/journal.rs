@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{Error, Reader, Writer, content::Content, path, secret};
+use super::{Error, Reader, Writer, audit, content::Content, path, secret};
 use crate::{
     desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
     value::{
@@ -184,7 +184,8 @@ impl Writer {
         read: Option<&Version>,
     ) -> Result<Version, Error> {
         let key = names.journal();
-        let text = serde_json::to_string(journal).map_err(|error| Error::Server(error.to_string()))?;
+        let stored = audit::move_into_summaries(journal.clone());
+        let text = serde_json::to_string(&stored).map_err(|error| Error::Server(error.to_string()))?;
         let mut body = json!({
             "apiVersion": "v1",
             "kind": "ConfigMap",
@@ -246,7 +247,7 @@ fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
     if let Some((run, settings)) = journal.run.as_mut().zip(body["data"][SETTINGS_BEFORE].as_str()) {
         run.settings_before = Some(serde_json::from_str(settings).map_err(|error| error.to_string())?);
     }
-    Ok((journal, parse_version(body)))
+    Ok((audit::move_out_of_summaries(journal), parse_version(body)))
 }
 
 #[cfg(test)]

@@ -109,6 +109,7 @@ impl<'a> Locked<'a> {
             who: who.to_owned(),
             tool_version: env!("CARGO_PKG_VERSION").to_owned(),
             stack: approved.file.text.clone(),
+            commit: settings.commit.clone(),
             step_timeout,
         };
         Ok(Locked { handle, approved, settings, options, world })

@@ -120,6 +120,7 @@ impl Fake {
             who: "you".into(),
             tool_version: "1".into(),
             stack: String::new(),
+            commit: None,
             step_timeout: Duration::from_secs(120),
         };
         let stop = Stop::default();
@@ -483,6 +484,10 @@ impl World for Fake {
     }
 
     async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
+        None
+    }
+
+    async fn kubernetes_user(&self) -> Option<String> {
         None
     }
 

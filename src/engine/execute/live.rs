@@ -612,6 +612,10 @@ impl World for LiveWorld {
         backup::transfer_in(&self.reader, pod).await
     }
 
+    async fn kubernetes_user(&self) -> Option<String> {
+        self.reader.own_user_name().await
+    }
+
     async fn journal(&self) -> Result<Journal, Failure> {
         let (journal, version) = match self.reader.journal(&self.names).await? {
             Lookup::Found((journal, version)) => (journal, Some(version)),

@@ -17,6 +17,7 @@ use crate::{
     },
     world::observed::{
         Conflict,
+        audit::{Audit, ChangedNames},
         journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
     },
 };
@@ -77,6 +78,7 @@ impl<W: World> Run<'_, W> {
             earliest_start: None,
             intended: plan.intended.clone(),
             summary,
+            audit: self.build_audit_record(plan).await,
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
@@ -88,6 +90,16 @@ impl<W: World> Run<'_, W> {
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await
+    }
+
+    /// Returns this run's audit record. Returns `None`, and sends no request, if the run changes nothing.
+    async fn build_audit_record(&self, plan: &Plan) -> Option<Audit> {
+        let changed = crate::report::changed_names(plan, self.journal.run.as_ref(), &self.options.stack);
+        if plan.steps.is_empty() && changed == ChangedNames::default() {
+            return None;
+        }
+        let kubernetes_user = self.world.kubernetes_user().await;
+        Some(Audit { kubernetes_user, commit: self.options.commit.clone(), changed })
     }
 
     /// Records that one more step is done.
@@ -275,9 +287,9 @@ fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
             run.removed.clone_from(&last.removed);
             run.not_ours.clone_from(&last.not_ours);
         }
-        // Runs without steps are dropped, except for a user run that is followed by a repair. The journal must always
-        // contain the latest user run.
-        if last.steps.all > 0 || run.is_repair() && !last.is_repair() {
+        // Runs that changed nothing are dropped, except for a user run that is followed by a repair. The journal must
+        // always contain the latest user run.
+        if last.steps.all > 0 || last.audit.is_some() || run.is_repair() && !last.is_repair() {
             journal.history.insert(0, history_entry(last));
         }
         // Count repairs and user runs separately, so that frequent repairs cannot push user runs out of the history.
@@ -305,6 +317,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         earliest_start: _,
         intended,
         summary,
+        audit,
         steps,
         snapshot,
         stack: _,
@@ -317,6 +330,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         started_at,
         finished_at,
         summary,
+        audit,
         steps,
         snapshot,
         repairs: intended.repairs,
@@ -465,6 +479,15 @@ mod tests {
         let mut journal = Journal { run: Some(idle), ..Journal::default() };
         set_current_run(&mut journal, run("b", 3));
         assert_eq!(journal.history, []);
+    }
+
+    #[test]
+    fn run_that_only_changed_settings_stays_in_the_history_with_its_audit_record() {
+        let audit = Some(Audit { kubernetes_user: Some("ann".into()), ..Audit::default() });
+        let last = journal::Run { steps: StepCount::default(), audit: audit.clone(), ..run("a", 1) };
+        let mut journal = Journal { run: Some(last), ..Journal::default() };
+        set_current_run(&mut journal, run("b", 3));
+        assert_eq!(journal.history[0].audit, audit);
     }
 
     #[test]

@@ -42,6 +42,8 @@ pub trait World {
     async fn sleep(&self, time: Duration);
     /// Generates a new cluster token.
     fn token(&self) -> String;
+    /// Asks the API server for this run's user name. Returns `None` if the server cannot say.
+    async fn kubernetes_user(&self) -> Option<String>;
 
     /// Reads an object. The values of Secrets are omitted.
     async fn object(&self, key: &ObjectKey) -> Lookup<Object>;

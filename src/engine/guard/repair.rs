@@ -164,6 +164,7 @@ fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
         who: who.to_owned(),
         tool_version: env!("CARGO_PKG_VERSION").to_owned(),
         stack: journal.run.as_ref().map(|run| run.stack.clone()).unwrap_or_default(),
+        commit: None,
         step_timeout: STEP_TIMEOUT,
     }
 }

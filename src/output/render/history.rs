@@ -3,7 +3,7 @@
 use super::style::{Style, count, plain, when};
 use crate::{
     plan::Digest,
-    report::{Ended, Entry, History, short_name},
+    report::{Audit, ChangedNames, Ended, Entry, History, NameList, short_name},
 };
 
 /// Renders a stack's history, with one paragraph per run.
@@ -44,15 +44,43 @@ fn render_run(run: &Entry, style: Style) -> String {
     let mut text = format!("{}\n", style.join(2, &first));
     let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
     let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));
-    for line in [format!("by {who}, etcdctl-stack {tool_version}")].into_iter().chain(proofs) {
+    let origin = run.audit.iter().flat_map(describe_origin);
+    for line in [format!("by {who}, etcdctl-stack {tool_version}")].into_iter().chain(origin).chain(proofs) {
         text += &style.line("  ", 4, &line);
     }
     if !run.summary.is_empty() {
         text += &style.line("  ", 4, &run.summary);
+    }
+    for line in run.audit.iter().flat_map(|audit| describe_changes(&audit.changed)) {
+        text += &style.line("  ", 4, &line);
     }
     if let Some(snapshot) = &run.snapshot {
         let line = format!("snapshot {}, revision {}", snapshot.path, snapshot.revision);
         text += &style.line("  ", 4, &line);
     }
     text
+}
+
+/// Returns a line for the Kubernetes user, and one for the Git commit if there is one.
+fn describe_origin(audit: &Audit) -> Vec<String> {
+    let user = match &audit.kubernetes_user {
+        Some(user) => format!("Kubernetes user: {user}"),
+        None => "Kubernetes user unknown, because the API server did not say".to_owned(),
+    };
+    let commit = audit.commit.as_ref().map(|commit| {
+        let caveat = if commit.has_uncommitted_changes { ", with uncommitted changes" } else { "" };
+        format!("Git commit: {:.12}{caveat}", commit.id)
+    });
+    [user].into_iter().chain(commit).collect()
+}
+
+/// Returns a line for each kind of thing that has changed.
+fn describe_changes(ChangedNames { settings, objects, users, roles }: &ChangedNames) -> Vec<String> {
+    let describe = |(label, NameList { names, omitted }): (&str, &NameList)| {
+        let more = (*omitted > 0).then(|| format!("{omitted} more"));
+        let parts = Vec::from_iter(names.iter().cloned().chain(more));
+        (!parts.is_empty()).then(|| format!("{label}: {}", parts.join(", ")))
+    };
+    let lists = [("settings", settings), ("objects", objects), ("etcd users", users), ("etcd roles", roles)];
+    lists.into_iter().filter_map(describe).collect()
 }

@@ -20,6 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Inventory,
+    audit::Audit,
     guard::{GuardRecord, Proofs},
 };
 use crate::value::{
@@ -296,6 +297,11 @@ pub struct Run {
     /// The plan's change counts, as text.
     #[serde(default)]
     pub summary: String,
+    /// Who made the run and what it changes. `None` if it changes nothing, or if an earlier release made it.
+    ///
+    /// This is stored at the end of `summary`, which earlier releases preserve.
+    #[serde(skip)]
+    pub audit: Option<Audit>,
     /// The number of total and completed steps.
     #[serde(default)]
     pub steps: StepCount,
@@ -335,6 +341,7 @@ impl Run {
             earliest_start: None,
             intended: Intended::default(),
             summary: String::new(),
+            audit: None,
             steps: StepCount::default(),
             snapshot: None,
             stack: String::new(),
@@ -623,6 +630,9 @@ pub struct PastRun {
     pub finished_at: Option<Timestamp>,
     /// The plan's change counts, as text.
     pub summary: String,
+    /// See [`Run::audit`].
+    #[serde(skip)]
+    pub audit: Option<Audit>,
     /// The number of total and completed steps.
     pub steps: StepCount,
     /// The snapshot that the run saved.

@@ -97,7 +97,8 @@ impl Past {
             Some(run) => {
                 let snapshot = if has_snapshot { run.snapshot.map(strip_snapshot_directory) } else { None };
                 let intended = strip_source_directories(run.intended);
-                (None, Some(Run { snapshot, stack: String::new(), settings_before: None, intended, ..run }))
+                let stack = String::new();
+                (None, Some(Run { snapshot, stack, settings_before: None, audit: None, intended, ..run }))
             }
             None => (None, None),
         };

@@ -79,6 +79,7 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
         allowances: Allowances::default(),
         step_timeout: Duration::from_secs(300),
         lock_timeout: Duration::ZERO,
+        commit: None,
         is_file_from_journal: false,
         person: None,
     };
