@@ -112,8 +112,11 @@ fn removing_the_public_key_needs_consent_while_backups_continue() {
 #[test]
 fn removing_the_public_key_needs_consent_even_if_no_object_changes() {
     let without_key = "[backup]\nbucket = 's3://backups'\n";
-    let mut world = after_applying(&format!("{without_key}encrypt_to = ['{PUBLIC}']\n"));
-    let plan = plan_with_right_key(world.clone(), without_key);
+    let with_key = format!("{without_key}encrypt_to = ['{PUBLIC}']\n");
+    let mut world = after_applying(&with_key);
+    world.desired = settle(&stack(without_key), &world.live);
+    // A recording does not have the last run's stack file.
+    let plan = world.unchecked_plan();
     assert!(plan.changes.is_empty() && stops_encrypting(&plan));
 
     // The run checks that nothing is left to do before it records its success.
