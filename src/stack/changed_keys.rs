@@ -32,8 +32,7 @@ mod tests {
     #[test]
     fn added_changed_and_removed_keys_are_named_without_their_values() {
         let before = "[cluster]\nmembers = 3\n[backup]\nbucket = 's3://a'\n[etcd.extra_env]\nPIN = 'old'";
-        let after =
-            "[cluster]\nmembers = 3 # same\n[etcd.extra_env]\nPIN = 'new'\n[guard]\n[tls]\nusers = ['a']";
+        let after = "[cluster]\nmembers = 3 # same\n[etcd.extra_env]\nPIN = 'new'\n[guard]\n[[tls.users]]\nname = 'a'";
         assert_eq!(
             changed_keys(before, after),
             ["backup.bucket", "etcd.extra_env.PIN", "guard", "tls.users"]

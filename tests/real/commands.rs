@@ -2,6 +2,7 @@
 
 pub mod advice;
 pub mod approved;
+pub mod audited;
 pub mod chart;
 pub mod engine;
 pub mod examples;
