@@ -172,6 +172,7 @@ fn run_on_new_runtime(
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;
     let result = runtime.block_on(command);
+    crate::backup::snapshot::scratch::delete_all();
     for user in Connect::users_with_unsaved_tokens() {
         let what = format!(
             "the new OIDC refresh token of user `{user}` could not be saved in the kubeconfig. The old \

@@ -9,7 +9,7 @@ use std::{
 use crate::{
     plan::Restore,
     stack::{Address, Cloud},
-    value::{point::Point, recipient::ENCRYPTED, shell::quoted},
+    value::point::Point,
 };
 
 mod finder;
@@ -85,19 +85,9 @@ impl FromStr for Snapshot {
             _ if Cloud::of(typed).is_some() => {
                 typed.parse().map(Snapshot::Address).map_err(|why| format!("`{typed}` {why}"))
             }
-            _ => require_decrypted(typed).map(|()| Snapshot::File(typed.into())),
+            _ => Ok(Snapshot::File(typed.into())),
         }
     }
-}
-
-/// Fails if a local file is encrypted, with the command that decrypts it.
-fn require_decrypted(path: &str) -> Result<(), String> {
-    let Some(plain) = path.strip_suffix(ENCRYPTED) else { return Ok(()) };
-    Err(format!(
-        "a local snapshot must be decrypted first: `age -d -i KEY_FILE -o {} {}`",
-        quoted(plain),
-        quoted(path)
-    ))
 }
 
 impl fmt::Display for Data {
@@ -137,6 +127,7 @@ mod tests {
             ("ann@home/a.db", Data::Snapshot(file("ann@home/a.db"))),
             (existing.to_str().unwrap(), Data::Snapshot(Snapshot::File(existing.clone()))),
             ("s3://backups/a.db.age", Data::Snapshot(address())),
+            ("a.db.age", Data::Snapshot(file("a.db.age"))),
             ("@end", Data::Point(None, Point::End)),
             ("a.db@7", Data::Point(Some(file("a.db")), Point::Revision(7))),
             ("latest@end", Data::Point(Some(Snapshot::Latest), Point::End)),
@@ -153,8 +144,6 @@ mod tests {
             ("", "the value is empty"),
             ("@", "is not a restore point"),
             ("latest@yesterday", "is not a restore point"),
-            ("a.db.age", "decrypted first"),
-            ("a.db.age@7", "decrypted first"),
             ("s3://", "`s3://` "),
         ] {
             assert!(typed.parse::<Asked>().unwrap_err().contains(why), "{typed}");

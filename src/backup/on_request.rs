@@ -12,7 +12,7 @@ use super::{
     bucket::{Described, require_safe_for_snapshots},
     failure,
     log::build,
-    snapshot,
+    snapshot::{self, encrypted, scratch},
     store::{self, Location, Store, Stored},
 };
 use crate::{
@@ -82,15 +82,20 @@ impl<'a> Work<'a> {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
         }
-        let folder = folder.ok_or(store::Error::NoFolder)?;
-        Ok(Taken::Here(self.source.save(observed, folder, self.clock.now()).await?))
+        let mut folder = folder.ok_or(store::Error::NoFolder)?.to_owned();
+        if !self.source.desired.stack.may_keep_plain_snapshot(route) {
+            folder = scratch::within(&folder).map_err(Error::Snapshot)?;
+        }
+        Ok(Taken::Here(self.source.save(observed, &folder, self.clock.now()).await?))
     }
 
-    /// Finishes a backup: proves a local snapshot if `is_proven` is set, and uploads it if the route says so.
+    /// Finishes a backup: proves a local snapshot if `is_proven` is set, and uploads it if the route says so. If
+    /// the drill or the upload fails, the snapshot stays in `folder`, encrypted if it may not stay plain.
     pub async fn keep(
         &mut self,
         taken: Taken,
         route: Route,
+        folder: Option<&Path>,
         is_proven: bool,
         say: impl FnMut(&str),
     ) -> Result<Stored, Failure> {
@@ -98,12 +103,34 @@ impl<'a> Work<'a> {
             Taken::ByPod(_, stored) => return Ok(stored),
             Taken::Here(backup) => backup,
         };
+        let stack = &self.source.desired.stack;
+        let stored = self.prove_and_upload(&backup, route, is_proven, say).await;
+        let Some(folder) = folder.filter(|_| !stack.may_keep_plain_snapshot(route)) else { return stored };
+        let encrypt =
+            async || encrypted::save(&backup.saved.path, folder, stack.backup_public_keys()).await.ok();
+        match stored {
+            Err(Failure::NotProven(error, _)) => Err(Failure::NotProven(error, encrypt().await)),
+            Err(Failure::Store(store::Error::NotStored { error, .. })) => Err(match encrypt().await {
+                Some(file) => store::Error::NotStored { file, error }.into(),
+                None => error.into(),
+            }),
+            other => other,
+        }
+    }
+
+    async fn prove_and_upload(
+        &mut self,
+        backup: &Backup,
+        route: Route,
+        is_proven: bool,
+        say: impl FnMut(&str),
+    ) -> Result<Stored, Failure> {
         let file = &backup.saved.path;
         let mut stored = Stored::from(backup.saved.clone());
         if is_proven {
-            backup.require_same_hash(
-                &self.prove_file(file, FileLifetime::Kept, Some(stored.revision)).await?,
-            )?;
+            let stays = self.source.desired.stack.may_keep_plain_snapshot(route);
+            let lifetime = if stays { FileLifetime::Kept } else { FileLifetime::Temporary };
+            backup.require_same_hash(&self.prove_file(file, lifetime, Some(stored.revision)).await?)?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
         }
         if route != Route::Folder
@@ -129,8 +156,8 @@ impl<'a> Work<'a> {
         } else {
             let file = location.fetch(stack, folder.path()).await?;
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
-            let lifetime =
-                if file.starts_with(folder.path()) { FileLifetime::Temporary } else { FileLifetime::Kept };
+            let is_original = matches!(&location, Location::Local(original) if *original == file);
+            let lifetime = if is_original { FileLifetime::Kept } else { FileLifetime::Temporary };
             let copy @ Copy { revision, .. } = self.prove_file(&file, lifetime, None).await?;
             if let Location::Point(_, built) = location {
                 copy.require_expected_hash(
@@ -140,7 +167,8 @@ impl<'a> Work<'a> {
             let bytes = file.metadata().map_or(0, |found| found.len());
             (file, Stored { location, revision, sha256, bytes, proven_at: None })
         };
-        stored.proven_at = Some(self.record_proof(&file, &stored.sha256)?);
+        let proven = if let Location::Local(original) = &stored.location { original } else { &file };
+        stored.proven_at = Some(self.record_proof(proven, &stored.sha256)?);
         stored.location.upload_proof(stack, &file).await?;
         Ok(stored)
     }

@@ -39,6 +39,7 @@ mod contents;
 pub(crate) mod described;
 pub(crate) mod destroyed;
 pub(crate) mod directory;
+pub(crate) mod encrypted;
 pub(crate) mod foreign;
 mod kept;
 pub(crate) mod listing;
@@ -46,13 +47,14 @@ pub(crate) mod marks;
 pub(crate) mod partial;
 mod passing;
 pub(crate) mod records;
+pub(crate) mod scratch;
 pub(crate) mod size_limit;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
 pub use kept::{Decryption, Kept, named, outdated, proof_of, record_proof, tail};
-pub(crate) use kept::{PROOF, Proof, TIME, record_decryption, stack_of_snapshot};
+pub(crate) use kept::{PROOF, Proof, TIME, is_encrypted, record_decryption, stack_of_snapshot};
 use partial::{open, parent_folder, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
 
@@ -139,6 +141,9 @@ pub enum Error {
         /// The I/O error.
         reason: io::Error,
     },
+    /// The snapshot is encrypted, and the private key is missing or wrong.
+    #[error("{0}")]
+    Key(String),
     /// The snapshot has changed since the plan was made.
     #[error("{} does not match the snapshot in the plan", backquoted(&.0.to_string_lossy()))]
     Another(PathBuf),
@@ -168,6 +173,9 @@ impl Error {
             Error::Folder { .. } => "choose another folder with --snapshot-dir",
             Error::File { .. } if self.is_damage() => "choose another snapshot",
             Error::File { .. } => "run this command on the machine that has the file",
+            Error::Key(_) => {
+                "set ESTACK_AGE_KEY to the private key for `backup.encrypt_to`, and run this command again"
+            }
             Error::Another(_) => "specify a copy of the original snapshot with `--restore SNAPSHOT`",
         }
     }
@@ -284,7 +292,12 @@ pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> R
 
 /// Whether the file is an intact snapshot with this SHA-256. An empty `sha256` matches any snapshot, because the
 /// first release did not record hashes in its journals.
+///
+/// An encrypted snapshot is only compared with its description, because the private key may be kept offline.
 pub fn is_there(path: &Path, sha256: &str) -> bool {
+    if is_encrypted(path) {
+        return encrypted::describe(path).is_some_and(|described| described.sha256 == sha256);
+    }
     self::sha256(path).is_ok_and(|found| sha256.is_empty() || found == sha256)
 }
 
@@ -294,12 +307,16 @@ pub fn is_there(path: &Path, sha256: &str) -> bool {
 ///
 /// Fails if the file is unreadable, or is not an intact etcd snapshot.
 pub fn sha256(path: &Path) -> Result<String, Error> {
+    verify_file(open_regular_file(path)?, path)
+}
+
+fn open_regular_file(path: &Path) -> Result<File, Error> {
     let in_file = |reason| Error::File { path: path.to_owned(), reason };
     // Reject devices and pipes, because we read a snapshot more than once and without a size limit.
     if !path.metadata().map_err(in_file)?.is_file() {
         return Err(in_file(io::Error::other("it is not a regular file")));
     }
-    verify_file(File::open(path).map_err(in_file)?, path)
+    File::open(path).map_err(in_file)
 }
 
 fn verify_file(mut file: File, path: &Path) -> Result<String, Error> {

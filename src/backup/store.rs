@@ -101,6 +101,8 @@ pub enum Error {
     #[error("{1}")]
     Bucket(Cloud, bucket::Error),
     #[error("{0}")]
+    Local(#[from] snapshot::Error),
+    #[error("{0}")]
     Log(log::Error),
     #[error("the stack file has no `backup.bucket`, so there is no change log")]
     NoBucket,
@@ -133,6 +135,7 @@ impl Error {
     pub fn help(&self) -> Option<String> {
         match self {
             Error::Bucket(cloud, error) => error.help(*cloud),
+            Error::Local(error) => Some(error.help().to_owned()),
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
             Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
             Error::Log(log::Error::Undecided { choices, .. }) => {

@@ -176,9 +176,10 @@ impl Destination {
             Lifetime::CiRunner => ", which is deleted together with this CI runner",
         };
         let bucket = stack.backup.as_ref().map(|backup| backup.bucket.to_string()).unwrap_or_default();
+        let local = if stack.may_keep_plain_snapshot(route) { "a local" } else { "an encrypted local" };
         Some(match (route, folder) {
             (Route::ByPod(Fallback::Folder) | Route::ThroughHere(Fallback::Folder), Some(folder)) => format!(
-                "`{bucket}`. If that fails, the run may continue with a local snapshot in \
+                "`{bucket}`. If that fails, the run may continue with {local} snapshot in \
                  `{folder}`{fate}. Pass `--strict-snapshot` to stop the run instead"
             ),
             (Route::ByPod(_) | Route::ThroughHere(_), _) => {

@@ -177,9 +177,14 @@ impl Stack {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
     }
 
+    /// Returns `backup.encrypt_to`, which is empty if backups are not encrypted.
+    pub(crate) fn backup_public_keys(&self) -> &[String] {
+        self.backup.as_ref().map_or(&[], |backup| &backup.encrypt_to)
+    }
+
     /// Returns true if `backup.encrypt_to` has a key.
     pub(crate) fn encrypts_backups(&self) -> bool {
-        self.backup.as_ref().is_some_and(|backup| !backup.encrypt_to.is_empty())
+        !self.backup_public_keys().is_empty()
     }
 
     /// Returns the Secret in which pods look for private keys. Returns `None` without `backup.encrypt_to` or

@@ -19,6 +19,12 @@ impl Stack {
             Saver::Backup(_) | Saver::Run(..) => Route::Folder,
         }
     }
+
+    /// Returns true if a snapshot with this route may stay on this machine unencrypted. With `backup.encrypt_to`, the
+    /// user has to ask for that by naming a directory.
+    pub(crate) fn may_keep_plain_snapshot(&self, route: Route) -> bool {
+        route == Route::Folder || !self.encrypts_backups()
+    }
 }
 
 #[cfg(test)]

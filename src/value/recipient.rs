@@ -1,6 +1,6 @@
 //! The public keys that backups are encrypted to. <https://age-encryption.org/v1>
 
-use age::{Recipient, pq, x25519};
+use age::{Encryptor, Identity, IdentityFile, Recipient, pq, x25519};
 
 /// The prefix of every age private key.
 pub const PRIVATE: &str = "AGE-SECRET-KEY-";
@@ -10,6 +10,11 @@ pub const VARIABLE: &str = "ESTACK_AGE_KEY";
 
 /// The file name suffix of encrypted backups.
 pub const ENCRYPTED: &str = ".age";
+
+/// The two ways in which [`VARIABLE`] can lack a private key.
+pub const NOT_SET: &str = "is not set";
+/// See [`NOT_SET`].
+pub const NO_PRIVATE_KEY: &str = "has no private key: set the variable to the key itself, not to a file name";
 
 /// Returns true for a post-quantum public key. age cannot mix post-quantum and classic recipients in one file.
 pub fn is_post_quantum(key: &str) -> bool {
@@ -31,6 +36,31 @@ pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     parsed.ok_or_else(|| why.to_owned())
 }
 
+/// Returns an encryptor for a new file, which each of these public keys' private keys can decrypt.
+pub fn encryptor(public_keys: &[String]) -> Result<Encryptor, String> {
+    let keys = public_keys.iter().map(|key| parse(key)).collect::<Result<Vec<_>, _>>()?;
+    Encryptor::with_recipients(keys.iter().map(|key| key.as_ref() as &dyn Recipient))
+        .map_err(|error| error.to_string())
+}
+
+/// Parses the private keys in a value of [`VARIABLE`]. The error completes a sentence that starts with the variable.
+pub fn identities(text: &str) -> Result<Vec<Box<dyn Identity + Send + Sync>>, &'static str> {
+    let file = IdentityFile::from_buffer(private_keys_in(text).join("\n").as_bytes());
+    match file.ok().and_then(|file| file.into_identities().ok()) {
+        Some(all) if !all.is_empty() => Ok(all),
+        _ if text.trim().is_empty() => Err(NOT_SET),
+        Some(_) => Err(NO_PRIVATE_KEY),
+        None => Err("has a key that is mistyped or truncated"),
+    }
+}
+
+/// Finds the private keys, even mistyped ones, in the output of `age-keygen` or in a list that is separated by
+/// whitespace or commas.
+pub fn private_keys_in(text: &str) -> Vec<&str> {
+    let words = text.split(|c: char| c.is_whitespace() || c == ',');
+    words.filter(|word| word.starts_with(PRIVATE)).collect()
+}
+
 /// What is public about the private keys in a value of [`VARIABLE`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PrivateKeyFacts {
@@ -43,8 +73,7 @@ pub struct PrivateKeyFacts {
 impl PrivateKeyFacts {
     /// Describes the output of `age-keygen`, or keys that are separated by whitespace or commas.
     pub fn of(text: &str) -> Self {
-        let words = text.split(|c: char| c.is_whitespace() || c == ',');
-        let private: Vec<&str> = words.filter(|word| word.starts_with(PRIVATE)).collect();
+        let private = private_keys_in(text);
         PrivateKeyFacts {
             count: private.len(),
             public: private.into_iter().filter_map(public_key_of).collect(),

@@ -2,6 +2,7 @@
 
 pub mod continuous;
 pub mod disagreeing;
+pub mod encrypted;
 pub mod ending;
 pub mod giving_up;
 pub mod late;

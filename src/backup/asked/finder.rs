@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use thiserror::Error;
 
-use super::{Asked, Data, Snapshot, require_decrypted};
+use super::{Asked, Data, Snapshot};
 use crate::{
     backup::{
         bucket::Described,
@@ -17,7 +17,7 @@ use crate::{
             catalog::Catalog,
             recipe::{self, On, PointNote},
         },
-        snapshot::{self, foreign},
+        snapshot::{self, encrypted, foreign, is_encrypted, scratch},
         store::{self, Location, Store},
     },
     desired::Names,
@@ -80,8 +80,6 @@ pub enum Error {
         "the proven snapshots in `{place}` are not of this stack's cluster, but of another with the same name"
     )]
     OtherCluster { place: String, others: Vec<(String, String)>, is_full_restore: bool },
-    #[error("{0}")]
-    Encrypted(String),
     #[error("a local snapshot has no timestamps or change log, so only a revision can follow `@`")]
     NoLogInFile,
     #[error("{0}")]
@@ -102,7 +100,6 @@ impl Error {
                 "`etcdctl-stack backups FILE` lists the stack's snapshots"
             }
             Error::Unfit(_, why) => why.help(),
-            Error::Encrypted(_) => "then run this command again",
             Error::NoLatest(_) => {
                 "`etcdctl-stack backups FILE` lists all snapshots; specify which snapshot to restore"
             }
@@ -129,6 +126,8 @@ fn help_for_other_cluster(others: &[(String, String)], is_full_restore: bool) ->
 impl<'a> Finder<'a> {
     /// Resolves `asked` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
     /// runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a directory.
+    ///
+    /// With encryption, the download only lasts as long as this command, so the result names the snapshot's source.
     pub async fn resolve(&mut self, asked: &Asked, prefix: Option<&Key>) -> Result<Restore, Error> {
         let stack = self.stack;
         let location = match asked {
@@ -151,17 +150,54 @@ impl<'a> Finder<'a> {
         let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
-                if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(file) {
+                let plain = self.plain_copy(file).await?;
+                if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(&plain) {
                     self.notes.push(WarningCode::SnapshotHasMoveAlarm.warning(FENCE_NOTE));
                 }
-                verify_file(file)
+                verify_file(&plain, file)
             }
             _ if can_stay_in_bucket && location.address_for_pods(stack).is_some() => {
-                let Described { sha256, bytes, contents } = location.describe(stack).await?;
-                Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
+                describe_in_bucket(&location, stack).await
             }
-            _ => verify_file(&location.fetch(stack, self.require_folder()?).await?),
+            _ => {
+                let copy = location.fetch(stack, self.require_folder()?).await?;
+                if location.needs_scratch_copy(stack) {
+                    describe_in_bucket(&location, stack).await
+                } else {
+                    verify_file(&copy, &copy)
+                }
+            }
         }
+    }
+
+    /// Returns a local snapshot's own path, or that of a decrypted copy.
+    async fn plain_copy(&self, file: &Path) -> Result<PathBuf, Error> {
+        Ok(Location::Local(file.to_owned()).fetch(self.stack, &self.folder_for_copies()).await?)
+    }
+
+    fn folder_for_copies(&self) -> PathBuf {
+        self.folder.clone().unwrap_or_else(std::env::temp_dir)
+    }
+
+    /// Returns the directory in which to convert or build a snapshot. Pass the new file to [`Self::keep`].
+    fn work_folder(&self) -> Result<PathBuf, Error> {
+        let folder = self.folder_for_copies();
+        Ok(if self.stack.encrypts_backups() { scratch::within(&folder)? } else { folder })
+    }
+
+    /// Returns a path for a converted or built snapshot that a saved plan or a resumed run can still use. With
+    /// `backup.encrypt_to`, that is the path of an encrypted copy.
+    async fn keep(&self, made: PathBuf) -> Result<PathBuf, Error> {
+        if !self.stack.encrypts_backups() {
+            return Ok(made);
+        }
+        let scratch = self.work_folder()?;
+        let subfolder = made.parent().and_then(|parent| parent.strip_prefix(&scratch).ok());
+        let folder = self.folder_for_copies().join(subfolder.unwrap_or(Path::new("")));
+        // `scratch::copy_of` does not search subdirectories.
+        let plain = scratch.join(made.file_name().unwrap_or_default());
+        fs::rename(&made, &plain).map_err(|error| Error::File { path: made, error })?;
+        Ok(encrypted::save(&plain, &folder, self.stack.backup_public_keys()).await?)
     }
 
     /// Returns the location of a snapshot. A restore point in a bucket is located by its base snapshot and revision.
@@ -176,7 +212,7 @@ impl<'a> Finder<'a> {
             Data::Point(None, point) => (None, *point),
             Data::Point(Some(snapshot), point) => match self.locate_snapshot(snapshot, Some(*point)).await? {
                 Location::Bucket(base) | Location::Point(base, _) => (Some(base), *point),
-                Location::Local(file) => return self.build_snapshot_at_revision(&file, *point),
+                Location::Local(file) => return self.build_snapshot_at_revision(&file, *point).await,
             },
         };
         let found = store::find_restore_point(
@@ -220,16 +256,20 @@ impl<'a> Finder<'a> {
     ) -> Result<Location, Error> {
         match snapshot {
             Snapshot::Latest => self.locate_latest(point).await,
-            Snapshot::File(file) => self.unpack_if_needed(snapshot, file),
+            Snapshot::File(file) => self.unpack_if_needed(snapshot, file).await,
             Snapshot::Address(address)
                 if self.allows_bare || store::is_foreign_archive(address, self.stack).await? =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
-                let name = std::path::absolute(self.require_folder()?.join("packed.db"));
+                let mut folder = self.require_folder()?.to_owned();
+                if Location::Bucket(address.clone()).needs_scratch_copy(self.stack) {
+                    folder = scratch::within(&folder)?;
+                }
+                let name = std::path::absolute(folder.join("packed.db"));
                 let copy =
                     name.and_then(|name| crate::backup::snapshot::partial::open(&name)).map_err(failed)?;
                 store::download(address, self.stack, copy.path()).await?;
-                Ok(match self.unpack_if_needed(snapshot, copy.path())? {
+                Ok(match self.unpack_if_needed(snapshot, copy.path()).await? {
                     Location::Local(same) if same == copy.path() => Location::Bucket(address.clone()),
                     unpacked => unpacked,
                 })
@@ -238,20 +278,25 @@ impl<'a> Finder<'a> {
         }
     }
 
-    fn unpack_if_needed(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
-        let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
+    async fn unpack_if_needed(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
+        if is_encrypted(file) {
+            return Ok(Location::Local(file.to_owned()));
+        }
         let checksum =
             if self.allows_bare { foreign::Checksum::Optional } else { foreign::Checksum::Required };
-        let plain = foreign::convert_to_snapshot(file, &folder, checksum)
+        let folder = || self.work_folder().map_err(io::Error::other);
+        let plain = foreign::convert_to_snapshot(file, folder, checksum)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
-        if plain != file {
-            self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
-            self.notes.push(WarningCode::SnapshotConverted.warning(format!(
-                "`{named}` was converted to the snapshot `{}`, which will be kept",
-                plain.display()
-            )));
+        if plain == file {
+            return Ok(Location::Local(plain));
         }
-        Ok(Location::Local(plain))
+        let kept = self.keep(plain).await?;
+        self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
+        self.notes.push(WarningCode::SnapshotConverted.warning(format!(
+            "`{named}` was converted to the snapshot `{}`, which will be kept",
+            kept.display()
+        )));
+        Ok(Location::Local(kept))
     }
 
     /// Locates the newest proven snapshot of the stack's own clusters.
@@ -292,31 +337,29 @@ impl<'a> Finder<'a> {
                  include them"
             )));
         }
-        self.locate_listed(&latest.path)
+        self.locate_listed(&latest.path).await
     }
 
     /// Locates a snapshot by its path in a catalog. A local snapshot is unpacked if it is compressed.
-    pub fn locate_listed(&mut self, path: &str) -> Result<Location, Error> {
+    pub async fn locate_listed(&mut self, path: &str) -> Result<Location, Error> {
         match Location::named(path)? {
-            Location::Local(file) => {
-                require_decrypted(path).map_err(Error::Encrypted)?;
-                self.unpack_if_needed(&Snapshot::File(file.clone()), &file)
-            }
+            Location::Local(file) => self.unpack_if_needed(&Snapshot::File(file.clone()), &file).await,
             in_bucket => Ok(in_bucket),
         }
     }
 
     /// Builds a snapshot of an earlier revision from the history in a local snapshot file.
-    fn build_snapshot_at_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
+    async fn build_snapshot_at_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
-        let sha256 = snapshot::sha256(file)?;
-        let built = recipe::file_in(self.require_folder()?, &sha256[..16], revision);
+        let base = self.plain_copy(file).await?;
+        let sha256 = snapshot::sha256(&base)?;
+        let built = recipe::file_in(&self.work_folder()?, &sha256[..16], revision);
         let built = path::absolute(&built).map_err(|error| Error::File { path: built, error })?;
         if snapshot::sha256(&built).is_err() {
-            build::snapshot(file, &mut || None, revision, &built)
+            build::snapshot(&base, &mut || None, revision, &built)
                 .map_err(|error| Error::NotInFile(error.with_base(&file.display()).to_string()))?;
         }
-        Ok(Location::Local(built))
+        Ok(Location::Local(self.keep(built).await?))
     }
 }
 
@@ -330,17 +373,23 @@ fn no_latest_error(all: &Catalog, place: &Location) -> Error {
     Error::OtherCluster { place: place.to_string(), others, is_full_restore: false }
 }
 
-/// Verifies the file's checksum, so that a restore never starts from a corrupt snapshot.
-fn verify_file(file: &Path) -> Result<Restore, Error> {
+async fn describe_in_bucket(location: &Location, stack: &Stack) -> Result<Restore, Error> {
+    let Described { sha256, bytes, contents } = location.describe(stack).await?;
+    Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
+}
+
+/// Verifies the checksum of `plain`, so that a restore never starts from a corrupt snapshot. `file` is the path for the
+/// plan to name, which differs from `plain` if the snapshot is encrypted.
+fn verify_file(plain: &Path, file: &Path) -> Result<Restore, Error> {
     let failed = |error: io::Error| Error::File { path: file.to_owned(), error };
     let path = path::absolute(file).map_err(failed)?;
-    let sha256 = snapshot::sha256(&path)?;
-    let bytes = fs::metadata(&path).map_err(failed)?.len();
+    let sha256 = snapshot::sha256(plain)?;
+    let bytes = fs::metadata(plain).map_err(failed)?.len();
     Ok(Restore::Snapshot {
         path: path.display().to_string(),
         sha256,
         bytes,
-        contents: snapshot::contents(&path),
+        contents: snapshot::contents(plain),
     })
 }
 

@@ -6,7 +6,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use age::{DecryptError, Decryptor, Encryptor, Identity, IdentityFile, Recipient, stream::StreamWriter};
+use age::{DecryptError, Decryptor, Identity, stream::StreamWriter};
 use bytes::Bytes;
 use futures::{
     AsyncReadExt as _, StreamExt as _, TryStreamExt as _,
@@ -19,16 +19,12 @@ use crate::{
     stack::Address,
     value::{
         limit,
-        recipient::{self, ENCRYPTED, PRIVATE, VARIABLE},
+        recipient::{self, ENCRYPTED, NO_PRIVATE_KEY, NOT_SET, VARIABLE},
     },
 };
 
 /// How much is decrypted at a time.
 const CHUNK: usize = 64 << 10;
-
-/// The two ways in which the variable can lack a private key.
-const NOT_SET: &str = "is not set";
-const NO_PRIVATE_KEY: &str = "has no private key: set the variable to the key itself, not to a file name";
 
 /// The encryption keys for a bucket.
 #[derive(Default)]
@@ -57,10 +53,7 @@ impl Keys {
             return Ok(UploadBuffer { encrypting: None, ready });
         }
         let failed = |why: String| Error::Key(format!("{to} cannot be encrypted: {why}"));
-        let keys = self.public.iter().map(|key| recipient::parse(key));
-        let keys = keys.collect::<Result<Vec<_>, _>>().map_err(failed)?;
-        let encryptor = Encryptor::with_recipients(keys.iter().map(|key| key.as_ref() as &dyn Recipient));
-        let encrypting = encryptor.map_err(|error| failed(error.to_string()))?.wrap_output(ready.clone());
+        let encrypting = recipient::encryptor(&self.public).map_err(failed)?.wrap_output(ready.clone());
         Ok(UploadBuffer { encrypting: Some(encrypting.map_err(|error| failed(error.to_string()))?), ready })
     }
 
@@ -99,23 +92,12 @@ impl Keys {
 
     /// Whether there is any private key, even a mistyped one.
     pub fn has_private_key(&self) -> bool {
-        !self.private_keys().is_empty()
-    }
-
-    fn private_keys(&self) -> Vec<&str> {
-        let words = self.private.split(|c: char| c.is_whitespace() || c == ',');
-        words.filter(|word| word.starts_with(PRIVATE)).collect()
+        !recipient::private_keys_in(&self.private).is_empty()
     }
 
     fn identities(&self, of: &Address) -> Result<Vec<Box<dyn Identity + Send + Sync>>, Error> {
-        let file = IdentityFile::from_buffer(self.private_keys().join("\n").as_bytes());
-        let why = match file.ok().and_then(|file| file.into_identities().ok()) {
-            Some(all) if !all.is_empty() => return Ok(all),
-            _ if self.private.trim().is_empty() => NOT_SET,
-            Some(_) => NO_PRIVATE_KEY,
-            None => "has a key that is mistyped or truncated",
-        };
-        Err(Error::Key(format!("{of} is encrypted, but {VARIABLE} {why}")))
+        recipient::identities(&self.private)
+            .map_err(|why| Error::Key(format!("{of} is encrypted, but {VARIABLE} {why}")))
     }
 }
 

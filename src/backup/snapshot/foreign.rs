@@ -64,15 +64,19 @@ pub(crate) enum Checksum {
 }
 
 /// Converts a file to a plain snapshot in `folder`, and returns the new path. Returns `path` unchanged if the file
-/// needs no conversion or is not recognised.
-pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
+/// needs no conversion or is not recognised. `folder` is only called for a conversion, because it may create a directory.
+pub fn convert_to_snapshot(
+    path: &Path,
+    folder: impl Fn() -> io::Result<PathBuf>,
+    checksum: Checksum,
+) -> Result<PathBuf, Unfit> {
     // An unreadable file is reported later, when it is verified.
     let Some(file) = path.is_file().then(|| File::open(path).ok()).flatten() else {
         return Ok(path.to_owned());
     };
     let mut start = [0; 2];
     let name = path.file_name().and_then(|name| name.to_str()).filter(|name| is_compressed(name)).map(plain);
-    let save_unpacked = |from: &mut dyn Read| save_unpacked(from, folder, name, checksum);
+    let save_unpacked = |from: &mut dyn Read| save_unpacked(from, &folder()?, name, checksum);
     match file.read_exact_at(&mut start, 0).map(|()| start) {
         Ok(GZIP) => save_unpacked(&mut flate2::read::MultiGzDecoder::new(file)),
         Ok(ZSTD) => save_unpacked(&mut zstd::Decoder::new(file)?),
@@ -121,7 +125,7 @@ fn check_length(file: &File) -> Result<(), Unfit> {
 ///
 /// One of our own compressed snapshots keeps its `name`, by which a plan recognises it among the stack's backups. The
 /// file goes into a subdirectory, so that the snapshot is not listed twice.
-fn save_unpacked(
+pub(super) fn save_unpacked(
     from: &mut dyn Read,
     folder: &Path,
     name: Option<&str>,
@@ -201,7 +205,8 @@ mod tests {
         let bare = &whole[..whole.len() - TRAILER];
         let read = |bytes: &[u8], checksum| {
             fs::write(&path, bytes).unwrap();
-            convert_to_snapshot(&path, folder.path(), checksum).map(|made| fs::read(made).unwrap() == whole)
+            convert_to_snapshot(&path, || Ok(folder.path().to_owned()), checksum)
+                .map(|made| fs::read(made).unwrap() == whole)
         };
         let zstd = zstd::encode_all(&whole[..], 1).unwrap();
         for good in [whole.clone(), gzip(&whole), zstd.clone(), zip(&["backup/x", "x.rkestate"], &whole)] {

@@ -158,13 +158,14 @@ pub(crate) fn record_decryption(path: &Path, decryption: Decryption) -> io::Resu
     fs::write(proof_of(path), serde_json::to_string(&proof)?)
 }
 
-fn is_encrypted(path: &Path) -> bool {
+/// Whether this is the path or address of an encrypted snapshot.
+pub(crate) fn is_encrypted(path: &Path) -> bool {
     path.to_string_lossy().ends_with(ENCRYPTED)
 }
 
 /// Returns the path of a snapshot's proof.
 pub fn proof_of(path: &Path) -> PathBuf {
-    path.with_extension(PROOF)
+    Path::new(path.to_string_lossy().trim_end_matches(ENCRYPTED)).with_extension(PROOF)
 }
 
 /// Returns the file name prefix of a stack's snapshots. The separator is an underscore, because namespaces and

@@ -20,11 +20,7 @@ const SUFFIX: &str = ".partial";
 /// Creates a temporary file next to `path`, and any missing directories. The file is locked while it is open.
 pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     let folder = parent_folder(path);
-    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
-    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
-    for created in missing {
-        sync_folder(self::parent_folder(created))?;
-    }
+    create_folder(folder)?;
     delete_abandoned_partial_files(folder);
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut private = File::options();
@@ -36,6 +32,13 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     // leaves it alone.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
+}
+
+/// Creates a directory and its missing parents, which only their owner can read.
+pub fn create_folder(folder: &Path) -> io::Result<()> {
+    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
+    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    missing.into_iter().try_for_each(|created| sync_folder(parent_folder(created)))
 }
 
 /// Checks that the disk has room for the database that starts with these bytes. The first page records the
@@ -90,6 +93,12 @@ pub fn rename_and_sync(partial: NamedTempFile, path: &Path) -> Result<(), Error>
         drop(fs::remove_file(path));
         in_folder(error)
     })
+}
+
+/// Like [`rename_and_sync`], but replaces an existing file.
+pub fn replace_with(partial: NamedTempFile, path: &Path) -> io::Result<()> {
+    partial.persist(path)?;
+    sync_folder(parent_folder(path))
 }
 
 /// Creates or replaces a small file beside the snapshots. A crash or a full disk leaves the old contents intact.

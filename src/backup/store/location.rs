@@ -7,15 +7,15 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
-use super::{Error, OPTIONAL_REQUEST_TIMEOUT, Store, best_effort_bucket_request, with_stack_bucket};
+use super::{Error, OPTIONAL_REQUEST_TIMEOUT, Store, best_effort_bucket_request, pod, with_stack_bucket};
 use crate::{
     backup::{
         bucket::{Bucket, Described},
         log::{self, recipe::Recipe},
-        snapshot,
+        snapshot::{self, encrypted, is_encrypted, scratch},
     },
     stack::{Address, Cloud, Stack},
-    value::{canonical::hex, point},
+    value::{canonical::hex, point, recipient::VARIABLE},
 };
 
 /// The location of a snapshot, or of a directory of snapshots.
@@ -43,9 +43,23 @@ impl Location {
         parsed.map_err(|why| Error::Address(name.to_owned(), why))
     }
 
-    /// Returns the snapshot as a local file, downloading or building it in `folder` unless it is already there.
-    pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
+    /// Returns true if reading the snapshot takes a plain copy that must not stay on this machine.
+    pub fn needs_scratch_copy(&self, stack: &Stack) -> bool {
         match self {
+            Location::Local(path) => is_encrypted(path),
+            Location::Bucket(address) | Location::Point(address, _) => {
+                stack.encrypts_backups() || is_encrypted(Path::new(&address.path))
+            }
+        }
+    }
+
+    /// Returns the snapshot as a plain local file. The file is downloaded, built or decrypted in `folder`, unless it is
+    /// already there. If it [must not stay](Self::needs_scratch_copy), it goes into that folder's scratch directory.
+    pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
+        let scratch = self.needs_scratch_copy(stack).then(|| scratch::within(folder)).transpose()?;
+        let folder = scratch.as_deref().unwrap_or(folder);
+        match self {
+            Location::Local(path) if is_encrypted(path) => decrypt(path, folder).await,
             Location::Local(path) => Ok(path.clone()),
             Location::Bucket(address) => {
                 with_stack_bucket(address, stack, async |bucket| bucket.fetch(address, folder).await).await
@@ -115,6 +129,7 @@ impl Location {
     /// Returns the disk space needed to download or build the snapshot, or `None` on an error or timeout.
     pub async fn size(&self, stack: &Stack) -> Option<u64> {
         match self {
+            Location::Local(path) if is_encrypted(path) => Some(encrypted::describe(path)?.bytes),
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
             Location::Bucket(address) => {
                 best_effort_bucket_request(address, stack, async |bucket| bucket.size_on_disk(address).await)
@@ -156,6 +171,19 @@ impl TryFrom<String> for Location {
     fn try_from(name: String) -> Result<Self, Error> {
         Location::named(&name)
     }
+}
+
+/// Returns a plain copy of an encrypted local snapshot. If this process has saved the snapshot, it still has the copy
+/// and needs no key. Otherwise the private keys come from the environment, or else from the bucket's Secret.
+async fn decrypt(file: &Path, scratch: &Path) -> Result<PathBuf, Error> {
+    if let Some(copy) = scratch::copy_of(file) {
+        return Ok(copy);
+    }
+    let private_keys = match std::env::var(VARIABLE) {
+        Ok(keys) if !keys.is_empty() => keys,
+        _ => Box::pin(pod::read_private_keys()).await.unwrap_or_default(),
+    };
+    Ok(encrypted::open(file, scratch, private_keys).await?)
 }
 
 async fn with_recipe<T>(

@@ -90,6 +90,14 @@ pub(super) async fn start_failure() -> Option<String> {
     ALLOWED.try_with(Arc::clone).ok()?.1.lock().await.start_failure.clone()
 }
 
+/// Reads the private keys that a relay pod would have, for a local snapshot that no pod can read. Returns `None` if
+/// this command may not start such a pod, or cannot read its Secret.
+pub(super) async fn read_private_keys() -> Option<String> {
+    let allowed = ALLOWED.try_with(Arc::clone).ok().filter(|allowed| allowed.0.decrypts)?;
+    let Pods { reader, stack, .. } = &allowed.0;
+    reader.backup_private_keys(&stack.private_key_secret()?).await.found().cloned()
+}
+
 /// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
 pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, bucket::Error> {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };

@@ -9,6 +9,7 @@ use std::{
 
 use super::{backups::ChartPvc, plan};
 use crate::{
+    backup::snapshot::scratch,
     cli::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
@@ -131,6 +132,7 @@ async fn plan_and_apply(
     events.print_event(&render::version_json(output.now()));
     let how = &arguments.how;
     let folder = arguments.how.snapshot_dir.as_deref();
+    snapshot_folder::folder(folder).iter().for_each(|folder| scratch::delete_abandoned(folder));
     let Resolved { intent, warnings, mut listed } = match &saved {
         Some(made) => Resolved { intent: made.intent.clone(), ..Resolved::default() },
         None => snapshots::resolve_restore(&arguments.intents, &loaded, folder, Some(global), output)

@@ -35,8 +35,11 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let taken =
         runner.run(async |work| work.take(&observed, route, folder.as_deref(), should_drill).await).await?;
     announce_snapshot(&taken, &observed, output);
-    let stored =
-        runner.run(async |work| work.keep(taken, route, should_drill, |text| output.say(text)).await).await?;
+    let stored = runner
+        .run(async |work| {
+            work.keep(taken, route, folder.as_deref(), should_drill, |text| output.say(text)).await
+        })
+        .await?;
     if stored.proven_at.is_some() {
         output.say(if stored.location.to_string().ends_with(ENCRYPTED) {
             "The snapshot passed a restore drill before it was encrypted"
@@ -91,13 +94,15 @@ async fn run_drill(
             Ok(()) => with_progress(finder.locate(data), output).await,
             Err(error) => Err(error),
         },
-        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?),
+        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?).await,
     };
     let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, &note.message)));
     let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
-    let local_sha256 = if let Location::Local(path) = &location {
+    let local_sha256 = if let Location::Local(path) = &location
+        && !snapshot::is_encrypted(path)
+    {
         Some(snapshot::sha256(path).map_err(|error| report_failure(&Failure::Damaged(error), output))?)
     } else {
         None

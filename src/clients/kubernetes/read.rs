@@ -211,6 +211,11 @@ impl Reader {
         to_lookup(self.get(key).await, |body| secret::backup_keys(&body))
     }
 
+    /// Reads the private keys in the bucket's Secret.
+    pub(crate) async fn backup_private_keys(&self, key: &ObjectKey) -> Lookup<String> {
+        to_lookup(self.get(key).await, |body| secret::backup_private_keys(&body))
+    }
+
     /// Reads one password Secret, including the password.
     pub async fn password(&self, key: &ObjectKey) -> Lookup<(Password, Option<String>)> {
         to_lookup(self.get(key).await, |body| secret::password(&body))

@@ -125,8 +125,12 @@ pub fn password(body: &Value) -> (Password, Option<String>) {
 
 /// Describes the private keys for backups in the bucket's Secret, without any secret values.
 pub fn backup_keys(body: &Value) -> PrivateKeyFacts {
-    let keys = decode_data(body).remove(recipient::VARIABLE).unwrap_or_default();
-    PrivateKeyFacts::of(&String::from_utf8_lossy(&keys))
+    PrivateKeyFacts::of(&backup_private_keys(body))
+}
+
+/// Returns the private keys for backups in the bucket's Secret.
+pub fn backup_private_keys(body: &Value) -> String {
+    String::from_utf8_lossy(&decode_data(body).remove(recipient::VARIABLE).unwrap_or_default()).into_owned()
 }
 
 /// Builds an apply body with the UID and resource version of `live` as preconditions. A Secret's current values are

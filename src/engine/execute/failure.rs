@@ -62,6 +62,7 @@ impl From<snapshot::Error> for Failure {
             | snapshot::Error::Exists(_) => Failure::NotNow(text),
             snapshot::Error::Folder { .. }
             | snapshot::Error::File { .. }
+            | snapshot::Error::Key(_)
             | snapshot::Error::Another(_)
             | snapshot::Error::Unreadable => Failure::Refused(text),
         }

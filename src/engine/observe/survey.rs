@@ -324,9 +324,8 @@ impl<'a> Survey<'a> {
             }
             Read::SnapshotAuth => {
                 let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(no_update()) };
-                deferred_update(snapshot::read_auth(Path::new(path)), |to, value| {
-                    to.live.snapshot_auth = value
-                })
+                let file = snapshot::scratch::copy_of(Path::new(path)).unwrap_or_else(|| path.into());
+                deferred_update(snapshot::read_auth(&file), |to, value| to.live.snapshot_auth = value)
             }
             Read::BackupClaim => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };

@@ -12,10 +12,15 @@ use std::{
     time::Duration,
 };
 
+use super::{
+    continuous::private_key,
+    encrypted::{find, plain_files},
+};
 use crate::{
     harness::{
         cleaning::Finally,
         kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+        s3::{KEYS, server},
         second::Second,
     },
     port,
@@ -343,4 +348,24 @@ fn soak_move_in_migrates_one_stack_into_another_under_load() {
     old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
     old.sees(&["destroy this old cluster, and do not disarm"]);
     shown(old.tool("destroy", &["--auto-approve", "--abandon", "--skip-snapshot"])).expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_move_into_a_stack_with_encrypted_backups_keeps_only_an_encrypted_snapshot() {
+    let server = server();
+    let backup = format!(
+        "[backup]\nbucket = 's3://backups'\nendpoint = 'http://{}'\nencrypt_to = ['{}']\n",
+        server.address,
+        private_key().1
+    );
+    let mut place = Place::new("sealed", &format!("[cluster]\nmembers = 1\n{TRUSTED}\n{backup}"));
+    let company = Company::beside(&place);
+    company.signs_for(&place);
+    let (source, endpoints) = company.runs_etcd(1);
+    place.variables = company.variables(&endpoints[0]);
+    place.variables.push(("ETCDCTL_USER", "root:its-password".to_owned()));
+    place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
+    moves(&place, &kill(&source)).expect(0);
+    assert_eq!((plain_files(&place), find(&place, "*.db.age").len()), (Vec::new(), 1));
 }

@@ -95,7 +95,7 @@ impl LiveWorld {
     /// the route's fallback decides whether the run fails or continues with only the local file.
     async fn upload_by_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
         let pods = self.helper_pod_runner()?;
-        let local_path = saved.path.display().to_string();
+        let is_encrypted = self.keys_for_local_snapshots().await.is_some();
         while let Some(carrier) = detour.next_carrier() {
             let stored = match carrier {
                 Carrier::Pod => {
@@ -118,9 +118,12 @@ impl LiveWorld {
             };
             match stored {
                 Ok(location) => {
-                    report(Update::Note(format!(
-                        "the snapshot was uploaded from this machine, and a local copy remains: {local_path}"
-                    )));
+                    let copy = if is_encrypted {
+                        "no local copy will remain".to_owned()
+                    } else {
+                        format!("a local copy remains: {}", saved.path.display())
+                    };
+                    report(Update::Note(format!("the snapshot was uploaded from this machine, and {copy}")));
                     return Ok(location);
                 }
                 Err(why) => detour.record_failure(carrier, &why),
@@ -129,11 +132,13 @@ impl LiveWorld {
         if let Some(why) = detour.fatal_error() {
             return Err(refused(why));
         }
-        detour.record_local_only(&local_path);
-        report(Update::Note(
-            "the snapshot cannot be uploaded to the bucket, so it stays on this machine".to_owned(),
-        ));
-        Ok(Location::Local(saved.path.clone()))
+        let kept = self.while_renewing_lock(self.keep_locally(saved, self.snapshot_folder()?)).await?;
+        detour.record_local_only(&kept.to_string_lossy());
+        let how = if is_encrypted { ", encrypted to `backup.encrypt_to`" } else { "" };
+        report(Update::Note(format!(
+            "the snapshot cannot be uploaded to the bucket, so it stays on this machine{how}"
+        )));
+        Ok(Location::Local(kept))
     }
 
     /// Uploads a guard's snapshot to the bucket. The guard's local storage is ephemeral, so a failed upload

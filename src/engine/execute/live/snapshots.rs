@@ -17,7 +17,7 @@ use crate::{
     backup::{
         self, Source, Stored,
         detour::Detour,
-        snapshot::{self, Confirmed, Place, Saved},
+        snapshot::{self, Confirmed, Place, Saved, encrypted, scratch},
         store::{self, Location},
     },
     clients::{etcd, tunnel},
@@ -99,10 +99,32 @@ impl LiveWorld {
     }
 
     /// Returns the directory, namespace and stack name that determine a local snapshot's path.
-    pub(super) fn local_snapshot_place(&self) -> Result<Place<'_>, Failure> {
-        let namespace = &self.names.namespace;
-        let stack = &self.names.stack;
-        Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
+    pub(super) fn place_in<'a>(&'a self, folder: &'a Path) -> Place<'a> {
+        Place { folder, namespace: &self.names.namespace, stack: &self.names.stack }
+    }
+
+    /// Returns the keys to which a snapshot that stays on this machine is encrypted, or `None` if it may stay plain.
+    pub(super) async fn keys_for_local_snapshots(&self) -> Option<&[String]> {
+        let stack = &self.snapshots.desired.as_ref()?.stack;
+        let route = *self.snapshots.route.lock().await;
+        (!stack.may_keep_plain_snapshot(route)).then(|| stack.backup_public_keys())
+    }
+
+    /// Returns where to save a new snapshot that belongs in `folder`. That is the scratch directory if the snapshot may
+    /// not stay plain. The run can then restore it without a private key, even after it is uploaded or encrypted.
+    pub(super) async fn folder_for_plain_file(&self, folder: &Path) -> Result<PathBuf, Failure> {
+        match self.keys_for_local_snapshots().await {
+            Some(_) => Ok(scratch::within(self.snapshot_folder()?)?),
+            None => Ok(folder.to_owned()),
+        }
+    }
+
+    /// Makes a new snapshot outlast this process, and returns its path in `folder`.
+    pub(super) async fn keep_locally(&self, saved: &Saved, folder: &Path) -> Result<PathBuf, Failure> {
+        match self.keys_for_local_snapshots().await {
+            Some(public_keys) => Ok(encrypted::save(&saved.path, folder, public_keys).await?),
+            None => Ok(saved.path.clone()),
+        }
     }
 
     /// Returns the runner for pods that save, read and verify snapshots. Fails unless `with_stack` was
@@ -133,7 +155,8 @@ impl LiveWorld {
         {
             return Ok(self.journal_entry(stored, saved_at).await);
         }
-        let place = self.local_snapshot_place()?;
+        let folder = self.folder_for_plain_file(self.snapshot_folder()?).await?;
+        let place = self.place_in(&folder);
         let saved = self
             .download_database(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
@@ -171,7 +194,8 @@ impl LiveWorld {
         above: i64,
     ) -> Result<OnVolume, Failure> {
         let pods = self.helper_pod_runner()?;
-        let place = self.local_snapshot_place()?;
+        let folder = self.folder_for_plain_file(self.snapshot_folder()?).await?;
+        let place = self.place_in(&folder);
         let saved_at = self.now();
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
@@ -272,16 +296,17 @@ impl LiveWorld {
     }
 
     /// Sends a snapshot from this machine to the waiting pod. A snapshot or point-in-time backup in a bucket
-    /// is downloaded first.
+    /// is downloaded first, and an encrypted file is decrypted.
     pub(super) async fn send_snapshot_to_pod(
         &self,
         pod: &ObjectKey,
         file: &SnapshotFile,
     ) -> Result<(), Failure> {
         let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
-            (Ok(location @ (Location::Bucket(_) | Location::Point(..))), Some(desired)) => {
+            (Ok(Location::Local(path)), _) if !snapshot::is_encrypted(&path) => (path, file.sha256.clone()),
+            (Ok(location), Some(desired)) => {
                 let copy = location.fetch_as_planned(&desired.stack, self.snapshot_folder()?, &file.sha256);
-                Box::pin(copy).await.map_err(refused)?
+                Box::pin(copy).await.map_err(|error| refused(error.with_help()))?
             }
             _ => (PathBuf::from(&file.path), file.sha256.clone()),
         };

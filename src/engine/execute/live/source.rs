@@ -16,7 +16,7 @@ use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self, Backup,
-        snapshot::{self, Confirmed, Place, SavedAndSent, records::Records},
+        snapshot::{self, Confirmed, SavedAndSent, records::Records},
     },
     clients::{etcd, progress::report, tunnel},
     desired::{RECEIVER, drill_pod, snapshot_pod_key, with_disk},
@@ -44,17 +44,20 @@ impl LiveWorld {
         self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
+    /// Returns the directory for the source's snapshots. They are kept apart, because they belong to another cluster
+    /// and contain its fence.
+    fn folder_for_source(&self) -> Result<PathBuf, Failure> {
+        Ok(self.snapshot_folder()?.join(KnownSnapshot::MOVED))
+    }
+
     /// Saves a snapshot from one of the source's members. If `pod` is given, also streams the snapshot to that pod.
-    ///
-    /// These snapshots go in a separate directory, because they belong to another cluster and contain its
-    /// fence.
     async fn save_source_member_snapshot(
         &self,
         member: &etcd::Client,
         pod: Option<&ObjectKey>,
     ) -> Result<SavedAndSent, Failure> {
-        let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
-        let place = Place { folder, ..self.local_snapshot_place()? };
+        let folder = self.folder_for_plain_file(&self.folder_for_source()?).await?;
+        let place = self.place_in(&folder);
         let now = self.now();
         Ok(match pod {
             Some(pod) => {
@@ -116,10 +119,13 @@ impl LiveWorld {
         // not even respond to status requests.
         let SavedAndSent { saved, is_sent } = self.save_source_member_snapshot(member, pod).await?;
         // Retry once, because giving up would cost another snapshot.
-        let mut hashes = source.hash_concurrently().or_else(|_| source.hash_concurrently()).await?;
+        let hashes = source.hash_concurrently().or_else(|_| source.hash_concurrently());
+        // Writes are blocked, so any encryption runs while the members hash their data.
+        let (hashes, kept) = join(hashes, self.keep_locally(&saved, &self.folder_for_source()?)).await;
+        let mut hashes = hashes?;
         hashes.dedup();
         let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
-        let file = SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() };
+        let file = SnapshotFile { sha256: saved.sha256, path: kept?.display().to_string() };
         *self.snapshots.fresh.lock().await = (!is_sent).then(|| file.clone());
         Ok(((file, hash), is_sent))
     }

@@ -1,0 +1,224 @@
+//! Encrypts a snapshot that has to stay on this machine, and decrypts such a file for a restore.
+//!
+//! The files are the same as in a bucket: `NAME.db.age`, and `NAME.about.json`, which identifies the snapshot without
+//! a private key.
+
+use std::{
+    fs::{self, File},
+    io::{self, BufReader, Read},
+    path::{self, Path, PathBuf},
+};
+
+use age::{DecryptError, Decryptor, Identity};
+
+use super::{
+    BUFFER, Decryption, Error,
+    described::Described,
+    directory,
+    foreign::{self, Checksum},
+    listing::{DESCRIPTION, metadata_name},
+    marks::names_after,
+    partial::{self, parent_folder},
+    proof_of, record_decryption, scratch,
+};
+use crate::{
+    clients::input,
+    value::{
+        limit,
+        recipient::{self, ENCRYPTED, VARIABLE},
+        shell::backquoted,
+        snapshot_name::{self, is_compressed, stem},
+    },
+};
+
+/// Saves an encrypted copy of `plain` in `folder`, with its marks and its proof, and returns the copy's absolute path.
+/// Replaces an earlier copy, which may be encrypted to other keys. A snapshot's name identifies its data.
+pub(crate) async fn save(plain: &Path, folder: &Path, public_keys: &[String]) -> Result<PathBuf, Error> {
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let name = plain.file_name().unwrap_or_default().to_string_lossy();
+    let to = path::absolute(folder).map_err(in_folder)?.join(format!("{name}{ENCRYPTED}"));
+    // The metadata comes first, so that the snapshot is never listed without it.
+    write_metadata(plain, &Described::from_file(plain)?, &to).map_err(in_folder)?;
+    let plain = plain.to_owned();
+    let public_keys = public_keys.to_vec();
+    on_blocking_thread(move || {
+        let in_folder = |reason| Error::Folder { folder: parent_folder(&to).to_owned(), reason };
+        let partial = partial::open(&to).map_err(in_folder)?;
+        encrypt(&plain, partial.as_file(), &public_keys).map_err(in_folder)?;
+        partial::replace_with(partial, &to).map_err(in_folder)?;
+        Ok(to)
+    })
+    .await
+}
+
+fn write_metadata(plain: &Path, described: &Described, to: &Path) -> io::Result<()> {
+    let folder = parent_folder(to);
+    partial::create_folder(folder)?;
+    if proof_of(plain).exists() {
+        record_decryption(plain, Decryption::NotTested)?;
+    }
+    let name = plain.file_name().unwrap_or_default().to_string_lossy();
+    let prefix = format!("{}.", stem(&name));
+    let files = directory::files_in(parent_folder(plain))?;
+    let beside = names_after(prefix.clone(), &files).map(|rest| format!("{prefix}{rest}"));
+    for other in beside.filter(|other| *other != name) {
+        fs::copy(plain.with_file_name(&other), folder.join(other))?;
+    }
+    partial::replace(&description_path(to), &serde_json::json!(described).to_string())
+}
+
+fn encrypt(plain: &Path, to: &File, public_keys: &[String]) -> io::Result<()> {
+    let mut encrypting = recipient::encryptor(public_keys).map_err(io::Error::other)?.wrap_output(to)?;
+    io::copy(&mut BufReader::with_capacity(BUFFER, File::open(plain)?), &mut encrypting)?;
+    encrypting.finish()?.sync_all()
+}
+
+/// Decrypts and verifies a snapshot, and returns the path of the plain copy in the directory `scratch`.
+/// `private_keys` has the format of [`VARIABLE`].
+pub(crate) async fn open(file: &Path, scratch: &Path, private_keys: String) -> Result<PathBuf, Error> {
+    let scratch = scratch.to_owned();
+    let file = file.to_owned();
+    on_blocking_thread(move || {
+        let name = file.file_name().unwrap_or_default().to_string_lossy();
+        let mut decrypted = decrypt(&file, &private_keys)?;
+        if is_compressed(&name) {
+            let unpacking = zstd::Decoder::new(decrypted);
+            decrypted = Box::new(unpacking.map_err(|reason| Error::File { path: file.clone(), reason })?);
+        }
+        let unpacked = foreign::save_unpacked(&mut decrypted, &scratch, None, Checksum::Required);
+        let unpacked = unpacked.map_err(|why| match why {
+            foreign::Unfit::Disk(reason) => {
+                Error::Folder { folder: parent_folder(&scratch).to_owned(), reason }
+            }
+            why => damaged_file_error(&file, format!("it {why}")),
+        })?;
+        let copy = scratch.join(snapshot_name::plain(&name));
+        fs::rename(unpacked, &copy).map_err(|reason| Error::Folder { folder: scratch, reason })?;
+        Ok(copy)
+    })
+    .await
+}
+
+fn decrypt(file: &Path, private_keys: &str) -> Result<Box<dyn Read>, Error> {
+    let shown = backquoted(&file.to_string_lossy());
+    let encrypted = BufReader::with_capacity(BUFFER, super::open_regular_file(file)?);
+    let keys = recipient::identities(private_keys)
+        .map_err(|why| Error::Key(format!("{shown} is encrypted, but {VARIABLE} {why}")))?;
+    let keys = keys.iter().map(|key| key.as_ref() as &dyn Identity);
+    match Decryptor::new_buffered(encrypted).and_then(|header| header.decrypt(keys)) {
+        Ok(decrypted) => Ok(Box::new(decrypted)),
+        Err(DecryptError::NoMatchingKeys) => {
+            Err(Error::Key(format!("{shown} was not encrypted to any of the keys in {VARIABLE}")))
+        }
+        Err(_) => {
+            Err(damaged_file_error(file, "it is damaged or truncated, and cannot be decrypted".to_owned()))
+        }
+    }
+}
+
+fn damaged_file_error(file: &Path, why: String) -> Error {
+    Error::File { path: file.to_owned(), reason: io::Error::new(io::ErrorKind::InvalidData, why) }
+}
+
+/// Describes an encrypted snapshot without a private key. Returns `None` if the file is missing or too short, or if
+/// neither its description nor a plain copy exists.
+pub(crate) fn describe(file: &Path) -> Option<Described> {
+    let size = fs::metadata(file).ok()?.len();
+    let described = match scratch::copy_of(file) {
+        Some(copy) => Described::from_file(&copy).ok()?,
+        None => Described::from_json(&input::file(description_path(file), limit::PROOF).ok()?).ok()?,
+    };
+    (size > described.bytes || is_compressed(&file.to_string_lossy())).then_some(described)
+}
+
+fn description_path(file: &Path) -> PathBuf {
+    metadata_name(&file.to_string_lossy(), DESCRIPTION).into()
+}
+
+/// Runs slow work on another thread, so that a run can keep renewing its lock.
+async fn on_blocking_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
+}
+
+#[cfg(test)]
+#[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
+mod tests {
+    use age::{secrecy::ExposeSecret as _, x25519};
+    use tempfile::TempDir;
+
+    use super::{
+        super::{Place, is_there, sha256},
+        *,
+    };
+
+    const COMPRESSED: &str = "tests/fixtures/snapshots/1.db.zst";
+
+    /// A snapshot that an earlier process has left in `folder`.
+    struct Left {
+        folder: TempDir,
+        file: PathBuf,
+        sha256: String,
+        key: x25519::Identity,
+    }
+
+    impl Left {
+        /// Each test needs its own `revision`, because plain copies are found by name in the whole process.
+        async fn new(revision: u8) -> Self {
+            let [elsewhere, folder] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+            let plain = elsewhere.path().join(format!("shop_orders-9f1e-{revision}-20261220T030000Z.db"));
+            fs::write(&plain, database()).unwrap();
+            super::super::marks::record_kubernetes_cluster(&plain, "uid").unwrap();
+            let key = x25519::Identity::generate();
+            let file = save(&plain, folder.path(), &[key.to_public().to_string()]).await.unwrap();
+            Left { folder, file, sha256: sha256(&plain).unwrap(), key }
+        }
+
+        async fn open_with(&self, key: &x25519::Identity) -> Result<PathBuf, Error> {
+            let scratch = scratch::within(self.folder.path())?;
+            open(&self.file, &scratch, key.to_string().expose_secret().to_owned()).await
+        }
+    }
+
+    fn database() -> Vec<u8> {
+        zstd::decode_all(File::open(COMPRESSED).unwrap()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn encrypted_snapshot_is_found_and_listed_without_a_key_and_opens_with_it() {
+        let left = Left::new(1).await;
+        assert!(fs::read(&left.file).unwrap().starts_with(b"age-encryption.org/v1"));
+        assert!(is_there(&left.file, &left.sha256) && !is_there(&left.file, "5a"));
+        let listing =
+            directory::list(Place { folder: left.folder.path(), namespace: "shop", stack: "orders" });
+        let listed = listing.unwrap().snapshots.into_iter().map(|kept| (kept.path, kept.kubernetes_cluster));
+        assert_eq!(Vec::from_iter(listed), [(left.file.clone(), Some("uid".to_owned()))]);
+
+        // The user has copied only the snapshot itself.
+        fs::remove_file(description_path(&left.file)).unwrap();
+        let copy = left.open_with(&left.key).await.unwrap();
+        assert!(fs::read(copy).unwrap() == database() && is_there(&left.file, &left.sha256));
+    }
+
+    #[tokio::test]
+    async fn missing_key_wrong_key_and_truncated_file_get_their_own_errors() {
+        let left = Left::new(2).await;
+        let missing = open(&left.file, left.folder.path(), String::new()).await.unwrap_err();
+        assert!(missing.to_string().ends_with("is encrypted, but ESTACK_AGE_KEY is not set"), "{missing}");
+        let wrong = left.open_with(&x25519::Identity::generate()).await.unwrap_err();
+        assert!(wrong.to_string().contains("was not encrypted to any of the keys"), "{wrong}");
+
+        File::options().write(true).open(&left.file).unwrap().set_len(5000).unwrap();
+        assert!(left.open_with(&left.key).await.unwrap_err().is_damage());
+        assert!(!is_there(&left.file, &left.sha256));
+    }
+
+    #[tokio::test]
+    async fn compressed_snapshot_from_a_bucket_is_unpacked_too() {
+        let mut left = Left::new(3).await;
+        left.file.set_extension("zst.age");
+        let public_keys = [left.key.to_public().to_string()];
+        encrypt(Path::new(COMPRESSED), &File::create(&left.file).unwrap(), &public_keys).unwrap();
+        assert!(fs::read(left.open_with(&left.key).await.unwrap()).unwrap() == database());
+    }
+}
