@@ -379,6 +379,24 @@ mod tests {
     }
 
     #[test]
+    fn error_about_malformed_pem_does_not_depend_on_the_text() {
+        let certificate = include_str!("../pki/fixtures/p256.crt");
+        let errors = |malformed: &str| {
+            let as_fact = |key: &str| {
+                let mut values = BTreeMap::from([("tls.crt".to_owned(), certificate.into())]);
+                values.insert(key.to_owned(), malformed.into());
+                facts(&json!({ "data": encode_data(values) })).certificate.unwrap().unwrap_err()
+            };
+            let as_login =
+                pki::load_client_identity(certificate.as_bytes(), malformed.as_bytes()).unwrap_err();
+            (["ca.crt", "tls.crt", "tls.key"].map(as_fact), as_login)
+        };
+        let on_one_line = errors("-----BEGIN PRIVATE KEY----- hunter2 -----END PRIVATE KEY----- ");
+        assert_eq!(on_one_line, errors("-----BEGIN PRIVATE KEY----- swordfish -----END PRIVATE KEY-----"));
+        assert_eq!(on_one_line, errors("-----BEGIN PRIVATE KEY-----\nhunter2!\n-----END PRIVATE KEY-----\n"));
+    }
+
+    #[test]
     fn quoted_and_attached_passwords_are_redacted_completely() {
         for login in ["--password 'hunter2 hunter2'", "--user=\"root:a hunter2\"", "-uroot:hunter2"] {
             let shown = redact_command_line(&format!("etcdctl {login} member list"));

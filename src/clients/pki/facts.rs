@@ -213,7 +213,7 @@ fn key_hash_if_signed_by(
 fn certificate_pem_error(error: pem::Error) -> Error {
     match error {
         pem::Error::NoItemsFound => Error::NoCertificate,
-        other => invalid_certificate_error(other),
+        _ => invalid_certificate_error(key::MALFORMED_PEM),
     }
 }
 

@@ -4,9 +4,15 @@
 //! `openssl x509 -req` and MicroK8s issue that version, and Go servers accept it, so we do the check ourselves.
 
 use rustls::{crypto::ring::default_provider, sign::CertifiedKey};
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject as _};
+use rustls_pki_types::{
+    CertificateDer, PrivateKeyDer,
+    pem::{self, PemObject as _},
+};
 
-use super::facts::{first_certificate, parse};
+use super::{
+    facts::{first_certificate, parse},
+    key::MALFORMED_PEM,
+};
 
 const KEY_TYPES: &str = "this tool cannot sign with a private key of this type: use a certificate with RSA of 2048 to \
                          4096 bits, ECDSA P-256 or P-384, or Ed25519";
@@ -15,7 +21,10 @@ const KEY_TYPES: &str = "this tool cannot sign with a private key of this type: 
 pub(crate) fn load_client_identity(certificate_pem: &[u8], key_pem: &[u8]) -> Result<CertifiedKey, String> {
     let first = first_certificate(certificate_pem).map_err(|error| format!("{error} of the client"))?;
     let public = parse(&first).map_err(|error| error.to_string())?.public_key().raw.to_vec();
-    let key = PrivateKeyDer::from_pem_slice(key_pem).map_err(|error| format!("private key: {error}"))?;
+    let key = PrivateKeyDer::from_pem_slice(key_pem).map_err(|error| match error {
+        pem::Error::NoItemsFound => format!("private key: {error}"),
+        _ => format!("private key: {MALFORMED_PEM}"),
+    })?;
     let key = default_provider().key_provider.load_private_key(key).map_err(|_| KEY_TYPES)?;
     if key.public_key().is_some_and(|own| *own != *public) {
         return Err("the private key belongs to another certificate".to_owned());

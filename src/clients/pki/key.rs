@@ -11,6 +11,10 @@ use x509_parser::{certificate::X509Certificate, public_key::PublicKey};
 
 use super::Error;
 
+/// Replaces the PEM parser's own messages, which quote the malformed line. That line may be a whole private key.
+pub(super) const MALFORMED_PEM: &str =
+    "the PEM text is malformed, for example because it has lost its line breaks";
+
 /// The DER-encoded OIDs of rsaEncryption, id-ecPublicKey, prime256v1 and secp384r1 (RFC 8017, RFC 5480).
 const RSA: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
 const EC: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
@@ -25,7 +29,7 @@ pub(super) fn parse_private_key(pem: &[u8], certificate: &X509Certificate<'_>) -
     }
     let key = PrivateKeyDer::from_pem_slice(pem).map_err(|error| match error {
         pem::Error::NoItemsFound => Error::NoKey,
-        other => Error::NotKey(other.to_string()),
+        _ => Error::NotKey(MALFORMED_PEM.to_owned()),
     })?;
     let key = match key {
         PrivateKeyDer::Pkcs8(key) => key,
