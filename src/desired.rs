@@ -68,6 +68,7 @@ pub use keys::keys;
 pub(crate) use monitoring::expiry;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
+pub(crate) use stateful_set::EDITION_ANNOTATION;
 pub(crate) use stateful_set::data_volume_size_limit;
 pub(crate) use stateful_set::pod as pod_from;
 pub use stateful_set::{accepted_clients, is_without_clients, with_replicas, without_clients};

@@ -267,10 +267,11 @@ pub fn redact_command_line(command: &str) -> String {
 ///
 /// If a plan depends on the value of someone else's annotation, list it here. Otherwise the plan only sees
 /// [`NOT_SHOWN`].
-const HARMLESS_ANNOTATIONS: [(&str, &str); 11] = [
+const HARMLESS_ANNOTATIONS: [(&str, &str); 12] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
+    (crate::desired::EDITION_ANNOTATION, "a number"),
     (MISSING_KEYS, "the place of a snapshot"),
     (crate::desired::TEMPLATE_RECORD, "hashes, names and a time"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
@@ -296,17 +297,14 @@ fn applied_fields(body: &Value) -> BTreeSet<String> {
 
 fn hide_annotations(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, place: &str) {
     let wanted = sent.pointer(place);
-    // On these kinds, an annotation must match the stack file in both name and value. Otherwise a pull request
-    // could reveal an annotation that holds a copy of the object, just by adding its name to the stack file.
-    let has_secrets = ["Secret", "StatefulSet", "CronJob"].iter().any(|kind| body["kind"] == *kind);
-    let must_match = has_secrets && place == "/metadata/annotations";
     let all = body.pointer_mut(place).and_then(Value::as_object_mut);
     for (name, value) in all.into_iter().flatten() {
         let pointer = format!("{place}/{}", field::token(name));
+        // The value must match too. Otherwise a pull request could reveal someone else's annotation, just by adding
+        // its name to the stack file.
+        let is_wanted = wanted.and_then(|wanted| wanted.get(name)) == Some(value);
         let is_known = HARMLESS_ANNOTATIONS.iter().chain(&PROTECTION).any(|(harmless, _)| harmless == name)
-            || wanted
-                .and_then(|wanted| wanted.get(name))
-                .is_some_and(|wanted| !must_match || wanted == value)
+            || is_wanted
             || applied.contains(&pointer);
         if !is_known {
             *value = json!(NOT_SHOWN);
@@ -517,9 +515,27 @@ mod tests {
 
     #[test]
     fn desired_annotation_with_a_foreign_value_is_redacted() {
-        let with =
-            |value: &str| json!({ "kind": "Secret", "metadata": { "annotations": { "copy": value } } });
-        let seen = object(&ObjectKey::new(Kind::Secret, "ns", "ca"), with("hunter2"), &with("x")).body;
-        assert!(!seen.to_string().contains("hunter2"), "{seen}");
+        for kind in ["Secret", "Service", "ServiceAccount", "Deployment", "StatefulSet", "CronJob"] {
+            let with = |value: &str| {
+                let metadata = json!({ "annotations": { "copy": value, "team": "shop" } });
+                let pod = json!({ "metadata": metadata });
+                let job = json!({ "metadata": metadata, "spec": { "template": pod } });
+                json!({ "kind": kind, "metadata": metadata, "spec": { "template": pod, "jobTemplate": job } })
+            };
+            let mut seen = with("hunter2");
+            hide(&mut seen, &with("x"));
+            assert_eq!(seen, with(NOT_SHOWN));
+        }
+    }
+
+    #[test]
+    fn edition_of_an_earlier_pod_template_is_not_redacted() {
+        let with = |edition: &str| {
+            let annotations = json!({ crate::desired::EDITION_ANNOTATION: edition });
+            json!({ "spec": { "template": { "metadata": { "annotations": annotations } } } })
+        };
+        let mut revision = with("1");
+        hide(&mut revision, &with("2"));
+        assert_eq!(revision, with("1"));
     }
 }
