@@ -21,7 +21,7 @@ use super::{
     Check, Draft, Intent, WarningCode, action_hashes,
     check::{applications, backup_volume, open_ports},
     data::{
-        data_place, encryption,
+        data_place, encryption, keys,
         misdirected::Misdirected,
         move_in, restore, retention, served,
         snapshot::{self, Snapshot},
@@ -89,6 +89,7 @@ pub(super) fn draft_for_approval<'a>(
     let is_dry_run = |check: &&Check| Check::DRY_RUNS.contains(&check.name.as_str());
     let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
     check(&mut plan, desired, observed, intent, now);
+    keys::hide_names_unless_requested(&mut plan, intent);
     Drafted { plan, accepted, dry_runs }
 }
 

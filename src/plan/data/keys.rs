@@ -13,7 +13,7 @@ use super::way_back;
 use crate::{
     desired::{Desired, Names},
     plan::{
-        Action, Blocked, Code, Command, Cost, Intent, Restore, Step, Warning, WarningCode,
+        Action, Blocked, Code, Command, Cost, Draft, Intent, Restore, Step, Warning, WarningCode,
         model::{
             facts::{recorded_cluster, running_quota},
             given::Given,
@@ -193,6 +193,18 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     });
     let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
+}
+
+/// Leaves only the numbers of keys in the plan, unless the command line has `--restore`.
+///
+/// Key names are data. Every plan resumes an unfinished restore, including a plan in a CI log, which people without
+/// access to etcd can read.
+pub fn hide_names_unless_requested(plan: &mut Draft, intent: &Intent) {
+    if intent.restore.is_none()
+        && let Some(changes) = &mut plan.keys
+    {
+        changes.listed.clear();
+    }
 }
 
 /// Builds the step's title. If the keys were not compared, `changes` is `None` and the title has no key counts.

@@ -96,6 +96,19 @@ fn resumed_prefix_restore_suggests_the_saved_snapshot_if_the_revision_was_compac
 }
 
 #[test]
+fn resumed_prefix_restore_only_names_keys_if_the_command_is_repeated() {
+    let mut world = asking("");
+    world.journal().run = Some(run(world.plan().into_draft().intended, saved()));
+    let repeated = world.plan();
+    world.intent = Intent::default();
+    let resumed = world.plan();
+    let named = |plan: &Plan| plan.keys.as_ref().map(|keys| keys.listed.len());
+    assert_eq!((named(&repeated), named(&resumed)), (Some(2), Some(0)));
+    assert!(titles(&resumed).iter().any(|title| title.starts_with("put back 1 key")), "{resumed:?}");
+    assert_eq!(resumed.digest, repeated.digest);
+}
+
+#[test]
 fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
     let text = include_str!("../../fixtures/journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
