@@ -14,6 +14,7 @@ mod replies;
 mod serve;
 mod snapshots;
 mod stored;
+mod untrusted;
 mod upload;
 
 use std::{
@@ -48,6 +49,7 @@ pub(crate) use relay::Relay;
 pub use snapshot::described::Described;
 pub(crate) use snapshots::plain_name;
 pub(crate) use stored::require_safe_for_snapshots;
+pub(crate) use untrusted::{forbid_access, require_access_allowed};
 
 /// How long a new pod waits for the server's first response before it retries.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -81,6 +83,9 @@ pub enum Error {
         /// The server's URL, or a region value that could redirect requests to another host.
         value: String,
     },
+    /// The process plans untrusted stack files.
+    #[error("a plan with `--untrusted` does not read backups")]
+    Untrusted,
     /// The snapshot is corrupt or cannot be saved.
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
@@ -141,6 +146,7 @@ impl Bucket {
         variables: impl IntoIterator<Item = (String, String)>,
         ca: Option<&Path>,
     ) -> Result<Self, Error> {
+        require_access_allowed()?;
         let variables: Vec<(String, String)> = variables.into_iter().collect();
         let private = variables.iter().rfind(|(name, _)| name == VARIABLE).map(|(_, keys)| keys.clone());
         let keys = Keys { public: Vec::new(), private: private.unwrap_or_default() };

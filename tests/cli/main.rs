@@ -20,6 +20,7 @@ mod limits;
 #[path = "../bucket/port.rs"]
 mod port;
 mod saved;
+mod untrusted;
 #[path = "../schema/valid.rs"]
 mod valid;
 

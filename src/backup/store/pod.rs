@@ -100,6 +100,7 @@ pub(super) async fn read_private_keys() -> Option<String> {
 
 /// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
 pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, bucket::Error> {
+    bucket::require_access_allowed()?;
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };
     let pods = &allowed.0;
     let mut state = allowed.1.lock().await;

@@ -7,7 +7,10 @@ use std::{
 
 use super::{Effort, Error, Location, OPTIONAL_REQUEST_TIMEOUT, Store, pod};
 use crate::{
-    backup::log::{Log, catalog::Catalog, lazy::LazyCatalog},
+    backup::{
+        bucket,
+        log::{Log, catalog::Catalog, lazy::LazyCatalog},
+    },
     stack::{Address, Stack},
     value::shell::backquoted,
     world::observed::{KnownSnapshot, Snapshots},
@@ -102,6 +105,8 @@ impl Store<'_> {
             Location::Bucket(below) if !pod::has_used_relay().await => below,
             _ => return Ok(self.catalog_for_restore(Catalog::restore_candidates).await),
         };
+        // Say this first, because credentials would not help.
+        bucket::require_access_allowed().map_err(|error| error.to_string())?;
         if !self.has_credentials() {
             let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
             let is_pvc = below.pvc_name().is_some();

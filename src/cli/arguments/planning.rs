@@ -45,6 +45,13 @@ pub struct Plan {
         conflicts_with_all = ["allow_data_loss", "allow_delete", "allow_downtime", "allow_rollback"]
     )]
     pub drift: bool,
+    /// Plan stack files that nobody has reviewed yet, such as those of a pull request
+    ///
+    /// Contacts no bucket, because a stack file could name a server that collects this machine's cloud
+    /// credentials. Also starts no pod, and does not search this machine for snapshots. The plan can still be
+    /// approved, and `apply` checks the backups before it changes anything.
+    #[arg(long, conflicts_with = "drift")]
+    pub untrusted: bool,
     /// Save the plan for `apply`, `show` and `comment`
     ///
     /// For several stack files or a folder, name a folder: the plan for orders.toml is saved there as

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use crate::{
+    backup::bucket,
     cli::{
         arguments::{Format, Global, Plan as Arguments},
         document,
@@ -31,6 +32,9 @@ pub use several::plan_together;
 
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    if arguments.untrusted {
+        bucket::forbid_access();
+    }
     let mut intents = arguments.end.merged_into(&arguments.intents);
     let single_stack = |loaded: StackFile| {
         let found = Found::from_argument(Path::new(&loaded.file));
@@ -82,6 +86,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         format: arguments.printed.format(),
         detailed_exitcode: arguments.detailed_exitcode,
         out: arguments.out.clone().map(out),
+        is_untrusted: arguments.untrusted,
         hints: !crate::cli::is_automated(),
         ..PlanOptions::for_live_cluster(&intents, arguments.parallelism, global)
     };

@@ -48,6 +48,8 @@ pub struct PlanOptions<'a> {
     pub destination: Destination,
     /// Where plans are saved.
     pub out: Option<Out>,
+    /// Whether the stack files are untrusted, so that their plans must not list this machine's snapshots.
+    pub is_untrusted: bool,
     /// Whether to suggest the next command.
     pub hints: bool,
 }
@@ -144,6 +146,7 @@ impl<'a> PlanOptions<'a> {
             allowances: intents.allowances(),
             destination: destination::for_preview(None, false),
             out: None,
+            is_untrusted: false,
             hints: false,
         }
     }
@@ -193,6 +196,7 @@ impl<'a> PlanOptions<'a> {
             }
             None => {
                 let cluster = look.cluster_for(loaded).await.map_err(PlanError::Cluster)?;
+                let cluster = if self.is_untrusted { cluster.with_snapshots_in(None) } else { cluster };
                 (cluster.preview(loaded, &intent, &caller).await.map_err(PlanError::Cluster)?, cluster.now())
             }
         };
