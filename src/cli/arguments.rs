@@ -266,8 +266,8 @@ pub enum Command {
     /// Pass it to `apply --expect` to apply exactly the plan that was reviewed.
     ///
     /// The plan must be in this tool's own comment, for the latest commit. Someone with write
-    /// access who did not open the pull request must have approved that commit after the
-    /// comment last changed. A new commit or an edit of the comment revokes the approval.
+    /// access who did not open the pull request and is not a bot must have approved that commit
+    /// after the comment last changed. A new commit or an edit of the comment revokes the approval.
     ///
     /// Anyone who can run a workflow with the same token can write comments in this tool's
     /// name: see docs/pull-requests.md.

@@ -89,6 +89,33 @@ fn approval_is_rejected_if_the_plan_comment_is_forged_or_edited_or_duplicated() 
 }
 
 #[test]
+fn github_review_by_a_bot_with_write_access_does_not_count() {
+    let mut forge = reviewed(Review { login: "renovate[bot]", ..YES });
+    forge.levels.insert("renovate[bot]", "write");
+    refuses(forge, "`renovate[bot]` approved, but is a bot");
+}
+
+#[test]
+fn with_the_token_of_an_app_a_workflow_can_neither_write_nor_edit_the_plan_comment() {
+    let ask_as_app = |forge: GitHub| {
+        let (server, here) = (Server::start(forge), folder(&[]));
+        let (code, _, said) = ran(github(&server, here.path(), "other", &["approved", "orders.toml"]));
+        (code, said.split_whitespace().collect::<Vec<_>>().join(" "))
+    };
+    let (code, said) = ask_as_app(approved());
+    assert!(code == 3 && said.contains("`acme-app[bot]` wrote no comment"), "{said}");
+    let commented_by_app = |editor: Option<&str>| {
+        let mut forge = approved();
+        forge.comments[0].login = "acme-app[bot]".into();
+        forge.comments[0].editor = editor.map(str::to_owned);
+        forge
+    };
+    assert_eq!(ask_as_app(commented_by_app(None)).0, 0);
+    let (code, said) = ask_as_app(commented_by_app(Some(BOT)));
+    assert!(code == 3 && said.contains("edited by someone other than `acme-app[bot]`"), "{said}");
+}
+
+#[test]
 fn the_reviewer_needs_write_access_and_cannot_be_the_author() {
     refuses(reviewed(Review { login: "ann", ..YES }), "`ann` approved, but also opened the request");
     refuses(reviewed(Review { login: "stranger", association: "NONE", ..YES }), "nobody with write access");

@@ -53,6 +53,8 @@ pub struct GitHub {
     /// What each user may do: `admin`, `write`, `read`.
     pub levels: BTreeMap<&'static str, &'static str>,
     pub head: &'static str,
+    /// The commit that merges the request.
+    pub merge: &'static str,
     pub is_fork: bool,
     pub state: &'static str,
     pub merged: bool,
@@ -72,6 +74,7 @@ impl Default for GitHub {
             reviews: Vec::new(),
             levels: [("bob", "write"), ("carol", "admin"), ("dave", "read"), ("ann", "write")].into(),
             head: HEAD,
+            merge: MERGE,
             is_fork: false,
             state: "open",
             merged: false,
@@ -170,13 +173,17 @@ impl GitHub {
             ["issues", "7", "comments"] => paged(asked, self.comments.iter().map(shown).collect()),
             ["pulls", "7"] => Answer::json(200, self.pull()),
             ["pulls", "7", "reviews"] => paged(asked, self.reviews.iter().map(review).collect()),
-            ["commits", MERGE, "pulls"] => paged(asked, if self.merged { vec![self.pull()] } else { vec![] }),
+            ["commits", commit, "pulls"] if self.merged && *commit == self.merge => {
+                paged(asked, vec![self.pull()])
+            }
             ["commits", _, "pulls"] => paged(asked, Vec::new()),
             // https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
-            ["collaborators", user, "permission"] => match self.levels.get(user) {
-                Some(level) => Answer::json(200, json!({ "permission": level, "role_name": level })),
-                None => refusal(404, "Not Found"),
-            },
+            ["collaborators", user, "permission"] => {
+                match self.levels.get(user.replace("%5Bbot%5D", "[bot]").as_str()) {
+                    Some(level) => Answer::json(200, json!({ "permission": level, "role_name": level })),
+                    None => refusal(404, "Not Found"),
+                }
+            }
             _ => refusal(404, "Not Found"),
         }
     }
@@ -191,7 +198,7 @@ impl GitHub {
             "head": { "sha": self.head, "repo": { "id": if self.is_fork { 2 } else { 1 } } },
             "base": { "sha": BASE, "ref": "main", "repo": { "id": 1 } },
             "merged_at": self.merged.then(|| time(self.now)),
-            "merge_commit_sha": MERGE,
+            "merge_commit_sha": self.merge,
         })
     }
 

@@ -19,6 +19,8 @@ use crate::{
 /// The user of a project access token.
 /// <https://docs.gitlab.com/user/project/settings/project_access_tokens/#bot-users-for-projects>
 pub const BOT: &str = "project_10_bot_4ffca233d8298ea1";
+/// The user ID of a service account that may push.
+pub const OTHER_BOT: u64 = 98;
 
 #[derive(Clone, Debug)]
 pub struct Note {
@@ -53,7 +55,7 @@ impl Default for GitLab {
             tokens: [("writer", (99, BOT, true)), ("reader", (99, BOT, false))].into(),
             notes: Vec::new(),
             approved_by: Vec::new(),
-            levels: [(1, 40), (2, 30), (3, 20)].into(),
+            levels: [(1, 40), (2, 30), (3, 20), (OTHER_BOT, 30)].into(),
             versions: vec![("older", 1_780_000_000), (HEAD, 1_789_000_000)],
             state: "opened",
             now: 1_790_000_000,
@@ -72,6 +74,11 @@ impl Rules for GitLab {
         let ["api", "v4", rest @ ..] = parts.as_slice() else { return unknown() };
         match (asked.method.as_str(), rest) {
             ("GET", ["user"]) => Answer::json(200, user(id, name)),
+            // https://docs.gitlab.com/api/users/
+            ("GET", ["users", id]) => {
+                let id: u64 = id.parse().expect("a number");
+                Answer::json(200, json!({ "id": id, "bot": id == OTHER_BOT }))
+            }
             ("GET", ["projects", "10", rest @ ..]) => self.read(asked, rest),
             ("POST" | "PUT", ["projects", "10", ..]) if !writes => refusal(403, "403 Forbidden"),
             ("POST", ["projects", "10", "merge_requests", "3", "notes"]) => match body(asked) {

@@ -151,6 +151,12 @@ fn gitlab_approval_counts_if_it_is_newer_than_the_note_and_the_last_push() {
 }
 
 #[test]
+fn gitlab_approval_by_a_bot_does_not_count() {
+    let approved_by = vec![(crate::gitlab::OTHER_BOT, "renovate", Some(1_795_000_000))];
+    refuses(GitLab { approved_by, ..approved() }, "`renovate` approved, but is a bot");
+}
+
+#[test]
 fn gitlab_approval_without_a_timestamp_uses_the_time_of_its_system_note() {
     let mut forge = GitLab { state: "merged", ..approved() };
     forge.approved_by[0].2 = None;

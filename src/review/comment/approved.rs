@@ -5,10 +5,11 @@
 //! describe the head commit, so a push invalidates the approval.
 //!
 //! The review must be for the head commit too. It must be newer than the comment's last edit, so that the
-//! reviewer saw the current text. Approvals from the pull request's author or the token's user do not count.
+//! reviewer saw the current text. Approvals from the pull request's author, the token's user or a bot do not count. A
+//! branch's own workflow could otherwise approve the branch.
 //!
 //! These checks cannot tell apart jobs that post as the same user. On GitHub, every workflow in a repository
-//! posts as `github-actions[bot]`, including workflows on other branches.
+//! posts as `github-actions[bot]`, including workflows on other branches, unless it has the token of an app.
 
 use super::{
     Marker, Mentioned,
@@ -142,6 +143,9 @@ fn invalid_approval_reason(request: &Request, note: &Note, me: &str, review: &Re
     if by == me {
         return Some(format!("`{by}` approved, but also wrote the comment"));
     }
+    if review.is_bot {
+        return Some(format!("`{by}` approved, but is a bot"));
+    }
     if *by == request.author {
         return Some(format!("`{by}` approved, but also opened the request"));
     }
@@ -211,7 +215,13 @@ mod tests {
     }
 
     fn valid_approval() -> Review {
-        Review { by: "bob".into(), verdict: Verdict::Approved, of: Some(HEAD.into()), at: Some(at(21)) }
+        Review {
+            by: "bob".into(),
+            is_bot: false,
+            verdict: Verdict::Approved,
+            of: Some(HEAD.into()),
+            at: Some(at(21)),
+        }
     }
 
     fn approved_digest(request: &Request, notes: &[Note], reviews: &[Review]) -> Result<String, Unapproved> {

@@ -45,6 +45,8 @@ pub struct Note {
 pub struct Review {
     /// The reviewer's username.
     pub by: String,
+    /// Whether the reviewer is an app, an access token or a service account.
+    pub is_bot: bool,
     /// The reviewer's decision.
     pub verdict: Verdict,
     /// The commit that was reviewed; `None` if unknown.

@@ -264,7 +264,8 @@ impl GitHub {
             };
             write_access.insert(by.clone(), can_write);
             if can_write {
-                reviews.push(Review { by, verdict, of: review.commit_id, at: review.submitted_at });
+                let is_bot = by.ends_with("[bot]");
+                reviews.push(Review { by, is_bot, verdict, of: review.commit_id, at: review.submitted_at });
             }
         }
         Ok(reviews)

@@ -90,6 +90,12 @@ struct Member {
     access_level: u64,
 }
 
+/// The details of a user that approvals leave out.
+#[derive(Deserialize)]
+struct Profile {
+    bot: bool,
+}
+
 impl GitLab {
     /// Creates a client for merge request `number`. `project` is the project's ID or path.
     ///
@@ -225,11 +231,13 @@ impl GitLab {
             let at = approved_at.or_else(|| latest_note_time(&notes, &user, "approved this merge request"));
             let of = at.and_then(|at| head_commit_at(&versions, at));
             let by = user.username.clone();
-            reviews.push(Review { by: by.clone(), verdict: Verdict::Approved, of, at });
+            let is_bot = self.is_bot(user.id).await?;
+            reviews.push(Review { by: by.clone(), is_bot, verdict: Verdict::Approved, of, at });
             let changes_requested_at = latest_note_time(&notes, &user, "requested changes");
             if changes_requested_at > at {
                 reviews.push(Review {
                     by,
+                    is_bot,
                     verdict: Verdict::ChangesRequested,
                     of: None,
                     at: changes_requested_at,
@@ -247,6 +255,12 @@ impl GitLab {
             Err(Error::NotFound { .. }) => Ok(false),
             member => Ok(member?.access_level >= DEVELOPER),
         }
+    }
+
+    /// <https://docs.gitlab.com/api/users/>
+    async fn is_bot(&self, user: u64) -> Result<bool, Error> {
+        let purpose = Purpose { what: "look up an approver", ..READ_MERGE_REQUEST };
+        Ok(self.http.get_json::<Profile>(format!("{}/users/{user}", self.api), purpose).await?.bot)
     }
 
     /// <https://docs.gitlab.com/api/commits/#list-merge-requests-associated-with-a-commit>
