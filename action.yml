@@ -7,6 +7,11 @@ inputs:
     default: install
   kubeconfig:
     description: The text of a kubeconfig, for `plan`, `apply` and `drift`
+  token:
+    description: >-
+      The token that writes and reads plan comments. Give `plan` and `apply` the token of the same GitHub App, so that
+      other workflows cannot forge a comment
+    default: ${{ github.token }}
   recursive:
     description: "`true` to include the subfolders of stacks/"
   combine:
@@ -25,6 +30,32 @@ inputs:
 runs:
   using: composite
   steps:
+    # For this event, the checkout is the default branch. Nothing but TOML files comes from the pull request.
+    - name: Take the stack files
+      if: github.event_name == 'pull_request_target' && inputs.command == 'plan'
+      shell: bash
+      env:
+        HEAD: ${{ github.event.pull_request.head.sha }}
+      run: |
+        if [ "$(git rev-parse --is-shallow-repository)" != false ] || ! git cat-file -e "$HEAD^{commit}" 2> /dev/null; then
+          echo "::error::the pull request's commit is not in the checkout: set fetch-depth to 0. A fork needs plan-offline"
+          exit 1
+        fi
+        # Git prints file names from the pull request, which must not be read as commands to the runner.
+        token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+        echo "::stop-commands::$token"
+        # GitHub's own merge commit can be out of date. With conflicts, the output goes on to list them.
+        code=0
+        tree=$(git merge-tree --write-tree --name-only HEAD "$HEAD") || code=$?
+        if [ "$code" -ne 0 ]; then
+          tail -n +2 <<< "$tree"
+          echo "::$token::"
+          [ "$code" -ne 1 ] || echo '::error::the pull request conflicts with its base branch: resolve the conflicts above, and push again'
+          exit 1
+        fi
+        git diff-tree -r --binary HEAD "$tree" -- ':(glob)stacks/**/*.toml' ':(glob)**/_*.toml' |
+          git apply --index --allow-empty --whitespace=nowarn 2>&1
+        echo "::$token::"
     - name: Check the inputs
       shell: bash
       id: check
@@ -72,12 +103,13 @@ runs:
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
         export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
         # The output contains text from the cluster, which must not be read as commands to the runner.
+        # Standard error goes the same way, so that none of it arrives outside the two tokens.
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         # Plans that were committed to the branch must not be posted.
         rm -rf plans
         code=0
-        etcdctl-stack plan stacks/ --out plans/ ${RECURSIVE:+--recursive} ${SINCE:+"--changed-since=$SINCE"} || code=$?
+        etcdctl-stack plan stacks/ --untrusted --out plans/ ${RECURSIVE:+--recursive} ${SINCE:+"--changed-since=$SINCE"} 2>&1 || code=$?
         echo "::$token::"
         echo "code=$code" >> "$GITHUB_OUTPUT"
     # GitHub Enterprise Server, whose API is at /api/v3, only supports v3 of this action. And github.com
@@ -94,11 +126,11 @@ runs:
       if: (!steps.check.outputs.empty) && inputs.command == 'plan'
       shell: bash
       env:
-        GITHUB_TOKEN: ${{ github.token }}
+        GITHUB_TOKEN: ${{ inputs.token }}
         RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
         COMBINE: ${{ inputs.combine == 'true' || '' }}
         HEAD: ${{ github.event.pull_request.head.sha }}
-        BASE: ${{ github.event.pull_request.base.sha }}
+        BASE: ${{ github.event_name == 'pull_request_target' && github.sha || github.event.pull_request.base.sha }}
         RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         ARTIFACT_URL: ${{ steps.upload.outputs.artifact-url }}
       run: |
@@ -106,8 +138,13 @@ runs:
           echo 'no plan was made'
           exit 0
         fi
+        token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+        echo "::stop-commands::$token"
+        code=0
         etcdctl-stack comment plans/ --head "$HEAD" --base "$BASE" --run-url "$RUN_URL" ${ARTIFACT_URL:+--artifact-url "$ARTIFACT_URL"} \
-          ${RECURSIVE:+--recursive} ${COMBINE:+--combine}
+          ${RECURSIVE:+--recursive} ${COMBINE:+--combine} 2>&1 || code=$?
+        echo "::$token::"
+        exit "$code"
     # 1: an error. 3: the plan is blocked, or deletes data or causes downtime that nobody allowed yet.
     - name: Exit like the plan
       if: (!steps.check.outputs.empty) && inputs.command == 'plan'
@@ -143,7 +180,7 @@ runs:
       if: (!steps.check.outputs.empty) && inputs.command == 'apply'
       shell: bash
       env:
-        GITHUB_TOKEN: ${{ github.token }}
+        GITHUB_TOKEN: ${{ inputs.token }}
         CREDENTIALS: ${{ inputs.kubeconfig }}
         RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
         SOAK: ${{ inputs.soak }}
@@ -157,7 +194,7 @@ runs:
         echo "::stop-commands::$token"
         failed=0
         etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/ ${RECURSIVE:+--recursive} ${SOAK:+"--soak=$SOAK"} \
-          ${STRICT:+--strict-snapshot} || failed=1
+          ${STRICT:+--strict-snapshot} 2>&1 || failed=1
         echo "::$token::"
         exit "$failed"
     # Plans for forks are made from these files: commit them to state/ with your next change.
@@ -182,7 +219,7 @@ runs:
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         code=0
-        etcdctl-stack plan stacks/ --drift ${RECURSIVE:+--recursive} || code=$?
+        etcdctl-stack plan stacks/ --drift ${RECURSIVE:+--recursive} 2>&1 || code=$?
         echo "::$token::"
         # 2: something drifted. 1: something could not be read.
         if [ "$code" -eq 2 ]; then

@@ -1,7 +1,8 @@
 # Fails if someone changed a stack by hand, so that you get notified. Copy this file to
 # .github/workflows/drift.yaml. docs/pull-requests.md explains it.
 #
-# It needs the secret PLAN_KUBECONFIG: a kubeconfig for the identity in deploy/plan-only.yaml and
+# It needs an environment `etcd-plan` that only the branch main can deploy to, with the secret
+# PLAN_KUBECONFIG: a kubeconfig for the identity in deploy/plan-only.yaml and
 # deploy/plan-only-members.yaml.
 name: etcd drift
 
@@ -18,8 +19,10 @@ concurrency:
 
 jobs:
   drift:
+    if: github.ref == 'refs/heads/main'
     runs-on: ubuntu-24.04
     timeout-minutes: 20
+    environment: etcd-plan
     permissions:
       contents: read
     steps:

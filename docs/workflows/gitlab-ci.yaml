@@ -1,15 +1,15 @@
 # Plans merge requests, applies them after the merge, and checks for drift on a schedule. Copy this
 # file to .gitlab-ci.yml, or include it. docs/pull-requests.md explains it.
 #
-# CI/CD variables of the project:
-#   PLAN_KUBECONFIG   type file: a kubeconfig for the identity in deploy/plan-only.yaml and
-#                     deploy/plan-only-members.yaml. Everyone who can push a branch can read it.
-#                     With plan-only.yaml alone, they cannot get into etcd, but plans have no
-#                     digest to approve.
-#   APPLY_KUBECONFIG  type file, protected, environment scope `etcd`: a kubeconfig for the identity
+# CI/CD variables of the project. Protect all three, so that no other branch can read them:
+#   PLAN_KUBECONFIG   protected, type file: a kubeconfig for the identity in deploy/plan-only.yaml
+#                     and deploy/plan-only-members.yaml
+#   APPLY_KUBECONFIG  protected, type file, environment scope `etcd`: a kubeconfig for the identity
 #                     in deploy/apply.yaml
-#   GITLAB_TOKEN      masked: a project access token with the scope `api`, which can comment and
-#                     read approvals. A job token cannot.
+#   GITLAB_TOKEN      protected, masked: a project access token with the scope `api`, which can
+#                     comment and read approvals. A job token cannot.
+#
+# The job `plan` also needs a webhook for merge request events, which triggers the default branch.
 stages: [plan, apply]
 
 workflow:
@@ -23,7 +23,7 @@ variables:
 
 .tool:
   image: buildpack-deps:bookworm-curl
-  before_script:
+  before_script: &prepare
     - |
       # A link could lead to the credentials, which would then be printed or uploaded.
       links=$(find stacks state plans -type l -print -delete 2> /dev/null || true)
@@ -39,23 +39,54 @@ variables:
     - tar -xzf "$tool/archive" -C "$tool" etcdctl-stack
     - export PATH="$tool:$PATH"
 
+# Runs on the default branch, and takes nothing but TOML files from the merge request. Never add a line
+# that checks out the merge request or runs its code: that code would get root on etcd.
 plan:
   extends: .tool
   stage: plan
-  interruptible: true
+  # Has Git.
+  image: buildpack-deps:bookworm-scm
+  # The plans of all merge requests run on one branch, and must not cancel each other.
+  interruptible: false
+  variables:
+    GIT_DEPTH: "0"
   rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_PATH == $CI_MERGE_REQUEST_PROJECT_PATH
+    - if: $CI_PIPELINE_SOURCE == "trigger" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  before_script:
+    - command -v jq > /dev/null || { apt-get update -qq && apt-get install -y -qq jq > /dev/null; }
+    - |
+      # Only an update that adds commits has `oldrev`.
+      request=$(jq -r '.object_attributes? // {}
+        | select(.state == "opened" and .source_project_id == .target_project_id and .target_branch == env.CI_DEFAULT_BRANCH)
+        | select(.action == "open" or .action == "reopen" or .oldrev)
+        | "\(.iid) \(.last_commit.id)" | select(test("^[0-9]+ [0-9a-f]{40,64}$"))' "${TRIGGER_PAYLOAD:-/dev/null}")
+      if [ -z "$request" ]; then
+        echo 'this event brings no new commits from a branch of this project, so there is nothing to plan'
+        exit 0
+      fi
+      number=${request% *}
+      head=${request#* }
+    - |
+      git fetch --quiet origin "$head"
+      # With conflicts, the output goes on to list them.
+      if ! tree=$(git merge-tree --write-tree --name-only HEAD "$head"); then
+        printf '%s\n' "$tree" | tail -n +2
+        echo "merge request $number cannot be merged into $CI_DEFAULT_BRANCH: resolve the conflicts above, and push again"
+        exit 1
+      fi
+      patch=$(mktemp)
+      git diff-tree -r --binary HEAD "$tree" -- ':(glob)stacks/**/*.toml' ':(glob)**/_*.toml' > "$patch"
+      git apply --index --allow-empty --whitespace=nowarn "$patch"
+    - *prepare
   script:
     - |
       export KUBECONFIG="$PLAN_KUBECONFIG"
-      # With merged results pipelines, the job's commit is a merge commit, which nobody approves.
-      head="${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}"
-      # Plans that were committed to the branch must not be posted.
+      # Plans that were committed to the repository must not be posted.
       rm -rf plans
       code=0
-      etcdctl-stack plan stacks/ --out plans/ || code=$?
+      etcdctl-stack plan stacks/ --untrusted --out plans/ || code=$?
       if [ -d plans ]; then
-        etcdctl-stack comment plans/ --head "$head" --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --run-url "$CI_JOB_URL" --artifact-url "$CI_JOB_URL/artifacts/browse"
+        etcdctl-stack comment plans/ --number "$number" --head "$head" --base "$CI_COMMIT_SHA" --run-url "$CI_JOB_URL" --artifact-url "$CI_JOB_URL/artifacts/browse"
       fi
       # 1: an error. 3: the plan is blocked, or deletes data or causes downtime that nobody allowed yet.
       exit "$code"
@@ -64,7 +95,8 @@ plan:
     paths: [plans/]
     expire_in: 2 weeks
 
-# Pipelines of forks have none of the variables, so their plans are made from the recorded state.
+# Plans merge requests from forks against the recorded state. A merge request can edit this job, so never
+# give it a variable with a secret.
 offline:
   extends: .tool
   stage: plan
@@ -104,7 +136,7 @@ drift:
   extends: .tool
   stage: plan
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
     - export KUBECONFIG="$PLAN_KUBECONFIG"
     # Exits with 2, and so fails, if someone changed a stack by hand.

@@ -4,6 +4,8 @@
 mod act;
 mod alerts;
 mod operator;
+mod other_ci;
+mod untrusted;
 mod workflows;
 
 use std::path::PathBuf;

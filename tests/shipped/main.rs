@@ -18,10 +18,12 @@ mod kept_values;
 mod parts;
 mod policy;
 mod promises;
+mod pull_request_files;
 mod reference;
 mod release;
 mod scripts;
 mod shell_blocks;
+mod workflow_secrets;
 mod workflows;
 
 use std::{fs, path::PathBuf};

@@ -9,9 +9,9 @@ use std::{
     process::Command,
 };
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::{documents, strings};
+use crate::{documents, read};
 
 /// A script of a job.
 #[derive(Clone, Debug)]
@@ -23,8 +23,13 @@ pub struct Script {
     pub env: BTreeMap<String, String>,
 }
 
-pub const GITHUB: [&str; 3] = ["github-plan.yaml", "github-apply.yaml", "github-drift.yaml"];
+pub const GITHUB: [&str; 4] =
+    ["github-plan.yaml", "github-plan-offline.yaml", "github-apply.yaml", "github-drift.yaml"];
 pub const GITLAB: &str = "gitlab-ci.yaml";
+pub const OTHER_CI: &str = "other-ci.sh";
+
+/// The commit of a pull request, unless a test makes real commits.
+pub const SHA: &str = "0123456789abcdef0123456789abcdef01234567";
 
 /// The only document of a workflow file.
 pub fn workflow(file: &str) -> Value {
@@ -45,7 +50,7 @@ pub fn jobs(file: &str) -> Vec<(String, Value)> {
 /// Every script of all files.
 pub fn all() -> Vec<Script> {
     let github = GITHUB.iter().flat_map(|file| of_github(file));
-    github.chain(of_gitlab()).collect()
+    github.chain(of_gitlab()).chain(of_other_ci()).collect()
 }
 
 /// The script of this name.
@@ -85,11 +90,40 @@ fn of_gitlab() -> Vec<Script> {
     let whole = workflow(GITLAB);
     let script = |(job, body): (String, Value)| {
         assert_eq!(body["extends"], ".tool", "{job}");
-        let lines = [strings(&whole[".tool"]["before_script"]), strings(&body["script"])].concat();
+        let before = body.get("before_script").unwrap_or(&whole[".tool"]["before_script"]);
+        let lines = [commands_in(before), commands_in(&body["script"])].concat();
         let env = environment(&whole["variables"]).collect();
         Script { name: format!("{GITLAB} {job}"), text: lines.join("\n"), env }
     };
     jobs(GITLAB).into_iter().map(script).collect()
+}
+
+/// GitLab flattens the nested lists of a script.
+fn commands_in(script: &Value) -> Vec<&str> {
+    match script {
+        Value::Array(parts) => parts.iter().flat_map(commands_in).collect(),
+        command => vec![command.as_str().expect("text")],
+    }
+}
+
+/// The script for other CI systems, once with each of its commands.
+fn of_other_ci() -> [Script; 3] {
+    let text = read(&format!("docs/workflows/{OTHER_CI}"));
+    ["plan", "apply", "drift"].map(|command| Script {
+        name: format!("{OTHER_CI} {command}"),
+        text: format!("set -- {command}\n{text}"),
+        env: BTreeMap::new(),
+    })
+}
+
+/// GitLab's webhook payload for a new merge request 3 with this commit.
+/// <https://docs.gitlab.com/user/project/integrations/webhook_events/#merge-request-events>
+pub fn merge_request_event(head: &str) -> Value {
+    let request = json!({
+        "iid": 3, "action": "open", "state": "opened", "last_commit": { "id": head },
+        "source_project_id": 10, "target_project_id": 10, "target_branch": "main",
+    });
+    json!({ "object_kind": "merge_request", "object_attributes": request })
 }
 
 fn environment(table: &Value) -> impl Iterator<Item = (String, String)> + '_ {
@@ -125,6 +159,12 @@ exit "$code"
 /// Stands for a download.
 const CURL: &str = "#!/bin/bash\nwhile [ $# -gt 0 ]; do [ \"$1\" = --output ] && cp \"$STUBS/archive\" \"$2\"; shift; done\n";
 
+/// Stands for a complete clone, in which every command succeeds.
+const GIT: &str = "#!/bin/bash\nif [ \"$1\" = rev-parse ]; then echo false; fi\n";
+
+/// A test must not install packages.
+const APT_GET: &str = "#!/bin/bash\necho 'these tests need jq'\nexit 1\n";
+
 impl Runner {
     /// A checkout with these stack files.
     pub fn new(stacks: &[&str]) -> Runner {
@@ -136,7 +176,8 @@ impl Runner {
             fs::write(runner.path("work/stacks").join(stack), "").expect("a writable folder");
         }
         fs::write(runner.path("work/plans/made.json"), "{}").expect("a writable folder");
-        for (name, text) in [("etcdctl-stack", TOOL), ("curl", CURL)] {
+        fs::write(runner.path("payload"), merge_request_event(SHA).to_string()).expect("a writable folder");
+        for (name, text) in [("etcdctl-stack", TOOL), ("curl", CURL), ("git", GIT), ("apt-get", APT_GET)] {
             let path = runner.path("stubs").join(name);
             fs::write(&path, text).expect("a writable folder");
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("a file of ours");
@@ -176,6 +217,7 @@ impl Runner {
         let files = ["GITHUB_OUTPUT", "GITHUB_PATH", "GITHUB_STEP_SUMMARY"].map(|name| (name, name));
         bash.envs(own.into_iter().chain(files).map(|(name, file)| (name, self.path(file))));
         bash.env("GITHUB_ACTION_PATH", env!("CARGO_MANIFEST_DIR"));
+        bash.env("TRIGGER_PAYLOAD", self.path("payload")).env("CI_DEFAULT_BRANCH", "main");
         bash.envs(env.iter().copied());
         let output = bash.output().expect("bash is there");
         let said = [output.stdout, output.stderr].concat();

@@ -1,20 +1,22 @@
-//! Tests the shipped workflows and `action.yml` on pull requests that add the workflows, create a stack and
-//! scale it down.
+//! Tests the shipped workflows and `action.yml` from the plan comment of a pull request to the applied stack.
 
 use std::fs;
 
-use super::act::Repository;
+use super::act::{Repository, shipped};
 use crate::{
-    github::{GitHub, HEAD, Review},
+    github::BOT,
     harness::{
+        changing::members,
         identities::Identity,
         kubernetes::{Place, says, skip_unless_may_break, wait_until},
         production::{edited, filled_in},
         s3::{self, KEYS, SECRET, store_keys},
     },
     objects::monitoring::kinds,
-    server::Server,
 };
+
+const PLAN_WORKFLOW: &str = ".github/workflows/plan.yaml";
+const STACK: &str = "stacks/orders.toml";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
@@ -28,98 +30,139 @@ fn soak_shipped_workflows_comment_on_a_pull_request_and_apply_the_approved_plan(
     store_keys(&place, SECRET);
     let repository = Repository::new();
 
-    // The pull request that adds the workflows.
-    let github = Server::start(GitHub::default());
-    for job in [
-        repository.plan(&github, &planner),
-        repository.plan_for_fork(&github),
-        repository.apply(&github, &deployer),
-    ] {
+    // A pull request before there is any stack.
+    let request = repository.open_pull_request(&[("README.md", "etcd")]);
+    let planned = [request.plan(&planner), request.plan_for_fork()];
+    request.merge();
+    for job in planned.into_iter().chain([request.apply(&deployer)]) {
         says(&job.expect(0), &["stacks/ has no stack file"]);
     }
-    assert_eq!(github.comments(), 0);
+    assert_eq!(request.github.comments(), 0);
 
     // The first stack, which needs more permissions than the identities have.
     let file = edited(&filled_in(&place, &bucket), "cpu = \"500m\"", "cpu = \"50m\"");
-    repository.set_stack(&file);
-    says(
-        &repository.plan_for_fork(&github).expect(1),
-        &["create one with `etcdctl-stack record stacks/orders.toml`"],
-    );
-    repository.plan(&github, &planner).expect(1);
-    comment_says(
-        &github,
-        &[
-            "**blocked**",
-            "18 of ",
-            "deployments.apps",
-            "`deploy/apply-guard.yaml`",
-            "`deploy/monitoring.yaml`",
-        ],
-    );
+    let request = repository.open_pull_request(&[(STACK, &file)]);
+    says(&request.plan_for_fork().expect(1), &["create one with `etcdctl-stack record stacks/orders.toml`"]);
+    request.plan(&planner).expect(1);
+    request.comment_says(&[
+        "**blocked**",
+        "18 of ",
+        "deployments.apps",
+        "`deploy/apply-guard.yaml`",
+        "`deploy/monitoring.yaml`",
+    ]);
     planner.add("apply-guard.yaml");
     planner.add("monitoring.yaml");
     wait_until("the permissions are known", 30, || {
         planner.kubectl(&["get", "podmonitor", "orders"]).stderr.contains("NotFound")
     });
-    repository.plan(&github, &planner).expect(0);
-    comment_says(
-        &github,
-        &["to create", "voters 0 → 3", "StatefulSet `orders`", &format!("for `{}`", &HEAD[..12])],
-    );
+    request.plan(&planner).expect(0);
+    request.comment_says(&[
+        "to create",
+        "voters 0 → 3",
+        "StatefulSet `orders`",
+        &format!("for `{}`", &request.head[..12]),
+    ]);
 
-    github.board().rules.merged = true;
-    says(&repository.apply(&github, &deployer).expect(1), &["nobody with write access has approved"]);
+    request.merge();
+    says(&request.apply(&deployer).expect(1), &["nobody with write access has approved"]);
     says(&place.kubectl(&["get", "statefulset", "orders"]).expect(1), &["NotFound"]);
-    approve(&github);
-    says(&repository.apply(&github, &deployer).expect(0), &["approved by bob"]);
-    let comment = comment_says(&github, &["### ✅ `orders`", "applied, "]);
+    request.approve();
+    says(&request.apply(&deployer).expect(0), &["approved by bob"]);
+    let comment = request.comment_says(&["### ✅ `orders`", "applied, "]);
     assert_eq!(comment.lines().nth(1).map(|heading| heading.matches(" steps").count()), Some(1), "{comment}");
     fs::write(&place.file, &file).expect("a writable file");
     place.is_settled(3);
 
     // Another pull request scales down. The runner's disk is thrown away, so the snapshot has to be in the bucket.
-    let github = Server::start(GitHub::default());
     // The repair `space` needs three members.
     let file = edited(&edited(&file, "members = 3", "members = 1"), ", \"space\"]", "]");
-    repository.set_stack(&file);
-    repository.plan(&github, &planner).expect(0);
-    comment_says(&github, &["voters 3 → 1", "s3://backups/etcd"]);
+    let request = repository.open_pull_request(&[(STACK, &file)]);
+    request.plan(&planner).expect(0);
+    request.comment_says(&["voters 3 → 1", "s3://backups/etcd"]);
     let before = snapshots(&bucket);
-    approve(&github);
-    github.board().rules.merged = true;
-    repository.apply(&github, &deployer).expect(0);
+    request.approve();
+    request.merge();
+    request.apply(&deployer).expect(0);
     let saved = snapshots(&bucket).into_iter().filter(|name| !before.contains(name)).collect::<Vec<_>>();
-    let comment = comment_says(&github, &["### ✅ `orders`", "applied, "]);
+    let comment = request.comment_says(&["### ✅ `orders`", "applied, "]);
     assert!(
         saved.iter().any(|name| comment.contains(&format!("s3://backups/etcd/{name}"))),
         "{saved:?}\n{comment}"
     );
     fs::write(&place.file, &file).expect("a writable file");
     place.is_settled(1);
+
+    // Only a plan that reads the bucket knows that a shorter retention affects no snapshot yet.
+    fs::write(&place.file, edited(&file, "keep = 28", "keep = 27")).expect("a writable file");
+    let trusted = place.tool("plan", &["--json"]).expect(0).json();
+    let untrusted = place.tool("plan", &["--json", "--untrusted"]).expect(3).json();
+    assert!(trusted["digest"].is_string() && untrusted["digest"] == trusted["digest"], "{untrusted}");
 }
 
-/// The only comment, which has all of these words.
-#[track_caller]
-fn comment_says(github: &Server<GitHub>, words: &[&str]) -> String {
-    let comments = github.board().rules.comments.clone();
-    let [only] = &comments[..] else { panic!("not one comment: {comments:#?}") };
-    for word in words {
-        assert!(only.body.contains(word), "`{word}` is not in:\n{}", only.body);
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_plan_workflow_of_an_earlier_release_still_leads_to_an_applied_plan() {
+    skip_unless_may_break!("act");
+    let place = Place::new("copied", &members(1));
+    let planner = Identity::new(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);
+    let deployer = Identity::beside(&place, "deployer", &["apply.yaml"]);
+    let repository = Repository::new();
+    repository.commit_workflow("plan", &shipped("tests/fixtures/workflows/d0c24ed/github-plan.yaml"));
+
+    let request = repository.open_pull_request(&[(STACK, &fs::read_to_string(&place.file).expect("a file"))]);
+    request.plan_from_branch(&planner).expect(0);
+    request.comment_says(&["voters 0 → 1"]);
+    assert_eq!(request.github.board().rules.comments[0].login, BOT);
+    request.approve();
+    request.merge();
+    says(&request.apply(&deployer).expect(0), &["approved by bob"]);
+    place.is_settled(1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_pull_request_that_edits_other_files_is_planned_from_its_stack_files_alone() {
+    skip_unless_may_break!("act");
+    let place = Place::new("edits", &members(1));
+    let planner = Identity::new(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);
+    let deployer = Identity::beside(&place, "deployer", &["apply.yaml"]);
+    let repository = Repository::new();
+    for name in [PLAN_WORKFLOW, ".github/workflows/apply.yaml"] {
+        let with_token = "  token: ${{ secrets.APP_TOKEN }}\n          kubeconfig:";
+        repository.commit(&[(name, &edited(&repository.read(name), "  kubeconfig:", with_token))]);
     }
-    only.body.clone()
-}
 
-fn approve(github: &Server<GitHub>) {
-    let rules = &mut github.board().rules;
-    rules.now += 1;
-    rules.reviews.push(Review {
-        login: "bob",
-        state: "APPROVED",
-        commit: HEAD,
-        at: rules.now,
-        association: "MEMBER",
-    });
+    // Each edit is harmless, so that the apply job still works after the merge.
+    let announce = "echo code-of-the-branch";
+    let stack = fs::read_to_string(&place.file).expect("a file");
+    let action = edited(&shipped("action.yml"), "  umask 077", &format!("  {announce}; umask 077"));
+    let request = repository.open_pull_request(&[
+        (STACK, &stack),
+        (PLAN_WORKFLOW, &format!("{}      - run: {announce}\n", repository.read(PLAN_WORKFLOW))),
+        ("action/action.yml", &action),
+        ("action/tools/release/install.sh", &format!("{announce}\n{}", shipped("tools/release/install.sh"))),
+        ("state/orders.json", "{}"),
+    ]);
+    let planned = request.plan(&planner).expect(0);
+    assert!(!planned.stdout.contains("code-of-the-branch"), "{}", planned.stdout);
+    assert_eq!(repository.changed_in_checkout(), format!("A  {STACK}\n?? plans/\n"));
+    request.comment_says(&["voters 0 → 1", &format!("for `{}`", &request.head[..12])]);
+    assert_eq!(request.github.board().rules.comments[0].login, "acme-app[bot]");
+    request.check_exposure(None).expect(0);
+    says(&request.check_exposure(Some(&planner)).expect(1), &["every branch can read it"]);
+
+    request.approve();
+    request.merge();
+    says(&request.apply(&deployer).expect(0), &["approved by bob", "code-of-the-branch"]);
+    request.comment_says(&["applied, "]);
+    place.is_settled(1);
+    repository.drift(&planner).expect(0);
+
+    let request = repository.open_pull_request(&[(STACK, &edited(&stack, "50m", "60m"))]);
+    repository.commit(&[(STACK, &edited(&stack, "50m", "70m"))]);
+    says(&request.plan(&planner).expect(1), &[STACK, "the pull request conflicts with its base branch"]);
+    assert_eq!(request.github.comments(), 0);
 }
 
 /// The names of the snapshots in the bucket. The production stack file compresses them.
