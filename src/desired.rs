@@ -65,7 +65,7 @@ pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};
 pub(crate) use jobs::tool::{PROGRESS_PORT, fetching};
 pub(crate) use jobs::{install, probe};
 pub use keys::keys;
-pub(crate) use monitoring::expiry;
+pub(crate) use monitoring::{expiry, without_guard_alerts};
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub(crate) use stateful_set::EDITION_ANNOTATION;
@@ -140,6 +140,9 @@ pub struct Desired {
     /// In a multi-version upgrade, the versions that come after `stack.version`. The last is the version in the
     /// stack file.
     pub onward: Vec<crate::value::version::Version>,
+    /// Whether peer TLS is off in `stack` only until an adoption has restarted the members with self-signed
+    /// certificates. The stack file asks for mutual TLS.
+    pub postpones_peer_tls: bool,
 }
 
 /// The data keys of a certificate's Secret. During a CA rotation, `next.crt` and `next.key` hold the CA that will
@@ -192,6 +195,7 @@ pub fn desired(stack: &Stack) -> Desired {
         names,
         waiting: Vec::new(),
         onward: Vec::new(),
+        postpones_peer_tls: false,
     };
     expiry::add_alert(&mut desired);
     desired.guard = guard::objects(&desired);

@@ -121,6 +121,7 @@ pub use model::warning::{Warning, WarningCode, WhyNoConsent};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::questions;
 pub use objects::immutable::never_changes;
+pub(crate) use objects::plaintext_stage::describe_unfinished_adoption;
 pub use objects::settle::settle;
 pub use offline::Against;
 pub use ownership::adopt::{adoptions, makers};
@@ -137,6 +138,7 @@ pub use remedy::{LastResort, Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
+pub use trust::due_renewals::due_renewals;
 pub use trust::loaded_authorities::{Outlived, outlived};
 pub(crate) use trust::{after_restore, arriving_users, bindings};
 

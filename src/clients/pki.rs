@@ -215,8 +215,8 @@ pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair,
         return Err(Error::AuthorityEnded(authority_ends));
     }
     let key = new_key()?;
-    let mut params =
-        certificate_params(request, &key, now, requested_expiry(request, now)?.min(authority_ends))?;
+    let wanted_expiry = if request.ends_with_ca { authority_ends } else { requested_expiry(request, now)? };
+    let mut params = certificate_params(request, &key, now, wanted_expiry.min(authority_ends))?;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = purposes;

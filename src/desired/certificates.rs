@@ -16,6 +16,7 @@ use crate::{
     value::{
         certificate::{Request, Usage},
         object::ObjectKey,
+        repair::Repair,
     },
 };
 
@@ -82,6 +83,7 @@ fn ca_request(stack: &Stack, side: &str) -> Request {
         dns_names: BTreeSet::new(),
         ip_addresses: BTreeSet::new(),
         days: stack.tls.ca_days,
+        ends_with_ca: false,
     }
 }
 
@@ -145,5 +147,21 @@ fn leaf_request(
 ) -> Request {
     dns_names.extend(extra.dns_names.iter().cloned());
     ip_addresses.extend(extra.ip_addresses.iter().copied());
-    Request { subject: subject.to_owned(), usage, dns_names, ip_addresses, days: stack.tls.leaf_days }
+    Request {
+        subject: subject.to_owned(),
+        usage,
+        dns_names,
+        ip_addresses,
+        days: stack.tls.leaf_days,
+        ends_with_ca: leaves_end_with_ca(stack),
+    }
+}
+
+/// Returns true if leaf certificates last as long as their CA, so that a stack that nobody applies keeps working.
+///
+/// They do not if the user chose their lifetime, or if a guard renews them. Nor do they with `[tls.ca]`, because that
+/// CA's owner decides how long its certificates may last.
+fn leaves_end_with_ca(stack: &Stack) -> bool {
+    let guard_renews = stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::Certificates));
+    stack.tls.has_default_leaf_days && !guard_renews && stack.tls.authority.is_none()
 }

@@ -18,6 +18,11 @@ pub mod expiry;
 mod guard_alerts;
 mod quiet_alerts;
 
+pub use guard_alerts::without_guard_alerts;
+
+/// Where the alerts are in the stack's PrometheusRule.
+const RULES_POINTER: &str = "/spec/groups/0/rules";
+
 /// Returns the monitoring objects that the stack file enables.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
     let Monitoring { pod_monitor, rules, labels: extra_labels, separate_job_labels, .. } = &stack.monitoring;

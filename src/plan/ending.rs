@@ -3,7 +3,9 @@
 mod back_to_helm;
 pub mod destroy;
 pub mod end_of_stack;
+mod manifest;
 pub mod release;
+mod unattended;
 mod unfinished_adoption;
 
 pub use unfinished_adoption::has_foreign_pods;

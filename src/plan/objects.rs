@@ -6,6 +6,7 @@ pub mod changes_by_moves;
 pub mod dry_runs;
 pub mod immutable;
 mod limit_ranges;
+pub mod plaintext_stage;
 pub mod quantities;
 pub mod recreate;
 pub mod same_value;

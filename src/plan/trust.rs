@@ -7,6 +7,7 @@ pub mod arriving_users;
 pub mod bindings;
 pub mod certificates;
 pub mod due_leaves;
+pub mod due_renewals;
 pub mod fit;
 pub mod loaded_authorities;
 pub mod lost_authority;

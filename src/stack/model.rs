@@ -336,8 +336,12 @@ pub struct Tls {
     pub client: ExtraNames,
     /// The validity of a CA certificate, in days.
     pub ca_days: u32,
-    /// The validity of a leaf certificate, in days.
+    /// The validity of a leaf certificate, in days, unless the certificate ends with its CA. It always determines when
+    /// a CA is renewed.
     pub leaf_days: u32,
+    /// Whether the file omits `leaf_days`.
+    #[serde(skip)]
+    pub has_default_leaf_days: bool,
     /// Leaf certificates are renewed when they have fewer than this many days left.
     pub renew_before_days: u32,
     /// Client certificates to issue.

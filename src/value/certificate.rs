@@ -67,6 +67,9 @@ pub struct Request {
     pub ip_addresses: BTreeSet<IpAddr>,
     /// The certificate's lifetime in days, counted from when it is issued.
     pub days: u32,
+    /// Whether a leaf certificate expires together with its CA. If so, `days` does not apply.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ends_with_ca: bool,
 }
 
 /// A certificate and its private key.

@@ -443,6 +443,7 @@ fn request(subject: &str, usage: Usage) -> Request {
         dns_names: Default::default(),
         ip_addresses: Default::default(),
         days: 1,
+        ends_with_ca: false,
     }
 }
 

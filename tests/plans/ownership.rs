@@ -7,6 +7,7 @@ pub mod drift;
 pub mod foreign;
 pub mod occupied;
 pub mod owned;
+pub mod releasing;
 pub mod removing;
 pub mod renamed;
 pub mod sources;

@@ -4,6 +4,7 @@ pub mod access;
 pub mod bindings;
 pub mod certificates;
 pub mod existing;
+pub mod lifetimes;
 pub mod modes;
 pub mod open_ports;
 pub mod rotation;

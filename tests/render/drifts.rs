@@ -63,6 +63,7 @@ fn drifted() -> Drift {
         removed: vec!["orders-1".into()],
         access: Vec::new(),
         unread: Vec::new(),
+        renewals: Default::default(),
     }
 }
 
@@ -114,6 +115,26 @@ fn drift_output_is_one_line_below_the_header_when_nothing_changed() {
     let text = "orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77\n\
                 No drift: no objects or members have changed since the last apply.\n";
     shows(&shown(&Drift::default(), WIDE), text);
+}
+
+#[test]
+fn drift_output_lists_certificates_that_are_due_for_renewal() {
+    let renewal = "issue certificate `root`, client, for 365 days, because it expires in 5 days";
+    let renewals = [(key(Kind::Secret, "orders-operator"), renewal.to_owned())].into();
+    let drift = Drift { renewals, ..Drift::default() };
+    shows(
+        &shown(&drift, WIDE),
+        "orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77
+
+  ~ Secret/etcd-orders/orders-operator  DUE FOR RENEWAL
+      `apply` would issue certificate `root`, client, for 365 days, because it expires in 5 days
+
+Drift: 1 certificate due for renewal. `plan` shows what `apply` would do about it.
+",
+    );
+    let json = render::drift_json("orders.toml", "orders", &since(), &drift);
+    let due = json!([{ "address": "Secret/etcd-orders/orders-operator", "detail": renewal }]);
+    assert_eq!((&json["drifted"], &json["certificates_due"]), (&json!(true), &due));
 }
 
 #[test]

@@ -35,7 +35,7 @@ pub struct Plan {
     ///
     /// Compares the cluster with the stack file that was applied last, ignoring later edits of
     /// the file. Finds changed fields, missing objects, and members that were added or removed
-    /// by hand.
+    /// by hand. Also exits with 2 if `apply` would renew a certificate.
     #[arg(
         long,
         alias = "refresh-only",

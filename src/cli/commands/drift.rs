@@ -103,7 +103,11 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
     let gathered = gather_with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
-    let drift = plan::drift(&gathered.desired, &gathered.observed, since.finished_at);
+    let now = reader.to_server_time(machine_time());
+    let drift = Drift {
+        renewals: plan::due_renewals(&gathered.desired, &gathered.observed.live, now),
+        ..plan::drift(&gathered.desired, &gathered.observed, since.finished_at)
+    };
     Ok(Outcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 

@@ -12,7 +12,7 @@ use crate::{
         claim_metadata::ClaimMetadata,
         hook::{program, redact_container_status},
         object::{ZONE, etcd_container, items},
-        options::{option, port_of},
+        options::{has_self_signed_peers, option, port_of},
         quantity::Quantity,
         shell::sanitize_untrusted,
     },
@@ -67,6 +67,8 @@ pub fn pod(value: &Value) -> Pod {
         client_port,
         is_probed_on_client_port: client_port.is_some_and(|port| is_probed_on(value, port)),
         plain: Side::BOTH.into_iter().filter(|side| listens_without_tls(value, *side)).collect(),
+        has_self_signed_peers: etcd_container(value, CONTAINERS).is_some_and(has_self_signed_peers)
+            && !listens_without_tls(value, Side::Peer),
         stop_hook: foreign_pre_stop_hook(value),
         foreign: None,
         mounts_no_claim: !mounts_own_pvc(value),
@@ -506,6 +508,20 @@ mod tests {
             |metadata| pod(&json!({ "metadata": metadata, "status": { "containerStatuses": [status] } }));
         assert_eq!(with(json!({ "deletionTimestamp": "2027-01-01T00:00:00Z" })).trouble, None);
         assert!(with(json!({})).trouble.is_some());
+    }
+
+    #[test]
+    fn peer_auto_tls_is_ignored_with_plaintext_peers_or_an_explicit_certificate() {
+        let table = [
+            ("--listen-peer-urls=https://0.0.0.0:2380", true),
+            ("--listen-peer-urls=http://0.0.0.0:2380", false),
+            ("--peer-cert-file=/certs/tls.crt", false),
+        ];
+        for (argument, expected) in table {
+            let etcd = json!({ "name": "etcd", "args": ["--peer-auto-tls", argument] });
+            let parsed = pod(&json!({ "spec": { "containers": [etcd] } }));
+            assert_eq!(parsed.has_self_signed_peers, expected, "{argument}");
+        }
     }
 
     #[test]

@@ -11,6 +11,7 @@ fn request(subject: &str, usage: Usage, days: u32) -> Request {
         dns_names: Default::default(),
         ip_addresses: Default::default(),
         days,
+        ends_with_ca: false,
     }
 }
 
@@ -392,4 +393,16 @@ fn only_clients_trust_the_root_of_an_imported_ca() {
     assert!(client.ca_pem.contains(&root.certificate_pem), "members still present the old chain");
     let alone = issue(&ca, Signer::TakesOver(both)).unwrap();
     assert_eq!(alone.ca_pem, alone.certificate_pem);
+}
+
+#[test]
+fn leaf_that_ends_with_its_ca_ignores_the_requested_days() {
+    let ca = authority(&request("ca", Usage::Authority, 3650), NOW).unwrap();
+    let wanted = Request { ends_with_ca: true, ..request("root", Usage::Client, 365) };
+    let issued = leaf(&wanted, &ca, NOW + SignedDuration::from_hours(100 * 24)).unwrap();
+    let expiry = |pair: &Pair| {
+        let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
+        facts::parse(&der).unwrap().validity().not_after
+    };
+    assert_eq!(expiry(&issued), expiry(&ca));
 }

@@ -6,14 +6,12 @@
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use super::alert;
+use super::{RULES_POINTER, alert};
 use crate::{
     desired::Desired,
     stack::Stack,
     value::object::{Kind, Object, ObjectKey, items},
 };
-
-const RULES_POINTER: &str = "/spec/groups/0/rules";
 
 /// Returns how many days before expiry the alert fires. It never fires before renewal is due, which also suits
 /// short-lived certificates from external issuers.

@@ -2,8 +2,24 @@
 
 use serde_json::Value;
 
-use super::alert;
-use crate::{desired::Names, stack::Stack};
+use super::{RULES_POINTER, alert};
+use crate::{desired::Names, stack::Stack, value::object::Object};
+
+/// The starts of the names of the metrics that these alerts use, and that only the guard exports. The alerts for etcd's
+/// alarms also use a metric of the guard, but they work without it.
+const METRIC_PREFIXES: [&str; 3] =
+    ["etcdctl_stack_guard_", "etcdctl_stack_certificate_", "etcdctl_stack_application_secret_"];
+
+/// Returns a PrometheusRule without the alerts that need a guard, or `None` if it has no such alert.
+pub fn without_guard_alerts(rules: &Object) -> Option<Object> {
+    let needs_guard = |rule: &Value| {
+        let expression = rule["expr"].as_str().unwrap_or_default();
+        METRIC_PREFIXES.iter().any(|prefix| expression.contains(prefix))
+    };
+    let mut kept = rules.clone();
+    kept.body.pointer_mut(RULES_POINTER)?.as_array_mut()?.retain(|rule| !needs_guard(rule));
+    (kept != *rules).then_some(kept)
+}
 
 pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     if stack.guard.is_none() || stack.hibernate {

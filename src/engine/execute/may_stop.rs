@@ -135,6 +135,11 @@ impl<W: World> Run<'_, W> {
         let logs = logs.map(async |(name, ordinal)| (name.clone(), self.world.unreached(ordinal).await));
         let (vitals, logged) = join(join_all(vitals), join_all(logs)).await;
         reading.vitals = vitals.into_iter().collect();
+        if !links::reported_failures(reading).is_empty() {
+            let pods = reading.vitals.keys().filter_map(ordinal).map(|ordinal| self.world.pod(ordinal));
+            let pods = Vec::from_iter(join_all(pods).await.iter().filter_map(Lookup::found).cloned());
+            links::excuse_one_way_connections(reading, &pods);
+        }
         for name in links::members_with_relevant_logs(reading) {
             if let (Some(ordinal), Some(Ok(vitals))) = (ordinal(&name), reading.vitals.get_mut(&name)) {
                 vitals.unreached = self.world.unreached(ordinal).await;

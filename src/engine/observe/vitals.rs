@@ -80,6 +80,7 @@ pub async fn read(
         .map(async |(name, client)| (name.clone(), client.vitals().await.map_err(|error| error.to_string())));
     let mut reading =
         EtcdReading { vitals: join_all(requests).await.into_iter().collect(), ..reading.clone() };
+    links::excuse_one_way_connections(&mut reading, pods);
     for name in links::members_with_relevant_logs(&reading) {
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {

@@ -48,6 +48,10 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         };
         text += &style.line(&format!("  {symbol} "), 6, &line);
     }
+    for (key, renewal) in &drift.renewals {
+        text += &format!("  {} {key}  {}\n", style.mind("~"), style.mind("DUE FOR RENEWAL"));
+        text += &style.line("      ", 6, &format!("`apply` would {renewal}"));
+    }
     for reason in &drift.unread {
         text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
     }
@@ -88,12 +92,13 @@ fn describe_field_manager(by: Option<&SetBy>) -> String {
 }
 
 fn format_totals(drift: &Drift) -> String {
-    let Drift { fields, gone, added, removed, access, unread } = drift;
+    let Drift { fields, gone, added, removed, access, unread, renewals } = drift;
     let counts = [
         (fields.len(), "field", "changed"),
         (gone.len(), "object", "deleted"),
         (added.len() + removed.len(), "member", "added or removed"),
         (access.len(), "access setting", "changed"),
+        (renewals.len(), "certificate", "due for renewal"),
         (unread.len(), "read", "failed"),
     ];
     let mut parts: Vec<String> = Vec::new();
@@ -123,6 +128,11 @@ pub fn drift_json(file: &str, stack: &str, since: &LastApply, drift: &Drift) -> 
     });
     if !drift.access.is_empty() {
         document["access_changes"] = drift.access.iter().map(access_change_json).collect();
+    }
+    if !drift.renewals.is_empty() {
+        let renewals = drift.renewals.iter();
+        document["certificates_due"] =
+            renewals.map(|(key, renewal)| json!({ "address": key.to_string(), "detail": renewal })).collect();
     }
     document
 }

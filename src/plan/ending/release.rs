@@ -1,10 +1,10 @@
 //! Releases a stack: everything keeps running, and this tool no longer manages it.
 //!
 //! A release removes the two labels that identify this tool's objects, and this tool's entry in `managedFields`. The
-//! release keeps the labels that the Services and the StatefulSet use to select pods. The guard and the journal are
-//! deleted.
+//! release keeps the labels that the Services and the StatefulSet use to select pods. The guard, its alerts and the
+//! journal are deleted.
 
-use super::{destroy::pvc_key, unfinished_adoption};
+use super::{destroy::pvc_key, unattended, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
@@ -67,6 +67,8 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     plan.changes =
         deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
     plan.steps.extend(order::end_of_stack::stop_guard_step(&Vec::from_iter(&guard)));
+    unattended::remove_guard_alerts(plan, desired, live, &released);
+    plan.warnings.extend(unattended::expiry_warning(live, &released));
     plan.steps.extend(order::end_of_stack::release(&released));
 }
 

@@ -18,7 +18,7 @@ use crate::{
         members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
         new_defaults,
-        objects::changes_by_moves,
+        objects::{changes_by_moves, plaintext_stage},
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
         trust::{access, after_restore, bindings, fit},
@@ -161,6 +161,7 @@ impl Parts<'_> {
             blocked.extend(failed);
         }
         warnings.extend(evidence::warnings(roster));
+        warnings.extend(plaintext_stage::warning(desired));
         warnings.extend(protect::unprotected_pods_warning(&inputs));
         warnings.extend(way_back::newer_backup_warnings(given));
         warnings.extend(after_restore::client_restart_warning(desired, observed, intended));
@@ -183,7 +184,7 @@ impl Parts<'_> {
             checks,
             intended: intended.clone(),
             inventory: inventory::inventory(desired, &observed.live),
-            complete: complete && !access.later && !intended.owes_rebuild(),
+            complete: complete && !access.later && !intended.owes_rebuild() && !desired.postpones_peer_tls,
             voters,
             can_lose,
             unread,

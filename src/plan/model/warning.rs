@@ -224,6 +224,9 @@ warning_codes! {
         // The plan is blocked if the stack file names another Secret than before.
         OldPasswordKept: ExistingFault,
         OpenWatchesKeepAccess: NotYetPrevented,
+        /// An adoption of self-signed peers passes through plaintext.
+        // `--adopt` has no other path to mutual TLS, and `apply` does not succeed until the members have it.
+        PlaintextPeerStage: Requested,
         /// A user of the move's source gets the password in the stack's Secret.
         PasswordReplaced: Requested,
         /// The NetworkPolicy stops restricting a port that nothing else protects.
@@ -357,6 +360,10 @@ warning_codes! {
         PvcPending: FailsVisibly,
         ReleaseDuringDowngrade: FailsVisibly,
         ReleaseDuringJoin: FailsVisibly,
+        /// Nothing renews the certificates of a released stack.
+        ReleaseEndsRenewal: Requested,
+        /// Someone else manages the alerts, so those of the deleted guard stay and fire.
+        ReleaseKeepsGuardAlerts: FailsVisibly,
         RestoreChangesVersion: Requested,
         RestoredDatabaseFull: FailsVisibly,
         /// The free space that a restore needs, and whether the volumes have it.

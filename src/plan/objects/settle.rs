@@ -4,7 +4,7 @@ use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde_json::Value;
 
-use super::{limit_ranges, quantities, size::with_live_size, versions};
+use super::{limit_ranges, plaintext_stage, quantities, size::with_live_size, versions};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
     plan::model::facts::{certificate_in, running_version},
@@ -20,19 +20,21 @@ use crate::{
 ///
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
+/// - Peer TLS is off while an adopted member still has a self-signed peer certificate.
 /// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
 /// - The pods that store backups get the install's ID, and the backup CronJob gets the client Service's cluster IP.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
 pub fn settle(desired: &Desired, live: &Live) -> Desired {
-    let wanted = with_running_version(with_live_size(desired, live), live);
+    let wanted = with_live_settings(desired, live);
     let onward = wanted.onward.clone();
+    let postpones_peer_tls = wanted.postpones_peer_tls;
     let kept = match running_template(desired, live) {
         Some(template) => with_defaults_of(wanted, template),
         None => wanted,
     };
-    with_live_fields(Desired { onward, ..kept }, live)
+    with_live_fields(Desired { onward, postpones_peer_tls, ..kept }, live)
 }
 
 /// Predicts what [`settle`] will return when an upgrade reaches the later `version`. Assumes that the members run the
@@ -44,7 +46,15 @@ pub fn settle_for_later_version(settled: &Desired, version: Version, live: &Live
 
 /// Like `settle`, but uses this release's defaults. This is for plans that restart every member anyway.
 pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
-    with_live_fields(with_running_version(with_live_size(desired, live), live), live)
+    with_live_fields(with_live_settings(desired, live), live)
+}
+
+/// Adjusts the stack's settings that depend on the running members: their number, peer TLS and the etcd version.
+fn with_live_settings(desired: &Desired, live: &Live) -> Desired {
+    let sized = with_live_size(desired, live);
+    let postpones_peer_tls = plaintext_stage::is_due(desired, live);
+    let staged = if postpones_peer_tls { plaintext_stage::without_peer_tls(&sized) } else { sized };
+    Desired { postpones_peer_tls, ..with_running_version(staged, live) }
 }
 
 /// Returns the members' pod template, or `None` if this tool did not create it. If the StatefulSet has been

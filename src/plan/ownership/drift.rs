@@ -5,6 +5,8 @@
 //! object since the apply. That is an approximation, because the API server keeps one timestamp per manager,
 //! not per field.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -46,6 +48,9 @@ pub struct Drift {
     pub access: Vec<AccessChange>,
     /// Descriptions of anything that could not be checked.
     pub unread: Vec<String>,
+    /// The result of [`due_renewals`](crate::plan::due_renewals()). Only `plan --drift` fills this in. A renewal is
+    /// nobody's change, so it does not count as a difference.
+    pub renewals: BTreeMap<ObjectKey, String>,
 }
 
 /// A field that differs from what was applied.
@@ -93,9 +98,9 @@ impl Drift {
         self.fields.len() + self.gone.len() + self.added.len() + self.removed.len() + self.access.len()
     }
 
-    /// Returns true if everything could be checked and nothing differs.
+    /// Returns true if everything could be checked, nothing differs and no certificate is due.
     pub fn is_none(&self) -> bool {
-        self.count() == 0 && self.unread.is_empty()
+        self.count() == 0 && self.unread.is_empty() && self.renewals.is_empty()
     }
 }
 

@@ -34,8 +34,7 @@ pub fn name_conflict_blockers(desired: &Desired, observed: &Observed, intent: &I
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
-/// Blocks an unfinished adoption if the members would not find their data, the peer TLS mode has been
-/// changed, or the cluster has lost quorum.
+/// Blocks an unfinished adoption if the members would not find their data, or the cluster has lost quorum.
 fn unfinished_adoption_blocker(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     let found =
@@ -45,14 +44,6 @@ fn unfinished_adoption_blocker(desired: &Desired, observed: &Observed, intent: &
     }
     if let Some(reason) = adopt_cluster::data_loss_blocker(desired, live, found) {
         return Some(reason);
-    }
-    if desired.names.peer_tls && adopt_cluster::uses_peer_auto_tls(found, live) {
-        return Some(Blocked::because(
-            Code::AdoptCluster,
-            "the members use self-signed peer certificates, which a new pod would reject",
-            "set `mode = \"off\"` under `[tls.peer]`, and remove that setting once the adoption has \
-             finished",
-        ));
     }
     let roster = Roster::of(&desired.names, observed);
     if roster.has_quorum() {

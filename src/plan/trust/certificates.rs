@@ -393,7 +393,11 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
         IssueReason::Broken(text) => format!(", because {text}"),
     };
     let subject = &request.subject;
-    let days = request.days;
+    let lifetime = if request.ends_with_ca {
+        "until its CA expires".to_owned()
+    } else {
+        format!("for {} days", request.days)
+    };
     if let Some(source) = &secret.copy_of {
         let why = match reason {
             IssueReason::Expiring(left) => format!(", because the current one {}", end(*left)),
@@ -407,14 +411,14 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
     }
     match (request.usage, reason) {
         (Usage::Authority, IssueReason::Expiring(_) | IssueReason::NotYet(_)) => {
-            format!("renew CA {} for {days} days, with the same key{why}", backquoted(subject))
+            format!("renew CA {} {lifetime}, with the same key{why}", backquoted(subject))
         }
         (Usage::Authority, IssueReason::Rotation(name)) => {
-            format!("create CA {} for {days} days, to replace the current one", backquoted(name))
+            format!("create CA {} {lifetime}, to replace the current one", backquoted(name))
         }
         _ if subject.is_empty() => {
-            format!("issue a certificate without a common name, {names}, for {days} days{why}")
+            format!("issue a certificate without a common name, {names}, {lifetime}{why}")
         }
-        _ => format!("issue certificate {}, {names}, for {days} days{why}", backquoted(subject)),
+        _ => format!("issue certificate {}, {names}, {lifetime}{why}", backquoted(subject)),
     }
 }

@@ -53,6 +53,7 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
 fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
+    status.attention.extend(plan::describe_unfinished_adoption(desired, live));
     status.attention.extend(restarts::warnings(live, now));
     status.notes.extend(restarts::notes(live, now));
     status.attention.extend(attention::collect_warnings(status, &desired.names));

@@ -38,6 +38,7 @@ pub(super) fn check_tls_section(stack: &str, namespace: &str, section: TlsSectio
         client: parse_extra_names(f, "tls.client", client),
         ca_days: ca_days.unwrap_or(3650),
         leaf_days: leaf_days.unwrap_or(365),
+        has_default_leaf_days: leaf_days.is_none(),
         renew_before_days: renew_before_days.unwrap_or(120),
         users: parse_users(f, stack, namespace, users.unwrap_or_default()),
         authority: existing::validate_ca_section(f, stack, ca.unwrap_or_default()),

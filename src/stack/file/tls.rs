@@ -141,14 +141,14 @@ pub struct NamesSection {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ValiditySection {
-    /// Days that a CA is valid. It is renewed with the same
-    /// key before it would shorten the validity of another certificate. Defaults
-    /// to `3650`.
+    /// Days that a CA is valid. It is renewed with the same key, normally in its last
+    /// `leaf_days` plus `renew_before_days` days. Defaults to `3650`.
     #[schemars(range(min = 2, max = 36500), extend("default" = 3650))]
     pub ca_days: Option<u32>,
     /// Days that every other certificate is valid. Must be less than `ca_days`.
-    /// Defaults to `365`.
-    #[schemars(range(min = 1, max = 36500), extend("default" = 365))]
+    /// If omitted, certificates expire with their CA, or after 365 days if the guard
+    /// renews them or `[tls.ca]` is set. The other two settings then count it as `365`.
+    #[schemars(range(min = 1, max = 36500))]
     pub leaf_days: Option<u32>,
     /// Certificates that are valid for fewer days than this are renewed. Must be
     /// less than `leaf_days`. Defaults to `120`.

@@ -56,6 +56,9 @@ pub struct Pod {
     /// The sides (client or peer) on which etcd was started without TLS.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub plain: BTreeSet<Side>,
+    /// Whether etcd is known to use a self-signed certificate for its peers (`--peer-auto-tls`).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_self_signed_peers: bool,
     /// The pod's `preStop` hook, if another tool created the pod.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stop_hook: Option<StopHook>,

@@ -19,8 +19,11 @@
 use std::{collections::BTreeMap, fmt};
 
 use crate::{
-    value::member::{Id, Role, Status, quorum},
-    world::observed::EtcdReading,
+    value::{
+        certificate::Side,
+        member::{Id, Role, Status, quorum},
+    },
+    world::observed::{EtcdReading, Pod},
 };
 
 /// A reported connection failure between two voters.
@@ -113,6 +116,36 @@ pub(crate) fn add_mutual_failures(reading: &mut EtcdReading, logged: &LoggedFail
             if let (Some(error), Some(_)) = (error(name, peer_id), error(peer_name, id)) {
                 vitals.unreached.insert(*peer_id, error.clone());
             }
+        }
+    }
+}
+
+/// Corrects the vitals for the connections that only work one way while an adoption restarts members without peer TLS.
+///
+/// A restarted member cannot verify the certificates of the members that have yet to restart, which may be self-signed.
+/// But those members dial it, and that carries Raft messages in both directions. Two signs are then misleading:
+///
+/// - The first restarted member has dialled nobody.
+/// - An old member's metrics show the restarted member as disconnected. A delayed error from the previous pod marks the
+///   connection as lost, and the new pod never dials in to correct that.
+///
+/// A real failure is still confirmed by the old member's log.
+pub(crate) fn excuse_one_way_connections(reading: &mut EtcdReading, pods: &[Pod]) {
+    let pod_of = |name: &str| pods.iter().find(|pod| pod.name == name);
+    let is_restarted = |name: &str| pod_of(name).is_some_and(|pod| pod.plain.contains(&Side::Peer));
+    let is_old = |name: &str| pod_of(name).is_some_and(|pod| pod.foreign.is_some()) && !is_restarted(name);
+    let restarted = responding_voters(reading).filter(|(name, _)| is_restarted(name));
+    let restarted_ids = Vec::from_iter(restarted.map(|(_, status)| status.member_id));
+    let dialable = responding_voters(reading).filter(|(name, _)| !is_old(name)).count();
+    for (name, vitals) in &mut reading.vitals {
+        let Ok(vitals) = vitals else { continue };
+        if is_restarted(name) && dialable == 1 {
+            vitals.dials_nobody = false;
+        }
+        if is_old(name)
+            && let Some(connected) = &mut vitals.connected
+        {
+            connected.extend(&restarted_ids);
         }
     }
 }

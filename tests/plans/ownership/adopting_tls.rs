@@ -1,11 +1,14 @@
 //! TLS and peer URLs during an adoption. Members that have restarted with the stack's settings must
 //! still be able to reach those that have not.
 
-use etcdctl_stack::plan::settle;
+use etcdctl_stack::{
+    plan::{WarningCode, settle},
+    value::certificate::Side,
+};
 use serde_json::json;
 
 use crate::{
-    harness::worlds::{World, codes, reasons, stack, titles},
+    harness::worlds::{World, codes, reasons, stack, stack_file, titles},
     ownership::adopting_clusters::{INHERITED, etcd, interrupted, theirs},
 };
 
@@ -25,10 +28,7 @@ fn adoption_with_a_member_down_can_disable_peer_tls_only_if_it_uses_auto_tls() {
     for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
         let mut world = interrupted();
         etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
-        world
-            .pods()
-            .iter_mut()
-            .for_each(|pod| pod.plain = [etcdctl_stack::value::certificate::Side::Client].into());
+        world.pods().iter_mut().for_each(|pod| pod.plain = [Side::Client].into());
         for member in world.listed() {
             member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
         }
@@ -38,21 +38,62 @@ fn adoption_with_a_member_down_can_disable_peer_tls_only_if_it_uses_auto_tls() {
         world.intent.replace.insert("orders-1".into());
         let plan = world.plan();
         assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
-        world.desired = settle(&stack(INHERITED), &world.live);
-        assert_eq!(codes(&world.plan()) == ["plan::adopt_cluster"], is_self_signed == "true");
     }
 }
 
-#[test]
-fn peer_auto_tls_is_ignored_with_plaintext_peers_or_an_explicit_certificate() {
-    let says_so = |world: &World| format!("{:?}", reasons(&world.plan())).contains("self-signed");
-    let mut world = interrupted();
+/// Gives every member a self-signed peer certificate. The stack file asks for mutual TLS.
+fn with_self_signed_peers(mut world: World) -> World {
     etcd(&mut world)["args"] = json!(["--peer-auto-tls"]);
-    assert!(!says_so(&world), "they listen without TLS");
+    for pod in world.pods() {
+        pod.plain = [Side::Client].into();
+        pod.has_self_signed_peers = true;
+    }
+    for member in world.listed() {
+        member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
+    }
+    world.desired = settle(&stack(INHERITED), &world.live);
+    world
+}
+
+fn unfinished_adoption_notice(world: &World) -> Option<String> {
+    world.report().attention.into_iter().find(|line| line.starts_with("the adoption is unfinished"))
+}
+
+#[test]
+fn adoption_of_self_signed_peers_announces_a_plaintext_stage_and_a_second_plan() {
+    let world = with_self_signed_peers(theirs());
+    let plan = world.unblocked_plan();
+    assert!(titles(&plan).contains(&"register a single peer URL, without TLS, for each member"));
+    assert!(plan.warnings.iter().any(|warning| warning.code == WarningCode::PlaintextPeerStage));
+    assert_eq!((plan.restarts().len(), plan.complete), (3, false));
+    assert_eq!(unfinished_adoption_notice(&world), None, "it has not begun");
+}
+
+#[test]
+fn peer_tls_is_postponed_until_the_last_self_signed_member_has_restarted() {
+    let mut world = with_self_signed_peers(interrupted());
+    world.journal().run.as_mut().expect("a run").stack = stack_file(INHERITED);
+    for (ordinal, has_peer_tls) in [(2, false), (1, false), (0, true)] {
+        world.pods()[ordinal].has_self_signed_peers = false;
+        world.pods()[ordinal].plain.insert(Side::Peer);
+        world.desired = settle(&stack(INHERITED), &world.live);
+        assert_eq!(world.desired.names.peer_tls, has_peer_tls, "after orders-{ordinal}");
+        let notice = "the adoption is unfinished: traffic between members may be unencrypted until `apply` \
+                      has restarted orders-0, orders-1, orders-2 with mutual TLS";
+        assert_eq!(unfinished_adoption_notice(&world).as_deref(), Some(notice));
+    }
     world.pods().iter_mut().for_each(|pod| pod.plain.clear());
-    assert!(says_so(&world));
-    etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_CERT_FILE", "value": "/certs/tls.crt" }]);
-    assert!(!says_so(&world), "they were given a certificate");
+    assert_eq!(unfinished_adoption_notice(&world), None);
+}
+
+#[test]
+fn plaintext_is_no_stage_if_the_stack_file_turns_peer_tls_off() {
+    let mut world = with_self_signed_peers(theirs());
+    world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
+    let plan = world.unblocked_plan();
+    assert!(
+        plan.complete && plan.warnings.iter().all(|warning| warning.code != WarningCode::PlaintextPeerStage)
+    );
 }
 
 #[test]

@@ -117,7 +117,7 @@ fn renewal_note_says_when_the_certificate_expires_or_expired() {
         let mut world = World::founded();
         let key = world.desired.names.operator_secret();
         world.certificate(&key).not_after = days(end);
-        let note = format!("issue certificate `root`, client, for 365 days, because {words}");
+        let note = format!("issue certificate `root`, client, until its CA expires, because {words}");
         assert_eq!(notes(&world.plan()), [note]);
     }
 }

@@ -24,6 +24,7 @@ mod known_parent;
 mod manifests;
 mod own_keys;
 mod printed;
+mod self_signed;
 mod subcharts;
 mod untrusted;
 

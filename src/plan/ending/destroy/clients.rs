@@ -7,14 +7,12 @@ use crate::{
     desired::{ORDINALS, without_clients},
     plan::{
         check::placement::{OldVolume, find_node_for_member},
+        ending::manifest::no_op_manifest,
         members::member_state::current_revision,
         order::end_of_stack::Disconnect,
     },
-    value::{field, object::Object},
+    value::object::Object,
 };
-
-/// The metadata fields that are set by an object's creator rather than by the API server.
-const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
 
 /// Returns true if there is a StatefulSet whose listen address can be changed to shut clients out.
 pub fn can_be_disconnected(desired: &Desired, live: &Live) -> bool {
@@ -84,26 +82,4 @@ pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) 
 
 fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
     live.object(&desired.names.stateful_set())
-}
-
-/// Returns a manifest that changes nothing when applied. It is the live object, minus the status, the server-generated
-/// metadata and other managers' fields.
-fn no_op_manifest(live: &Object) -> Object {
-    let mut object = live.clone();
-    let owners = field::owners(&live.body);
-    let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
-    let ours: Vec<&field::Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
-    // Remove a foreign list item as a whole. Removing only the item's name would make its other fields impossible to
-    // locate.
-    let theirs = others.iter().flat_map(|owner| &owner.fields);
-    theirs
-        .filter(|path| !ours.iter().any(|our| our.is_within(path)))
-        .for_each(|path| path.remove(&mut object.body));
-    if let Some(fields) = object.body.as_object_mut() {
-        fields.remove("status");
-    }
-    if let Some(metadata) = object.body["metadata"].as_object_mut() {
-        metadata.retain(|field, _| METADATA.contains(&field.as_str()));
-    }
-    object
 }

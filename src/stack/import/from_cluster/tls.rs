@@ -45,14 +45,13 @@ pub fn tls_tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'stat
     } else if clients_plain.is_some() && !needs_certificate {
         client_rows.push(row("mode", quoted("server"), "clients need no certificate"));
     }
-    let peer_tls_off_note = if is_self_signed {
-        Some("members used self-signed certificates; remove this line after the first apply")
+    let peer_rows = if is_self_signed {
+        vec![row("mode", quoted("mutual"), "replaces the self-signed certificates, which takes two applies")]
     } else if peers_plain == Some(true) && !has_volumes {
-        Some("remove this line once every member has a volume")
+        vec![row("mode", quoted("off"), "remove this line once every member has a volume")]
     } else {
-        None
+        Vec::new()
     };
-    let peer_rows = peer_tls_off_note.map(|note| row("mode", quoted("off"), note)).into_iter().collect();
     vec![
         ("tls.client", client_rows),
         ("tls.peer", peer_rows),
