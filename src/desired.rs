@@ -11,6 +11,7 @@ use crate::{
     value::{
         certificate::Request,
         object::{Kind, Object, ObjectKey, items},
+        revocation::RECORD_KEY,
     },
 };
 
@@ -31,6 +32,7 @@ mod names;
 mod namespace;
 mod network;
 mod protection;
+pub mod revocation;
 mod service;
 mod stateful_set;
 mod streamer;
@@ -110,6 +112,8 @@ pub struct Desired {
     pub namespace: Object,
     /// The Secrets to fill with certificates, CAs first.
     pub secrets: Vec<SecretRequest>,
+    /// The ConfigMap with the revoked client certificates. It depends on the live state, so only `settle` adds it.
+    pub revocation_list: Option<Object>,
     /// The headless Service by which members find each other.
     pub peer_service: Object,
     /// The Service for clients.
@@ -149,6 +153,11 @@ pub struct Desired {
 /// replace the one in `tls.crt`.
 pub const CERTIFICATE_KEYS: [&str; 5] = ["ca.crt", "tls.crt", "tls.key", "next.crt", "next.key"];
 
+/// Whether this tool writes this data key of a certificate's Secret.
+pub fn is_our_secret_key(key: &str) -> bool {
+    CERTIFICATE_KEYS.contains(&key) || key == RECORD_KEY
+}
+
 /// A Secret to fill with a certificate (`tls.crt`), its private key (`tls.key`) and its CA (`ca.crt`).
 #[derive(Clone, Debug, PartialEq)]
 pub struct SecretRequest {
@@ -180,6 +189,7 @@ pub fn desired(stack: &Stack) -> Desired {
         guard: Vec::new(),
         namespace: namespace::namespace(stack, &names),
         secrets: certificates::secrets(stack, &names),
+        revocation_list: None,
         peer_service: service::build_peer_service(stack, &names),
         client_service: service::client(stack, &names),
         budget: (stack.budget == Budget::Quorum).then(|| disruption::budget(stack, &names)),
@@ -265,6 +275,7 @@ impl Desired {
         [&self.namespace]
             .into_iter()
             .chain(secrets)
+            .chain(&self.revocation_list)
             .chain(services)
             .chain(rest)
             .chain(&self.schedules)
@@ -294,6 +305,7 @@ impl Desired {
         [&mut self.namespace]
             .into_iter()
             .chain(secrets)
+            .chain(&mut self.revocation_list)
             .chain(services)
             .chain(rest)
             .chain(&mut self.schedules)

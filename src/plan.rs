@@ -140,6 +140,7 @@ pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::due_renewals::due_renewals;
 pub use trust::loaded_authorities::{Outlived, outlived};
+pub(crate) use trust::revocation::findings as revocation;
 pub(crate) use trust::{after_restore, arriving_users, bindings};
 
 /// The changes to make, the steps that make them, and anything that blocks them.

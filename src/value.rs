@@ -29,6 +29,7 @@ pub mod recipient;
 pub(crate) mod references;
 pub mod repair;
 pub(crate) mod retention;
+pub mod revocation;
 pub mod route;
 pub mod safeguard;
 pub(crate) mod service_ports;

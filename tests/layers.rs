@@ -41,6 +41,7 @@ const VALUES: &[&str] = &[
     "references",
     "repair",
     "retention",
+    "revocation",
     "route",
     "safeguard",
     "shell",

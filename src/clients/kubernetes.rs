@@ -14,6 +14,7 @@ mod backup_job;
 mod backup_test;
 mod binding;
 mod changes;
+mod client_record;
 mod clock;
 mod connect;
 mod content;

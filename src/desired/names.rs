@@ -12,12 +12,15 @@ use crate::{
         data_directory,
         member::{DataPlace, Member, same_address},
         object::{DATA_MOUNT, Kind, ObjectKey, Scope},
+        revocation::LIST_SUFFIX,
         shell::fill_stack_placeholder,
     },
 };
 
 /// Kubernetes appends 11 characters to the name of a CronJob for its jobs.
 const MAX_CRON_JOB_NAME_LENGTH: usize = 52;
+
+const OPERATOR_SUFFIX: &str = "-operator";
 
 /// Names of objects and members of one stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -231,6 +234,11 @@ impl Names {
         self.key(Kind::ConfigMap, "-bootstrap")
     }
 
+    /// The ConfigMap with the revoked client certificates.
+    pub fn revocation_list(&self) -> ObjectKey {
+        self.key(Kind::ConfigMap, LIST_SUFFIX)
+    }
+
     /// The Secret of the client or peer CA.
     pub fn authority(&self, side: Side) -> ObjectKey {
         match side {
@@ -281,7 +289,13 @@ impl Names {
 
     /// The operator's client certificate, which this tool uses.
     pub fn operator_secret(&self) -> ObjectKey {
-        self.certificate_secret_key(self.existing.operator.as_ref(), "-operator")
+        self.certificate_secret_key(self.existing.operator.as_ref(), OPERATOR_SUFFIX)
+    }
+
+    /// Whether a client certificate in this Secret belongs to an application, and not to this tool.
+    pub fn is_application_secret(&self, key: &ObjectKey) -> bool {
+        key.kind == Kind::Secret
+            && ![self.operator_secret(), self.key(Kind::Secret, OPERATOR_SUFFIX)].contains(key)
     }
 
     fn certificate_secret_key(&self, provided: Option<&Provided>, suffix: &str) -> ObjectKey {

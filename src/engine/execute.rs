@@ -71,6 +71,7 @@ mod protect;
 mod put_back;
 mod read_volumes;
 mod record_bootstrap;
+mod record_certificates;
 mod record_missing_keys;
 mod record_objects;
 mod record_run;

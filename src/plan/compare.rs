@@ -27,7 +27,7 @@ use super::{
     },
     trust::{
         certificates::{self, Judge, Verdict},
-        lost_authority,
+        lost_authority, revocation,
     },
 };
 use crate::{
@@ -75,8 +75,8 @@ pub struct Comparison {
     pub warnings: Vec<Warning>,
     /// How the pod template changes.
     pub template: Template,
-    /// Whether bad certificates prevent this tool or the peers from connecting to the members. If so, the plan
-    /// only issues certificates.
+    /// Whether bad certificates or a bad revocation list may prevent this tool or the peers from connecting to the
+    /// members. If so, the plan repairs them without waiting for the members to respond.
     pub cut_off: bool,
 }
 
@@ -96,10 +96,11 @@ pub fn compare(given: Given<'_>) -> Comparison {
     // certificates are issued, and members that await adoption do not use our certificates.
     let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
-    result.cut_off = runs
-        && result.issues.iter().any(|(key, reason)| {
-            breaks_connections(desired, key, reason) || lacks_member_hostname(given, key)
-        });
+    let has_bad_certificate = result
+        .issues
+        .iter()
+        .any(|(key, reason)| breaks_connections(desired, key, reason) || lacks_member_hostname(given, key));
+    result.cut_off = runs && (has_bad_certificate || revocation::is_list_broken(desired, &observed.live));
     result.unread.extend(unread(observed));
     result.unread.extend(failed_dry_runs(given));
     result.prune_leftovers(given);

@@ -2,7 +2,7 @@
 //!
 //! 1. Create the namespace and protect the PVCs.
 //! 2. Adopt another tool's cluster, then individual objects.
-//! 3. Label the PVCs, remove foreign fields and issue certificates.
+//! 3. Label the PVCs, remove foreign fields, and issue and revoke certificates.
 //! 4. Set the peer URLs that members need while they restart.
 //! 5. Apply the objects that members need to start, and the pod template, which only takes effect on a restart.
 //! 6. Bootstrap the cluster.
@@ -27,7 +27,7 @@ use super::{
         protect,
         upgrade::Upgrade,
     },
-    trust::{access::Changes, applications, rotation},
+    trust::{access::Changes, applications, revocation, rotation},
 };
 use crate::{
     desired::{Desired, SecretRequest, Window, install},
@@ -78,6 +78,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
     steps.extend(certificates_step(inputs, is_immediate));
+    steps.extend(revocation::step(inputs.desired, inputs.live));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
     steps.extend(apply_objects_step(inputs, &budget, is_immediate));

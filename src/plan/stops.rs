@@ -130,6 +130,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::SetAside { .. }
@@ -185,6 +186,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }
         | Action::Restore { .. }

@@ -11,4 +11,5 @@ pub mod due_renewals;
 pub mod fit;
 pub mod loaded_authorities;
 pub mod lost_authority;
+pub mod revocation;
 pub mod rotation;

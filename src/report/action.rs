@@ -33,6 +33,9 @@ pub fn describe(action: &Action) -> String {
         Action::MoveIn { part, .. } => format!("{part:?} the source").to_lowercase(),
         Action::RecordVersion { version } => format!("record the upgrade to {version}"),
         Action::GiveSourceBack => "lift the fence".to_owned(),
+        Action::RevokeCertificates { certificates } => {
+            format!("revoke {}", count(certificates.len(), "certificate"))
+        }
         Action::RequireExpect => "turn tool.require_expect on".to_owned(),
         Action::StopRequiringExpect { .. } => "turn tool.require_expect off".to_owned(),
         Action::StageSnapshot { .. } => "copy the snapshot into the cluster".to_owned(),

@@ -281,6 +281,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let tls = trust::failures(desired, observed, &roster, &outlived, now);
     let mut path = way_in::check_client_path(desired, live, &roster, drift.as_ref(), tls, now);
     let mut problems = health::cluster_wide_problems(desired, observed, &roster, &members, healthy_voters);
+    problems.extend(plan::revocation::describe_altered_list(desired, live));
     problems.extend(within::no_leader_failure(&roster, now).map(|failure| failure.problem));
     problems.extend(connection_failures.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));

@@ -2,7 +2,7 @@
 //!
 //! `pki` issues certificates, and `kubernetes` stores them.
 
-use std::{collections::BTreeSet, fmt, net::IpAddr};
+use std::{collections::BTreeSet, fmt, net::IpAddr, str::FromStr};
 
 use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
@@ -174,6 +174,41 @@ pub enum Refused {
     Other,
 }
 
+/// A certificate's serial number. It is written in hexadecimal.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Serial(pub Vec<u8>);
+
+impl FromStr for Serial {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let byte = |index: usize| u8::from_str_radix(text.get(index..index + 2)?, 16).ok();
+        let bytes: Option<Vec<u8>> = (0..text.len()).step_by(2).map(byte).collect();
+        bytes.filter(|bytes| !bytes.is_empty()).map(Serial).ok_or("a serial number is not hexadecimal")
+    }
+}
+
+impl TryFrom<String> for Serial {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        text.parse()
+    }
+}
+
+impl From<Serial> for String {
+    fn from(serial: Serial) -> String {
+        serial.to_string()
+    }
+}
+
+impl fmt::Display for Serial {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|byte| write!(formatter, "{byte:02x}"))
+    }
+}
+
 /// The parsed contents of a certificate, and whether the stored private key matches it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Facts {
@@ -202,6 +237,9 @@ pub struct Facts {
     /// The hex-encoded SHA-256 of the signing CA's public key, or `None` if that CA is not stored with the certificate.
     /// For a self-signed CA, this is the hash of its own key.
     pub signed_by: Option<String>,
+    /// The serial number. `None` in recordings of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub serial: Option<Serial>,
 }
 
 impl Facts {

@@ -12,10 +12,11 @@ use serde::{Deserialize, Serialize};
 use crate::value::{
     access::SecretVersion,
     backup_trouble::BackupTrouble,
-    certificate::{Authority, Facts, Handshake, Side},
+    certificate::{Authority, Facts, Handshake, Side, Usage},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
     recipient::PrivateKeyFacts,
+    revocation::{ClientCertificate, ClientRecord},
     version::Version,
 };
 
@@ -375,6 +376,32 @@ pub struct SecretFacts {
     /// The CA under `next.crt`, which is about to replace the CA under `tls.crt`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<Authority>,
+    /// In the client CA's Secret, the record of its client certificates, or why that record cannot be read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clients: Option<Result<ClientRecord, String>>,
+}
+
+impl SecretFacts {
+    /// Returns the record of client certificates, if there is one that can be read.
+    pub fn client_record(&self) -> Option<&ClientRecord> {
+        self.clients.as_ref()?.as_ref().ok()
+    }
+
+    /// Whether this Secret holds the CA with this public key hash, as its current CA or as the next one.
+    pub fn holds_ca(&self, key_sha256: &str) -> bool {
+        let current = self.certificate.iter().flatten().map(|facts| &facts.key_sha256);
+        current.chain(self.next.iter().map(|next| &next.key_sha256)).any(|key| key == key_sha256)
+    }
+
+    /// Returns `facts`, the certificate in the Secret `secret`, as a new entry for this CA's record. Returns `None`
+    /// unless it is a client certificate that this CA has signed and not recorded.
+    pub fn unrecorded_client(&self, secret: &str, facts: &Facts) -> Option<ClientCertificate> {
+        let certificate = ClientCertificate::issued(secret, facts)?;
+        let is_recorded =
+            self.client_record().is_some_and(|record| record.find(&certificate.serial).is_some());
+        (facts.usage == Usage::Client && self.holds_ca(&certificate.signed_by) && !is_recorded)
+            .then_some(ClientCertificate { was_unrecorded: true, ..certificate })
+    }
 }
 
 /// A Secret that holds an etcd user's password.

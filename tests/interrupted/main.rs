@@ -98,6 +98,7 @@ mod rebuilding;
 mod refusals;
 mod remade;
 mod restoring;
+mod revoking;
 mod rolling_back;
 mod rotation;
 mod rules;

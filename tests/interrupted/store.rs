@@ -10,7 +10,7 @@ use etcdctl_stack::{
     desired::{CLUSTER_ID, FOLDER, MANAGED_BY, ORDINALS, STACK_LABEL},
     engine::execute::Failure,
     value::{
-        certificate::{Authority, BACKDATED, Facts, Request, Side, Writes},
+        certificate::{Authority, BACKDATED, Facts, Request, Serial, Side, Writes},
         field::{self, takeover},
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
@@ -440,11 +440,12 @@ impl State {
             ),
             key_sha256,
             key_matches: true,
+            serial: Some(Serial(self.counter.to_be_bytes().to_vec())),
         };
         let keys = ["ca.crt", "tls.crt", "tls.key"].map(str::to_owned).into();
         let facts = match (signer, writes, held.next.clone()) {
             (Some((_, trusts)), ..) => {
-                SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next: None }
+                SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next: None, clients: None }
             }
             (None, Writes::Next, _) => {
                 let next = as_authority(&issued);
@@ -464,12 +465,18 @@ impl State {
                     not_after,
                     ..issued
                 };
-                SecretFacts { keys, trusts: vec![next], certificate: Some(Ok(own)), next: None }
+                SecretFacts {
+                    keys,
+                    trusts: vec![next],
+                    certificate: Some(Ok(own)),
+                    next: None,
+                    clients: held.clients,
+                }
             }
             (None, _, next) => {
                 let old = before.iter().map(as_authority).filter(|_| is_renewed);
                 let trusts = [as_authority(&issued)].into_iter().chain(old).chain(next.clone()).collect();
-                SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next }
+                SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next, clients: held.clients }
             }
         };
         self.secrets.insert(object.key.clone(), facts);

@@ -40,6 +40,12 @@ impl Simulator {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
         }
+        if self.desired.revocation_list.is_none() && self.read().has_recorded_clients() {
+            let desired = etcdctl_stack::plan::settle(&self.desired, &self.live());
+            if desired.revocation_list.is_some() {
+                return Simulator { desired, ..self.clone() }.plan_with(intent);
+            }
+        }
         plan(PlanInputs::new(&self.desired, &self.observed(intent), intent, self.read().now))
     }
 

@@ -20,6 +20,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceReading},
         transfer::Transfer,
         vitals::Vitals,
@@ -76,6 +77,7 @@ impl Simulator {
             let done = effect(&mut state);
             state.turn();
             state.judge_call(&before);
+            state.judge_revocation_list();
             done
         };
         match fault {
@@ -315,7 +317,15 @@ impl World for Simulator {
             return Ok(());
         }
         let name = format!("issue {}", object.key);
-        self.call(&name, |state| state.certify(object, request, authority, claimed.as_deref(), writes)).await
+        self.call(&name, |state| {
+            state.certify(object, request, authority, claimed.as_deref(), writes)?;
+            state.record_issued(&object.key)
+        })
+        .await
+    }
+
+    async fn record_certificates(&self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
+        self.call("record client certificates", |state| state.record_certificates(certificates)).await
     }
 
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {

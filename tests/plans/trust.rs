@@ -7,4 +7,5 @@ pub mod existing;
 pub mod lifetimes;
 pub mod modes;
 pub mod open_ports;
+mod revocation;
 pub mod rotation;

@@ -5,4 +5,5 @@ pub mod credentials;
 pub mod existing;
 pub mod healed;
 pub mod passwords;
+pub mod revocation;
 pub mod tls;

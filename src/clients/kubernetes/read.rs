@@ -117,7 +117,11 @@ impl Reader {
         let journal = journal?;
         let install_id = journal.found().map(|(_, version)| version.uid.clone());
         let journal = journal.map(|(journal, _)| journal);
-        let leftovers = self.get_all(inventory_keys_to_read(names, &journal, &keys)).await;
+        let mut more = inventory_keys_to_read(names, &journal, &keys);
+        more.extend(
+            revocation_list_to_read(names, &objects).filter(|key| !keys.contains(key) && !more.contains(key)),
+        );
+        let leftovers = self.get_all(more).await;
         let objects: Vec<_> = objects.into_iter().chain(leftovers).collect();
         let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
         let provided = join_all(
@@ -465,6 +469,17 @@ fn inventory_keys_to_read(
 ) -> Vec<ObjectKey> {
     let known = journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
     known.filter(|key| names.may_make(key) && !already_read.contains(key)).cloned().collect()
+}
+
+/// Returns the revocation list if the client CA has revoked a certificate. After a `release`, or in a new namespace, no
+/// journal names that list.
+fn revocation_list_to_read(
+    names: &Names,
+    objects: &[(ObjectKey, Result<Option<Value>, Error>)],
+) -> Option<ObjectKey> {
+    let (key, found) = objects.iter().find(|(key, _)| *key == names.client_authority())?;
+    let (_, authority) = secret_facts(key, found)?;
+    authority.client_record()?.revoked().next().map(|_| names.revocation_list())
 }
 
 /// Converts the result of a read into a [`Lookup`]. Returns an error only if every other request would fail too.

@@ -17,6 +17,7 @@ use crate::{
         object::{Kind, NOT_SHOWN, Object, ObjectKey, items},
         options,
         recipient::{self, PrivateKeyFacts},
+        revocation::{ClientRecord, RECORD_KEY},
         url::without_logins,
     },
     world::observed::{Password, SecretFacts},
@@ -74,6 +75,7 @@ pub fn facts(body: &Value) -> SecretFacts {
         },
         certificate,
         next: next_ca(&values),
+        clients: values.get(RECORD_KEY).map(|json| ClientRecord::parse(json)),
     }
 }
 
@@ -267,13 +269,14 @@ pub fn redact_command_line(command: &str) -> String {
 ///
 /// If a plan depends on the value of someone else's annotation, list it here. Otherwise the plan only sees
 /// [`NOT_SHOWN`].
-const HARMLESS_ANNOTATIONS: [(&str, &str); 12] = [
+const HARMLESS_ANNOTATIONS: [(&str, &str); 13] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
     (crate::desired::EDITION_ANNOTATION, "a number"),
     (MISSING_KEYS, "the place of a snapshot"),
     (crate::desired::TEMPLATE_RECORD, "hashes, names and a time"),
+    (crate::desired::revocation::STAMP, "a hash"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
     (KEPT_FROM_HELM.0, "one word"),
     (KEPT_FROM_FLUX.0, "one word"),

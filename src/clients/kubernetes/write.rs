@@ -13,6 +13,7 @@ use crate::{
         certificate::Credentials,
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
+        revocation::RECORD_KEY,
     },
     world::observed::{Conflict, Lookup},
 };
@@ -24,6 +25,8 @@ pub struct Claimed {
     resource_version: String,
     /// Whether the Secret already contains `tls.crt`.
     pub holds_a_certificate: bool,
+    /// The record of client certificates, which has to survive when the CA in this Secret is renewed or rotated.
+    client_record: Option<Vec<u8>>,
 }
 
 /// The precondition for writing an object.
@@ -253,8 +256,13 @@ impl Writer {
         if uid.is_some_and(|uid| uid != text("uid")) {
             return Err(Error::Stale(format!("`{key}` was recreated")));
         }
-        let holds_a_certificate = secret::decode_data(&body).contains_key("tls.crt");
-        Ok(Claimed { uid: text("uid"), resource_version: text("resourceVersion"), holds_a_certificate })
+        let mut values = secret::decode_data(&body);
+        Ok(Claimed {
+            uid: text("uid"),
+            resource_version: text("resourceVersion"),
+            holds_a_certificate: values.contains_key("tls.crt"),
+            client_record: values.remove(RECORD_KEY),
+        })
     }
 
     /// Writes `values` to a Secret that [`Writer::claim_secret`] has checked or created. Takes the fields in
@@ -277,6 +285,7 @@ impl Writer {
                 .chain(values)
                 .collect();
         }
+        values.extend(claimed.client_record.clone().map(|record| (RECORD_KEY.to_owned(), record)));
         let mut body = object.body.clone();
         body["data"] = secret::encode_data(values);
         if !take.is_empty() {

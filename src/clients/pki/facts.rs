@@ -19,7 +19,7 @@ use x509_parser::{
 use super::{Error, Facts, Usage, key};
 use crate::value::{
     canonical::hex,
-    certificate::{Authority, Handshake, Refused},
+    certificate::{Authority, Handshake, Refused, Serial},
 };
 
 /// Parses the first certificate in `certificate_pem`, and checks it against a private key and a CA.
@@ -53,6 +53,7 @@ pub fn facts(
         key_sha256: sha256(certificate.public_key().raw),
         key_matches,
         signed_by: find_trusted_signer(&certificate, &chain, authority_pem)?,
+        serial: Some(Serial(certificate.raw_serial().to_vec())),
     })
 }
 

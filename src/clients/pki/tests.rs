@@ -66,6 +66,7 @@ fn an_issued_leaf_matches_its_request() {
         sha256: got.sha256.clone(),
         key_sha256: got.key_sha256.clone(),
         key_matches: true,
+        serial: got.serial.clone(),
         signed_by: Some(facts_of(&authority, None).unwrap().key_sha256),
     };
     assert_eq!(got, wanted);

@@ -14,8 +14,11 @@ use super::{
 use crate::{
     desired::{CLUSTER_ID, STACK_LABEL, data_folder, expiry, install, set_data_dir},
     plan::{Action, Expects, Fill},
-    value::object::{Kind, Object, ObjectKey},
-    world::observed::{Claim, Conflict, Lookup, Pod},
+    value::{
+        certificate::{Usage, Writes},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{Claim, Conflict, Lookup, Pod, SecretFacts},
 };
 
 /// How long to retry a failing read from the API server.
@@ -27,6 +30,9 @@ impl<W: World> Run<'_, W> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
             Action::Issue { object, request, authority, writes, reason: _, expects, take } => {
+                if request.usage == Usage::Client && *writes != Writes::First {
+                    self.record_certificate_in(&object.key).await?;
+                }
                 self.retry_transient_failures(SOON, async |run| {
                     let live = run.read_expected_object(object, expects).await?;
                     let uid = live.as_ref().and_then(Object::uid);
@@ -34,6 +40,7 @@ impl<W: World> Run<'_, W> {
                 })
                 .await
             }
+            Action::RevokeCertificates { certificates } => self.record_certificates(certificates).await,
             Action::Apply { object, expects, fill, take } => self.apply(object, expects, fill, take).await,
             Action::Adopt { object, uid, from } => self.adopt(object, uid, from).await,
             Action::RemoveField { key, uid, field, managers } => {
@@ -177,6 +184,11 @@ impl<W: World> Run<'_, W> {
         self.read_with_retries(&format!("`{key}`"), async |world| world.object(key).await).await
     }
 
+    /// Describes a certificate's Secret. Returns `None` if it does not exist.
+    pub(super) async fn read_secret_facts(&mut self, key: &ObjectKey) -> Result<Option<SecretFacts>, Halt> {
+        self.read_with_retries(&format!("`{key}`"), async |world| world.secret(key).await).await
+    }
+
     /// Reads a member's PVC. Returns `None` if it does not exist.
     pub(super) async fn read_member_pvc(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
         let key = self.names.claim(ordinal);
@@ -263,8 +275,7 @@ impl<W: World> Run<'_, W> {
     async fn earliest_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
         let mut dates = Vec::new();
         for key in secrets {
-            let facts =
-                self.read_with_retries(&format!("`{key}`"), async |world| world.secret(key).await).await?;
+            let facts = self.read_secret_facts(key).await?;
             dates.extend(facts.and_then(|facts| Some(facts.certificate?.ok()?.not_after)));
         }
         Ok(dates.into_iter().min())

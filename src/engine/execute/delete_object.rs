@@ -16,6 +16,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes the object with this UID and waits until it is gone. An object that has been recreated is kept. Fails
     /// if the object no longer belongs to this stack, or if it is a StatefulSet whose PVCs would be deleted with it.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        self.record_certificate_in(key).await?;
         self.retry_transient_failures(SECOND, async |run| {
             let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Ok(())) };
             if let Some(why) = stays_because(&object, &run.names.stack) {

@@ -248,6 +248,7 @@ impl World for Fake {
         fn release(&Object) -> ();
         fn annotate(&ObjectKey, &str, &BTreeMap<String, String>) -> ();
         fn patch_metadata(&ObjectKey, &str, &Value) -> ();
+        fn record_certificates(&[crate::value::revocation::ClientCertificate]) -> ();
         fn bind(&Binding, Binds) -> ();
         fn issue(&Object, &Request, Option<&ObjectKey>, Option<&str>, Writes, &[Conflict]) -> ();
         fn free_bytes(usize) -> u64;

@@ -18,6 +18,7 @@ use crate::{
         member::{DataHash, Id},
         object::{Object, ObjectKey},
         quantity::Quantity,
+        revocation::ClientCertificate,
         source::{Fence, Position, Question},
     },
     world::observed::{Conflict, Journal, journal::Snapshot},
@@ -90,6 +91,7 @@ impl<'a, W: World> Held<'a, W> {
             object: &Object, request: &Request, authority: Option<&ObjectKey>, uid: Option<&str>,
             writes: Writes, take: &[Conflict]
         ) -> ();
+        fn record_certificates(certificates: &[ClientCertificate]) -> ();
         fn bind(binding: &Binding, binds: Binds) -> ();
         fn change(via: usize, change: &Change) -> ();
         fn change_auth(via: usize, change: &access::Change, password: Option<&SecretVersion>) -> ();

@@ -36,6 +36,7 @@ use crate::{
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceReading},
         transfer::{Mark, Transfer},
         vitals::Vitals,
@@ -418,6 +419,11 @@ impl World for LiveWorld {
         let issued = pki::certify(request, signer, self.now())
             .map_err(|error| Failure::Refused(format!("cannot issue `{}`: {error}", request.subject)))?;
         let Some(Credentials { ca_pem, certificate_pem, key_pem, next }) = issued else { return Ok(()) };
+        if request.usage == Usage::Client && self.names.is_application_secret(&object.key) {
+            let facts = pki::facts(certificate_pem.as_bytes(), None, Some(ca_pem.as_bytes())).ok();
+            let certificate = facts.and_then(|facts| ClientCertificate::issued(&object.key.name, &facts));
+            self.record_certificates(certificate.as_slice()).await?;
+        }
         let next = next.map(|next| [("next.crt", next.certificate_pem), ("next.key", next.key_pem)]);
         let values = [("ca.crt", ca_pem), ("tls.crt", certificate_pem), ("tls.key", key_pem)]
             .into_iter()
@@ -428,6 +434,11 @@ impl World for LiveWorld {
         *self.credentials.lock().await = None;
         self.members.lock().await.clear();
         Ok(())
+    }
+
+    async fn record_certificates(&self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
+        let authority = self.names.client_authority();
+        Ok(self.writer.record_client_certificates(&authority, certificates, self.now()).await?)
     }
 
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {

@@ -22,6 +22,7 @@ use crate::{
         object::{Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceReading},
         transfer::Transfer,
         vitals::Vitals,
@@ -133,7 +134,7 @@ pub trait World {
     /// Writes the Secret that an application mounts, or its password.
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure>;
     /// Issues a certificate into the Secret with this UID. If `uid` is `None`, the Secret must not exist yet. Only
-    /// the conflicts listed in `take` are forced.
+    /// the conflicts listed in `take` are forced. An application's certificate is recorded before it is written.
     async fn issue(
         &self,
         object: &Object,
@@ -143,6 +144,8 @@ pub trait World {
         writes: Writes,
         take: &[Conflict],
     ) -> Result<(), Failure>;
+    /// Adds client certificates to the record in the client CA's Secret, or marks them as revoked.
+    async fn record_certificates(&self, certificates: &[ClientCertificate]) -> Result<(), Failure>;
 
     /// Performs a TLS handshake with a member's client or peer port. Returns `None` if the member does not respond.
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake>;

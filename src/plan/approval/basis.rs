@@ -190,6 +190,7 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }
         | Action::Restore { .. }

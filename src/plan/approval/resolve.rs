@@ -13,7 +13,7 @@ use crate::{
     plan::{
         Blocked, Code, Intent, Warning,
         data::{keys, lost_in_pods, restore},
-        model::facts::foreign_replica_owners,
+        model::facts::{foreign_replica_owners, foreign_revocation_list_owners},
         ownership::{
             adopt, adopt_cluster,
             foreign::{self, Foreign},
@@ -146,6 +146,9 @@ fn resolve_fields_to_take(
         }
     }
     take.extend(standing.iter().filter(|conflict| may_take(conflict).is_ok()).cloned());
+    // No edit of the revocation list is worth keeping, and a bad one locks every client out.
+    let list = desired.revocation_list.as_ref().and_then(|list| observed.live.object(&list.key));
+    take.extend(list.into_iter().flat_map(foreign_revocation_list_owners));
     let scales = intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales));
     if desired.stack.sizes().is_some() || scales {
         take.extend(

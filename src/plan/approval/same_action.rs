@@ -248,6 +248,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::StopRequiringExpect { .. }
         | Action::RecordVersion { .. }
         | Action::CreatePod { .. }

@@ -298,6 +298,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::SetAside { .. }

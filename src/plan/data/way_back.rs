@@ -225,6 +225,7 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
         | Action::RequireExpect
+        | Action::RevokeCertificates { .. }
         | Action::Restart { .. }
         | Action::RestartTogether { .. }
         | Action::Restore { .. }

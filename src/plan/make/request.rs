@@ -21,7 +21,7 @@ use crate::{
         objects::{changes_by_moves, plaintext_stage},
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
-        trust::{access, after_restore, bindings, fit},
+        trust::{access, after_restore, bindings, fit, revocation},
     },
     value::{member::Id, object::ObjectKey},
     world::{
@@ -191,6 +191,7 @@ impl Parts<'_> {
             ..empty(desired, observed, roster, given.now)
         };
         backup_claim::check(&mut plan, desired, &observed.live);
+        revocation::findings::add_to_plan(&mut plan, desired, &observed.live, given.now);
         bindings::add(&mut plan, desired, &observed.live);
         plan
     }

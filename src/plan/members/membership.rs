@@ -17,7 +17,7 @@ use crate::{
         model::{facts, given::Given},
         objects::between_moves::with_data_directory,
         ownership::{adopt_cluster, field_owner},
-        trust::{lost_authority, rotation},
+        trust::{lost_authority, revocation, rotation},
     },
     value::{certificate::Side, data_directory, field::Path, object::Object},
     world::observed::Unread,
@@ -166,10 +166,10 @@ impl<'a> DraftMoves<'a> {
         let given = self.given;
         let mut warnings = Vec::from_iter(match self.state {
             MemberState::Known(_) => member_state::inferred_members_warning(given),
-            _ => self
-                .found
-                .cut_off
-                .then(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING)),
+            _ => self.found.cut_off.then(|| {
+                revocation::findings::repair_warning(given.desired, &given.observed.live)
+                    .unwrap_or_else(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING))
+            }),
         });
         warnings.extend(adopt_cluster::former_owners::warnings(given));
         warnings.extend(

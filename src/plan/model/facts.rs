@@ -133,6 +133,11 @@ pub fn foreign_folder_field_owners(bootstrap: &Object) -> Vec<Owned> {
     folder_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
 }
 
+/// Returns an entry for each field of the revocation list that another field manager owns.
+pub fn foreign_revocation_list_owners(list: &Object) -> Vec<Owned> {
+    desired::revocation::list_fields().iter().flat_map(|field| owned_by_others(list, field)).collect()
+}
+
 fn owned_by_others(object: &Object, path: &Path) -> Vec<Owned> {
     let key = &object.key;
     let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();

@@ -232,7 +232,12 @@ warning_codes! {
         /// The NetworkPolicy stops restricting a port that nothing else protects.
         PortOpened: NeedsDelete,
         ReviewNoLongerRequired: Requested,
+        /// The members cannot enforce a revocation, because of a setting that is not the default.
+        RevocationIncomplete: Requested,
+        RevocationListBroken: ExistingFault,
         RoleLosesPermission: FailsVisibly,
+        /// A removed client may hold certificates that an earlier release did not record.
+        SerialNumbersUnknown: ExistingFault,
         /// The stack refuses clients that the move's source accepts.
         SourceClientsRefused: FailsVisibly,
         SourceLimitHigher: FailsVisibly,

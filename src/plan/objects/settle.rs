@@ -7,7 +7,10 @@ use serde_json::Value;
 use super::{limit_ranges, plaintext_stage, quantities, size::with_live_size, versions};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
-    plan::model::facts::{certificate_in, running_version},
+    plan::{
+        model::facts::{certificate_in, running_version},
+        trust::revocation,
+    },
     value::{
         field::{self, Owned, Path},
         object::{Object, ObjectKey},
@@ -21,6 +24,7 @@ use crate::{
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
 /// - Peer TLS is off while an adopted member still has a self-signed peer certificate.
+/// - Clients that were removed from the stack file are on a revocation list.
 /// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
 /// - The pods that store backups get the install's ID, and the backup CronJob gets the client Service's cluster IP.
 /// - Fields that are left to other managers are removed.
@@ -74,6 +78,7 @@ fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> 
 }
 
 fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
+    revocation::add_list(&mut settled, live);
     settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
     for rule in &mut settled.monitoring {
         let date = desired::expiry::covered_secrets(rule)

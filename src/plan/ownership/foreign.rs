@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{CERTIFICATE_KEYS, Desired},
+    desired::{Desired, is_our_secret_key},
     plan::{Blocked, Code, Fact, questions},
     value::{
         canonical::sha256,
@@ -167,7 +167,7 @@ fn is_foreign_field(path: &Path, sent: &Object, live: &Object) -> bool {
         ["metadata", "finalizers", "[orphan]" | "[foregroundDeletion]"] => true,
         [.., last] if COLLECTIONS.contains(last) => true,
         // The certificate checks cover these keys. We take ownership of the keys when we issue a new certificate.
-        ["data", key] if live.key.kind == Kind::Secret => CERTIFICATE_KEYS.contains(key),
+        ["data", key] if live.key.kind == Kind::Secret => is_our_secret_key(key),
         _ => false,
     };
     let is_hidden = live.key.kind == Kind::Secret && matches!(words.as_slice(), ["data", _]);

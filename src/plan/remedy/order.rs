@@ -9,13 +9,15 @@
 
 use self::Rule::{Conditional, Plain};
 use super::{
-    Advice, Remedy, advise_adopting_restored_stack, advise_after_quorum_loss, advise_repair, causes, choices,
-    edits, first_member, identity, last_copy, nodes, path, restarting, surroundings, template, unexplained,
+    Advice, PlannedAdvice, Remedy, advise_adopting_restored_stack, advise_after_quorum_loss, advise_repair,
+    causes, choices, edits, first_member, identity, last_copy, nodes, path, restarting, surroundings,
+    template, unexplained,
 };
 use crate::plan::{
-    Code, Plan,
+    Code, Intent, Plan,
     data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
     model::given::Given,
+    trust::revocation,
 };
 
 /// A function that takes the plain plan and returns advice, or `None` if the rule does not apply.
@@ -48,6 +50,8 @@ const RULES: &[Rule] = &[
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
     Conditional(path::fix_service_routing),
+    // Members that refuse every client or cannot start without the list would look like any other outage.
+    Conditional(|given, _| advise_rebuilding_revocation_list(given)),
     // A certificate trust mismatch prevents this tool from diagnosing anything else.
     Plain(surroundings::fix_trust_mismatch),
     // No restarted or replaced member could connect with an expired peer certificate.
@@ -120,6 +124,14 @@ fn advise_on_unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
 fn advise_correcting_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
     Some(Remedy::Kubectl { arguments: patch, purpose: format!("corrects the ConfigMap, because {reason}") })
+}
+
+fn advise_rebuilding_revocation_list(given: Given<'_>) -> Option<Advice> {
+    if !revocation::is_list_broken(given.desired, &given.observed.live) {
+        return None;
+    }
+    let planned = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
+    planned.plan.is_applicable().then(|| planned.into_advice("rebuilds the revocation list"))
 }
 
 fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {

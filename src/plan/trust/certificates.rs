@@ -15,9 +15,9 @@ use std::{
 
 use jiff::Timestamp;
 
-use super::rotation;
+use super::{revocation, rotation};
 use crate::{
-    desired::{CERTIFICATE_KEYS, Desired, SecretRequest},
+    desired::{Desired, SecretRequest, is_our_secret_key},
     plan::{Blocked, Code, IssueReason, model::facts::certificate_in},
     value::{
         binding,
@@ -202,6 +202,9 @@ impl Judge<'_> {
             _ if bundle_differs && !trusts_current_key => {
                 IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned())
             }
+            _ if revocation::is_revoked(desired, live, certificate) => {
+                IssueReason::Broken("the current one is revoked".to_owned())
+            }
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
             // Expiry takes priority over the next two reasons, because an expired certificate prevents querying the
             // members.
@@ -280,7 +283,7 @@ pub fn describe_unrelated_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let is_mounted =
         live.object(key).and_then(binding::secret_copy_key_from_annotation).as_ref() == Some(key);
     let others: Vec<String> = keys
-        .filter(|name| !CERTIFICATE_KEYS.contains(&name.as_str()))
+        .filter(|name| !is_our_secret_key(name))
         .filter(|name| !is_mounted || !binding::KEYS.contains(&name.as_str()))
         .map(|name| backquoted(name))
         .collect();

@@ -60,6 +60,8 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.attention.extend(clients::unknown_user_warnings(desired, &roster));
     status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
     status.attention.extend(disks::disk_warnings(desired, &roster));
+    status.attention.extend(plan::revocation::describe_missing_list(desired, live));
+    status.notes.extend(plan::revocation::describe_unrecorded_revoked_clients(desired, live, now));
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(defragmentations::note(desired, observed, now));
     status.notes.extend(zones::note(live, &roster));

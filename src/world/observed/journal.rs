@@ -31,6 +31,7 @@ use crate::value::{
     object::{Kind, ObjectKey},
     point,
     put_back::{Origin, PutBack},
+    revocation::LIST_SUFFIX,
     safeguard::SafeguardSettings,
     snapshot_name::is_compressed,
     source::Moving,
@@ -40,7 +41,7 @@ use crate::value::{
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
 pub const FORMAT_VERSION: &str = "1.8";
 
-/// The last format without [`Intended::undone`].
+/// The last format without [`Intended::undone`] and revoked clients.
 pub(crate) const EIGHTH_FORMAT: &str = "1.7";
 
 /// The last format without [`Journal::expect_required_since`].
@@ -167,7 +168,12 @@ impl Journal {
                 Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
             };
-        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some()) {
+        // An older release would delete the revocation list, and let the revoked clients back in.
+        let is_revocation_list =
+            |key: &ObjectKey| key.kind == Kind::ConfigMap && key.name.ends_with(LIST_SUFFIX);
+        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some())
+            || self.inventory.keys().any(is_revocation_list)
+        {
             FORMAT_VERSION
         } else if self.expect_required_since.is_some() {
             EIGHTH_FORMAT

@@ -16,6 +16,7 @@ use crate::{
         object::{Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        revocation::ClientCertificate,
     },
     world::observed::Conflict,
 };
@@ -47,6 +48,12 @@ pub enum Action {
         /// Fields that the user asked to take from other field managers.
         #[serde(default)]
         take: Vec<Conflict>,
+    },
+    /// Marks client certificates as revoked, in the record that is kept in the client CA's Secret. The members enforce
+    /// the revocation once later steps have written the revocation list.
+    RevokeCertificates {
+        /// The certificates.
+        certificates: Vec<ClientCertificate>,
     },
     /// Applies an object's owned fields.
     Apply {

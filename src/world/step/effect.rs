@@ -63,6 +63,7 @@ impl Action {
             | Action::Release { .. }
             | Action::RemoveField { .. }
             | Action::RequireExpect
+            | Action::RevokeCertificates { .. }
             | Action::RestartTogether { .. }
             | Action::Restore { .. }
             | Action::SaveSurvivors { .. }

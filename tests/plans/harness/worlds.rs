@@ -363,6 +363,7 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
         sha256: format!("sha256 of {}", object.key),
         key_sha256: format!("key of {}", object.key),
         key_matches: true,
+        serial: None,
         signed_by: Some(format!("key of {signer}")),
     };
     let trusts = authority.as_ref().map(|signer| self::authority(&signer.to_string()));
@@ -374,7 +375,7 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
         keys: keys.into_iter().map(str::to_owned).collect(),
         certificate: Some(Ok(facts)),
         trusts: trusts.into_iter().collect(),
-        next: None,
+        ..SecretFacts::default()
     }
 }
 
@@ -588,6 +589,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Downgrade { .. }
         | Action::FlushLogs
         | Action::PutKeysBack { .. }
+        | Action::RevokeCertificates { .. }
         | Action::RecordMember { .. } => true,
     };
     step.tally.is_some() || step.actions.iter().any(acts)

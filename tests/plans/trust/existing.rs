@@ -43,6 +43,7 @@ fn provided(world: &World, authorities: &[&str]) -> SecretFacts {
         key_sha256: "of its key".to_owned(),
         signed_by: Some(format!("key of {}", authorities[0])),
         key_matches: true,
+        serial: None,
     };
     let trusts = authorities.iter().map(|name| authority(name)).collect();
     SecretFacts { certificate: Some(Ok(facts)), trusts, ..SecretFacts::default() }

@@ -174,6 +174,11 @@ impl Place {
     /// A pod beside the cluster with etcdctl, the operator's certificate under
     /// `/tls` and no settings: what a client in the namespace is.
     pub fn start_client(&self) {
+        self.start_client_with(&format!("{}-operator", self.name));
+    }
+
+    /// Like [`Place::start_client`], but `/tls` has the keys of this Secret.
+    pub fn start_client_with(&self, secret: &str) {
         let pod = serde_json::json!({
             "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "client" },
             "spec": {
@@ -184,7 +189,7 @@ impl Place {
                     "command": ["/usr/local/bin/etcd", "--data-dir=/var/lib/etcd/idle"],
                     "volumeMounts": [{ "name": "tls", "mountPath": "/tls" }],
                 }],
-                "volumes": [{ "name": "tls", "secret": { "secretName": format!("{}-operator", self.name) } }],
+                "volumes": [{ "name": "tls", "secret": { "secretName": secret } }],
             },
         });
         self.kubectl_with(&pod, &["create"]);
