@@ -1,0 +1,44 @@
+//! Groups the changes to roles and users into steps.
+
+use super::{Changes, Subject, compare::SubjectChanges};
+use crate::{plan::Step, value::shell::sanitize_untrusted};
+
+impl Changes {
+    /// Builds the steps in this order: grant access, disable auth, change passwords, revoke access, enable auth.
+    pub(super) fn add_steps(&mut self, edits: Vec<(Subject, SubjectChanges)>, enable: Option<Step>) {
+        let titled = |verb: &str, subjects: Vec<&Subject>| {
+            let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
+            format!("{verb} {}", sanitize_untrusted(&names.join(", ")))
+        };
+        let gives: Vec<_> = edits.iter().filter(|(_, edits)| !edits.gives.is_empty()).collect();
+        if !gives.is_empty() {
+            let actions = gives.iter().flat_map(|(_, edits)| edits.gives.clone()).collect();
+            let title = titled("grant access:", gives.iter().map(|(of, _)| of).collect());
+            self.gives.insert(0, Step::new(title, actions));
+        }
+        let passwords = edits.iter().filter_map(|(of, edits)| Some((of, edits.password.clone()?)));
+        self.gives.extend(passwords.map(|(of, action)| {
+            Step::new(
+                format!(
+                    "change the password of {}: the old password stops working immediately",
+                    sanitize_untrusted(&of.to_string())
+                ),
+                vec![action],
+            )
+        }));
+        // Reverse the order, so that a role is revoked from its users before it is deleted.
+        let takes: Vec<_> = edits.iter().rev().filter(|(_, edits)| !edits.takes.is_empty()).collect();
+        if !takes.is_empty() {
+            let actions = takes.iter().flat_map(|(_, edits)| edits.takes.clone()).collect();
+            let costs = takes.iter().flat_map(|(_, edits)| edits.costs.clone());
+            let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
+            self.takes.push(Step::new(title, actions).costing(costs));
+        }
+        // Revoke access before enabling auth. Otherwise, watches that reconnect after the restarts would keep
+        // the old permissions.
+        if let Some(enable) = enable {
+            self.gives.append(&mut self.takes);
+            self.gives.push(enable);
+        }
+    }
+}
