@@ -35,6 +35,8 @@
 //! guard         decides which repairs the guard makes automatically, and when
 //! ```
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -47,7 +49,11 @@ use crate::{
         object::ObjectKey,
         put_back::KeyChanges,
     },
-    world::observed::{Intended, Inventory, Observed, Target, Unread, guard::GuardRecord, journal::Snapshot},
+    world::observed::{
+        Intended, Inventory, Observed, Target, Unread,
+        guard::GuardRecord,
+        journal::{Account, Snapshot},
+    },
 };
 
 mod actions;
@@ -114,7 +120,7 @@ pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::Rollback;
-pub use model::safeguards::settings_before;
+pub use model::safeguards::{settings_after_success, settings_before};
 pub use model::source::{FieldChange, Source};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode, WhyNoConsent};
@@ -172,6 +178,9 @@ pub struct Draft {
     /// The etcd users and roles that differ from the stack file or that the stack does not manage.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub access: Vec<AccessChange>,
+    /// The etcd users and roles of others, as the journal will list them. `None` if they are unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_accounts: Option<BTreeSet<Account>>,
     /// How the live keys differ from the keys to restore, if they were compared. Not part of the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<KeyChanges>,

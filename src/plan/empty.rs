@@ -27,6 +27,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         unchanged: Vec::new(),
         foreign: Vec::new(),
         access: Vec::new(),
+        kept_accounts: live.journal.found().and_then(|journal| journal.accounts.kept.clone()),
         keys: None,
         steps: Vec::new(),
         blocked: Vec::new(),

@@ -102,6 +102,11 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
     uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
     let versions = if needs.safeguards().is_empty() { Vec::new() } else { safeguarded_object_versions(live) };
     uids.extend(versions.iter().map(String::as_str));
+    // Enabling auth restarts every member, so a token that once switched auth cannot switch it again.
+    if needs.safeguards().iter().any(|safeguard| [Safeguard::Auth, Safeguard::AuthUsers].contains(safeguard))
+    {
+        uids.extend(live.pods.found().into_iter().flatten().map(|pod| pod.uid.as_str()));
+    }
     uids.sort_unstable();
     let mut bound_to = vec![json!(stack), json!(plan.needs()), json!(uids)];
     if empty_cluster {

@@ -31,6 +31,7 @@ use super::{
     members::mixups,
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
+    trust::access,
 };
 use crate::{
     desired::Desired,
@@ -52,6 +53,7 @@ mod onward;
 mod repairing;
 mod request;
 mod restoring;
+mod revoking;
 mod starting_over;
 
 use request::Request;
@@ -90,6 +92,7 @@ pub(super) fn draft_for_approval<'a>(
     let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
     check(&mut plan, desired, observed, intent, now);
     keys::hide_names_unless_requested(&mut plan, intent);
+    revoking::postpone_blocked_restarts(&mut plan);
     Drafted { plan, accepted, dry_runs }
 }
 
@@ -98,6 +101,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     emptied_nodes::add_autoscaler_risk(plan, desired, &observed.live, intent);
     earlier_snapshot::require_confirmation(plan, desired, &observed.live, intent);
     backup_volume::check(plan, desired, &observed.live, intent);
+    access::consent::check(plan, desired, observed);
     open_ports::check(plan, desired, &observed.live);
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);

@@ -12,7 +12,7 @@
 //! 9. Delete the objects that are no longer in the stack file.
 //!
 //! Access to etcd is granted just before the client Service is created. If the Service already exists, access is
-//! granted before the membership steps. Access is revoked after those steps, or before auth is enabled.
+//! granted before the membership steps. Access is revoked after those steps, unless restarts must close open watches.
 //! `members::budget` decides when the PodDisruptionBudget changes.
 
 use std::collections::BTreeMap;

@@ -214,6 +214,7 @@ pub(crate) fn reduce_to_rollback(
             .cloned()
             .collect(),
         access: Vec::new(),
+        kept_accounts: journal.accounts.kept.clone(),
         steps: vec![step],
         intended: Intended::default(),
         // The objects that the failed run has created still belong to the stack.

@@ -88,6 +88,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         ),
         ports,
         service: service::check_service_section(file.service.unwrap_or_default(), ports, f),
+        disables_auth: file.auth.as_ref().is_some_and(|section| section.enabled == Some(false)),
         auth: file.auth.map(|section| auth::validate_auth_section(&name, section, &mut tls, &etcd, f)),
         tls,
         placement: placement::check_placement_section(&name, file.placement.unwrap_or_default(), f),

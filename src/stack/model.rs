@@ -65,6 +65,10 @@ pub struct Stack {
     /// etcd's users and roles. `None` means that the tool does not manage them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub auth: Option<Auth>,
+    /// Whether the file says `auth.enabled = false`, as opposed to leaving the key out. That counts as consent to
+    /// disabling auth. Like an allowance, it is not part of the digest.
+    #[serde(skip)]
+    pub disables_auth: bool,
     /// Where the members' pods can run.
     pub placement: Placement,
     /// Other settings of the pod.

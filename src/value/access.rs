@@ -101,6 +101,31 @@ impl Keys {
     pub fn between(from: &str, to: &str) -> Self {
         Keys { end: to.into(), ..Keys::prefix(from) }
     }
+
+    /// Returns true if each of these keys is in at least one of `ranges`.
+    pub fn is_within(&self, ranges: &[Keys]) -> bool {
+        let (mut next, end) = self.bounds();
+        let mut ranges: Vec<_> = ranges.iter().map(Keys::bounds).collect();
+        ranges.sort();
+        for (start, range_end) in ranges {
+            if start > next {
+                break;
+            }
+            let Some(range_end) = range_end else { return true };
+            next = next.max(range_end);
+        }
+        end.is_some_and(|end| end <= next)
+    }
+
+    /// Returns the first key, and the first key after the range if there is one. etcd has no empty key.
+    fn bounds(&self) -> (Vec<u8>, Option<Vec<u8>>) {
+        let end = match self.end.as_slice() {
+            [] => Some([self.start.as_slice(), &[0]].concat()),
+            NO_END => None,
+            end => Some(end.to_vec()),
+        };
+        (self.start.clone().max(vec![0]), end)
+    }
 }
 
 /// Returns the exclusive end of the range of keys that start with `prefix`.
@@ -318,6 +343,28 @@ impl SecretVersion {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn range_is_within_others_only_if_they_leave_no_gap() {
+        let range = |text: &str| text.parse::<Keys>().unwrap();
+        for (keys, others, expected) in [
+            ("prefix a/b/", vec!["prefix a/"], true),
+            ("prefix a/", vec!["prefix a/b/"], false),
+            ("key a", vec!["key a"], true),
+            ("key a", vec!["keys from 0 to a", "prefix a/"], false),
+            ("prefix a", vec!["key a"], false),
+            ("keys from a to d", vec!["keys from b to e", "keys from a to b"], true),
+            ("keys from a to d", vec!["keys from a to b", "keys from c to d"], false),
+            ("keys from a to d", vec!["keys from a to d", "key b"], true),
+            ("keys from b", vec!["keys from a to z"], false),
+            ("all keys", vec!["keys from a"], false),
+            ("all keys", vec!["all keys"], true),
+            ("key a", vec![], false),
+        ] {
+            let ranges: Vec<Keys> = others.iter().map(|text| range(text)).collect();
+            assert_eq!(range(keys).is_within(&ranges), expected, "{keys} in {others:?}");
+        }
+    }
 
     #[test]
     fn key_ranges_round_trip_through_their_text_form() {

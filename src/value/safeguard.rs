@@ -15,6 +15,10 @@ use super::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Safeguard {
+    /// etcd keeps checking permissions.
+    Auth,
+    /// Once auth is enabled, only the users that this tool has created have access.
+    AuthUsers,
     /// New backups are encrypted if the last applied stack file says so.
     BackupEncryption,
     /// Existing backups are kept for as long as the last applied stack file says.
@@ -26,7 +30,9 @@ pub enum Safeguard {
 }
 
 impl Safeguard {
-    const ALL: [Safeguard; 4] = [
+    const ALL: [Safeguard; 6] = [
+        Safeguard::Auth,
+        Safeguard::AuthUsers,
         Safeguard::BackupEncryption,
         Safeguard::BackupHistory,
         Safeguard::BackupKeyCheck,
@@ -41,6 +47,8 @@ impl Safeguard {
     /// Returns the value of `--allow-delete` that allows a plan to give up this safeguard.
     pub fn allowance(self) -> Named {
         let name = match self {
+            Safeguard::Auth => "auth",
+            Safeguard::AuthUsers => "auth-users",
             Safeguard::BackupEncryption => "backup-encryption",
             Safeguard::BackupHistory => "backup-history",
             Safeguard::BackupKeyCheck => "backup-key-check",
@@ -53,6 +61,8 @@ impl Safeguard {
     /// or the Secret could not be read.
     pub fn effect(self) -> &'static str {
         match self {
+            Safeguard::Auth => "lets every client read and write every key",
+            Safeguard::AuthUsers => "enables auth with users that someone else created",
             Safeguard::BackupEncryption => "stops encrypting new backups",
             Safeguard::BackupHistory => "lets scheduled backups delete older backups",
             Safeguard::BackupKeyCheck => "relies on backups that no known private key can decrypt",
@@ -71,6 +81,9 @@ impl Safeguard {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SafeguardSettings {
+    /// `auth.enabled`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_auth: bool,
     /// Where backups are kept, and for how long. `None` if the file has no `[backup]`.
     pub retention: Option<StoreRetention>,
     /// `backup.encrypt_to`.

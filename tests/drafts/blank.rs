@@ -32,6 +32,7 @@ pub fn blank() -> Draft {
         intended: Default::default(),
         saved: None,
         guard: Default::default(),
+        kept_accounts: None,
         keys: None,
         inventory: Default::default(),
         complete: true,

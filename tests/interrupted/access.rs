@@ -106,7 +106,7 @@ fn permissions_and_passwords_change_while_the_cluster_is_resized() {
         "other access",
         [3, 5, 1].map(|to| {
             let world = wanting(&before, to, OTHERWISE);
-            (format!("3 to {to}"), world, Goal { members: to, ..Goal::default() })
+            (format!("3 to {to}"), world, Goal { members: to, downtime: to < 3, ..Goal::default() })
         }),
     );
 }
@@ -114,7 +114,7 @@ fn permissions_and_passwords_change_while_the_cluster_is_resized() {
 #[test]
 fn removing_the_auth_section_disables_auth_and_deletes_managed_users_and_roles() {
     let world = wanting(&with_auth(3), 3, "");
-    all("auth off", [("3".to_owned(), world, Goal { members: 3, ..Goal::default() })]);
+    all("auth off", [("3".to_owned(), world, Goal { members: 3, deletes: true, ..Goal::default() })]);
 }
 
 #[test]

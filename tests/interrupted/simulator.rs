@@ -255,6 +255,8 @@ pub struct State {
     pub found_by_clients: bool,
     /// When auth was last enabled while clients could have watches open.
     pub enabled_at: Option<Timestamp>,
+    /// When a user last lost read access or a password.
+    pub revoked_at: Option<Timestamp>,
     /// The snapshots on this machine, by path, with their keys.
     pub snapshots: BTreeMap<String, Vec<u64>>,
     pub calls: usize,
@@ -322,6 +324,7 @@ impl Simulator {
             foundings: 0,
             found_by_clients: false,
             enabled_at: None,
+            revoked_at: None,
             snapshots: BTreeMap::new(),
             calls: 0,
             log: Vec::new(),

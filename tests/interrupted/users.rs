@@ -48,6 +48,26 @@ fn may(auth: &Auth, user: &str, key: &[u8], wanted: Access) -> bool {
     !auth.enabled || auth.users.get(user).is_some_and(|user| user.roles.iter().any(allows))
 }
 
+/// Whether a watch that could be opened before the change could no longer be opened after it. A user that is recreated
+/// only to get its first password keeps its watches, so deletions of users without a password do not count.
+fn ends_a_watch(before: &Auth, after: &Auth, change: &Change) -> bool {
+    let loses = |user: &String, key: &[u8]| {
+        may(before, user, key, Access::Read) && !may(after, user, key, Access::Read)
+    };
+    match change {
+        Change::ChangePassword { .. } => true,
+        Change::DeleteUser { user }
+            if before.users.get(user).is_none_or(|user| user.password_secret.is_none()) =>
+        {
+            false
+        }
+        _ => before
+            .users
+            .keys()
+            .any(|user| [b"a".as_slice(), b"c", b"keys/1"].iter().any(|key| loses(user, key))),
+    }
+}
+
 /// Makes a change as etcd does; what is already done is no error.
 fn make(auth: &mut Auth, change: &Change, password: Option<&SecretVersion>) -> Result<(), Failure> {
     let Auth { enabled, roles, users } = auth;
@@ -121,6 +141,9 @@ impl State {
         if auth.enabled && !log.auth.enabled && self.found_by_clients {
             self.enabled_at = Some(self.now);
         }
+        if auth.enabled && log.auth.enabled && ends_a_watch(&log.auth, &auth, change) {
+            self.revoked_at = Some(self.now);
+        }
         self.propose(|log| log.auth = auth);
         Ok(())
     }
@@ -169,7 +192,8 @@ impl Simulator {
         if has != wanted {
             return Err(format!("access is {has:?} instead of {wanted:?}"));
         }
-        let unchecked = state.pods.values().any(|pod| Some(pod.created) < state.enabled_at);
+        let unchecked =
+            state.pods.values().any(|pod| Some(pod.created) < state.enabled_at.max(state.revoked_at));
         if has.enabled && unchecked { Err("a watch was never checked".to_owned()) } else { Ok(()) }
     }
 }

@@ -18,4 +18,4 @@ mod retention;
 mod served;
 pub mod staging;
 pub mod too_early;
-mod vanished;
+pub mod vanished;

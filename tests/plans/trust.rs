@@ -1,6 +1,8 @@
 //! Certificates, TLS modes, and the users of etcd.
 
 pub mod access;
+pub mod accounts;
+pub mod auth_consent;
 pub mod bindings;
 pub mod certificates;
 pub mod existing;
@@ -9,3 +11,4 @@ pub mod modes;
 pub mod open_ports;
 mod revocation;
 pub mod rotation;
+pub mod watches;

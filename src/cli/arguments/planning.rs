@@ -34,8 +34,9 @@ pub struct Plan {
     /// Show what others changed since the last apply, and who changed it; exit with 2 if anything changed
     ///
     /// Compares the cluster with the stack file that was applied last, ignoring later edits of
-    /// the file. Finds changed fields, missing objects, and members that were added or removed
-    /// by hand. Also exits with 2 if `apply` would renew a certificate.
+    /// the file. Finds changed fields, missing objects, members that were added or removed
+    /// by hand, and changed or added etcd users and roles. Also exits with 2 if `apply` would
+    /// renew a certificate.
     #[arg(
         long,
         alias = "refresh-only",

@@ -25,6 +25,9 @@ use crate::{
     },
 };
 
+/// The ConfigMap's key for [`Journal::accounts`]. Earlier releases ignore it, and drop it when they write.
+const ACCOUNTS: &str = "accounts.v1";
+
 /// The formats that this release can read. A journal without a format version is in the first format.
 const KNOWN_FORMATS: [&str; 9] = [
     FIRST_FORMAT,
@@ -195,6 +198,9 @@ impl Writer {
             }, "annotations": protected(BTreeMap::new()) },
             "data": { "format_version": journal.format(), "journal": text },
         });
+        if !journal.accounts.is_empty() {
+            body["data"][ACCOUNTS] = json!(json!(journal.accounts).to_string());
+        }
         if let Some(settings) = journal.run.as_ref().and_then(|run| run.settings_before.as_ref()) {
             body["data"][SETTINGS_BEFORE] = json!(json!(settings).to_string());
         }
@@ -244,6 +250,9 @@ fn parse_version(body: &Value) -> Version {
 fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
     let text = body.pointer("/data/journal").and_then(Value::as_str).ok_or("it has no key `journal`")?;
     let mut journal: Journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    if let Some(accounts) = body["data"][ACCOUNTS].as_str() {
+        journal.accounts = serde_json::from_str(accounts).map_err(|error| error.to_string())?;
+    }
     if let Some((run, settings)) = journal.run.as_mut().zip(body["data"][SETTINGS_BEFORE].as_str()) {
         run.settings_before = Some(serde_json::from_str(settings).map_err(|error| error.to_string())?);
     }
@@ -253,6 +262,15 @@ fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn accounts_in_format_1_are_read_from_beside_the_journal() {
+        let accounts = include_str!("../../../tests/fixtures/journals/accounts.v1.json");
+        let journal = include_str!("../../../tests/fixtures/journals/1.8.json");
+        let body = json!({ "data": { "journal": journal, "accounts.v1": accounts } });
+        let read = parse_journal(&body).unwrap().0.accounts;
+        assert_eq!(json!(read), serde_json::from_str::<Value>(accounts).unwrap());
+    }
 
     #[test]
     fn earlier_settings_in_format_1_are_read_from_beside_the_journal() {

@@ -14,7 +14,7 @@ use crate::{
         rollback,
     },
     plan::{
-        Action, Caller, Intent, Plan,
+        Action, Caller, Intent, Plan, WarningCode,
         after_restore::{client_restart_warning, only_sets_users},
         backup_test::{self, Verdict},
         settings_before,
@@ -212,6 +212,9 @@ impl<'a> Locked<'a> {
         while report.outcome == Outcome::Completed {
             let done = report.done;
             let remaining = self.plan_remaining().await;
+            if let Ok(remaining) = &remaining {
+                warn_of_new_accounts(remaining, events);
+            }
             if let Ok(users) = &remaining
                 && !last_plan.complete
                 && users.complete
@@ -384,7 +387,7 @@ impl<'a> Locked<'a> {
         let left = left.map_err(|reason| FailedCheck { reason, details: Vec::new() })?;
         if left.is_empty() && left.unread.is_empty() {
             if !plan.complete {
-                finished(&self.world)
+                finished(&self.world, left.kept_accounts.clone())
                     .await
                     .map_err(|failure| FailedCheck { reason: failure.to_string(), details: Vec::new() })?;
             }
@@ -426,6 +429,14 @@ async fn create_namespace_if_planned(handle: &Handle, plan: &Plan) -> Result<boo
     match handle.writer().create(object).await {
         Ok(_) | Err(kubernetes::Error::AlreadyExists(_)) => Ok(true),
         Err(error) => Err(error),
+    }
+}
+
+/// Names the users and roles of others that have appeared during the run, for example with a snapshot. The plan that
+/// has found them is not shown.
+fn warn_of_new_accounts(remaining: &Plan, events: &mut dyn FnMut(Event)) {
+    for warning in remaining.warnings.iter().filter(|warning| warning.code == WarningCode::AccountsAppeared) {
+        events(Event::Warning { code: "apply::users_appeared".to_owned(), text: warning.message.clone() });
     }
 }
 

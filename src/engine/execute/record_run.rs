@@ -7,10 +7,14 @@
 //! but inherits the snapshot and the approved actions of all five steps. A run with another digest inherits neither
 //! the snapshot nor the approval.
 
+use std::collections::BTreeSet;
+
 use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
 use crate::{
     desired::{CLUSTER_ID, FOLDER},
-    plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, settings_before},
+    plan::{
+        Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, settings_after_success, settings_before,
+    },
     value::{
         field::{self, Path},
         object::Object,
@@ -18,7 +22,7 @@ use crate::{
     world::observed::{
         Conflict,
         audit::{Audit, ChangedNames},
-        journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
+        journal::{self, Account, Ending, Journal, PastRun, RecordedMember, StepCount},
     },
 };
 
@@ -87,6 +91,7 @@ impl<W: World> Run<'_, W> {
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
+        self.journal.accounts.kept.clone_from(&plan.kept_accounts);
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await
@@ -230,12 +235,13 @@ fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
 }
 
 /// Marks the journal's current run as finished. Used when the run's plan was not `complete`, but the next plan turns
-/// out to be empty.
+/// out to be empty. `kept_accounts` comes from that empty plan.
 ///
 /// Fails without writing if the lock has been lost, because the current run may then belong to someone else.
-pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
+pub async fn finished<W: World>(world: &W, kept_accounts: Option<BTreeSet<Account>>) -> Result<(), Failure> {
     world.hold_lock().await?;
     let mut journal = world.journal().await?;
+    journal.accounts.kept = kept_accounts;
     if let Some(run) = &mut journal.run {
         run.finish(run.finished_at.unwrap_or(world.now()));
     }
@@ -251,8 +257,9 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
 pub async fn forget_settings_before<W: World>(world: &W) -> Result<(), Failure> {
     world.hold_lock().await?;
     let mut journal = world.journal().await?;
+    let settings = settings_after_success(&journal);
     if let Some(run) = &mut journal.run {
-        run.settings_before = None;
+        run.settings_before = settings;
     }
     world.write_journal(&journal).await
 }
@@ -463,12 +470,12 @@ mod tests {
         assert!(before.unfinished().is_some());
 
         fake.state().is_lock_lost = true;
-        let result = finished(&fake).now_or_never().unwrap();
+        let result = finished(&fake, None).now_or_never().unwrap();
         assert!(matches!(result, Err(Failure::LockLost(_))), "{result:?}");
         assert_eq!(fake.state().journal, before);
 
         fake.state().is_lock_lost = false;
-        assert_eq!(finished(&fake).now_or_never(), Some(Ok(())));
+        assert_eq!(finished(&fake, None).now_or_never(), Some(Ok(())));
         assert!(fake.state().journal.unfinished().is_none());
     }
 

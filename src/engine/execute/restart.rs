@@ -49,13 +49,12 @@ impl<W: World> Run<'_, W> {
                 self.wait_for_observed_template().await?.revision
             }
             // Wait for the controller, so that the new pod gets the new template. Do not compare revisions, because
-            // the user may also have requested this restart.
-            RestartReason::Unreachable => {
+            // the restart is due even if the template stays the same.
+            RestartReason::Asked | RestartReason::Unreachable => {
                 self.wait_for_observed_template().await?;
                 None
             }
-            RestartReason::Asked
-            | RestartReason::Volume
+            RestartReason::Volume
             | RestartReason::Authority
             | RestartReason::NoVolume
             | RestartReason::Refusing => None,
@@ -364,16 +363,17 @@ mod tests {
     /// Until the controller observes a change, the StatefulSet's status describes the previous template.
     #[test]
     fn restart_waits_for_the_controller_to_observe_the_template() {
-        let restart = |seen: u64| {
+        let restart = |why: RestartReason, seen: u64| {
             let fake = Fake::of(3);
             fake.set_observed_template(seen, &format!("revision-{seen}"));
             fake.state().pods.get_mut(&1).unwrap().revision = Some("revision-1".into());
-            let why = RestartReason::Outdated;
             let ended = fake.run(async |run| run.restart(1, "orders-1", "pod-1", why, &[]).await);
             (ended.is_ok(), fake.state().log.clone())
         };
-        assert_eq!(restart(1), (false, Vec::new()));
-        assert_eq!(restart(2), (true, vec!["delete orders-1".to_owned()]));
+        for why in [RestartReason::Outdated, RestartReason::Asked] {
+            assert_eq!(restart(why, 1), (false, Vec::new()));
+            assert_eq!(restart(why, 2), (true, vec!["delete orders-1".to_owned()]));
+        }
     }
 
     fn pod(reason: Option<&str>) -> Pod {

@@ -44,7 +44,7 @@ pub async fn auth(
     stack: &Stack,
 ) -> Lookup<Auth> {
     let Members::Read(reading) = members else { return Lookup::Absent };
-    let manages_auth = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
+    let manages_auth = live.journal.found().is_some_and(|journal| journal.manages_auth());
     // The auth setting determines whether a cluster can be adopted, and adoption preserves that setting.
     let is_adopted = !live.former.is_absent() || !stack.inherited.is_nothing();
     // The auth setting also determines whether members may stop verifying client certificates.

@@ -41,6 +41,10 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
     for AccessChange { of, verb, detail } in &drift.access {
         let (symbol, line) = match verb {
             Some(Verb::Create) => (style.bad("-"), format!("{of}: deleted")),
+            None if detail.is_empty() => (style.good("+"), format!("{of}: added by another tool or user")),
+            None => {
+                (style.good("+"), format!("{of}: added by another tool or user, with {}", detail.join(", ")))
+            }
             _ => (
                 style.mind("~"),
                 format!("{of}: changed; an apply would correct this: {}", detail.join(", ")),

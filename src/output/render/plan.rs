@@ -87,8 +87,8 @@ fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
     match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
         true => [
             "Afterwards: ",
-            "`apply` updates etcd's users and roles to match the stack file. Any other change needs a new \
-             plan.",
+            "`apply` updates etcd's users and roles to match the stack file. If that takes read access away \
+             or replaces a password, the members restart once more. Any other change needs a new plan.",
         ],
         false => ["Plan again afterwards: ", REPLAN_REASON],
     }

@@ -19,7 +19,10 @@ use crate::plan::{
     order::StepsAround,
     ownership::adopt_cluster,
     recorded_cluster,
-    trust::access,
+    trust::access::{
+        self,
+        watches::{self, Holders},
+    },
 };
 
 /// Builds the plan. If `snapshot` is `Owed`, the first stage that needs a snapshot saves it, and the later stages reuse
@@ -69,9 +72,22 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
         budget: budget::schedule(given, &members.moves, &mut comparison),
     };
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
+    if let Some(after) = &after {
+        comparison.warnings.extend(watches::warning(&access.disconnected, holders_of_watches(after)));
+    }
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add_later_versions(&mut plan, given, after, requested_snapshot);
     plan
+}
+
+/// Returns what becomes of the members that hold open watches, given their state `after` the plan.
+fn holders_of_watches(after: &State) -> Holders {
+    let are_all_replaced = after.members.keys().all(|ordinal| after.left.contains(ordinal));
+    if after.in_pods && !are_all_replaced {
+        Holders::KeptRunning { voters: after.voters() }
+    } else {
+        Holders::Restarted
+    }
 }
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus

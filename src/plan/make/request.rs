@@ -177,6 +177,7 @@ impl Parts<'_> {
             unchanged,
             foreign,
             access: access.shown,
+            kept_accounts: access.kept,
             keys: observed.live.keys.clone().and_then(Result::ok),
             steps,
             blocked,

@@ -71,7 +71,8 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     findings.add_to(&mut comparison);
     let budget = budget::schedule(given, &members.moves, &mut comparison);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
-    let access = access::deferred_to_next_plan(desired, &observed.live);
+    let access = access::before_restore(desired, observed);
+    comparison.warnings.extend(access.warnings.iter().cloned());
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add_later_versions(&mut plan, given, None, snapshot);
     plan.saved = restore::reusable_snapshot(given).cloned();

@@ -17,7 +17,7 @@ use crate::{
         safeguard::{Safeguard, SafeguardSettings},
     },
     world::{
-        observed::{Live, journal::Run},
+        observed::{Journal, Live, journal::Run},
         rules::policies::admits_everyone,
     },
 };
@@ -71,6 +71,8 @@ impl Draft {
 
 fn warning_code(safeguard: Safeguard) -> WarningCode {
     match safeguard {
+        Safeguard::Auth => WarningCode::AuthDisabled,
+        Safeguard::AuthUsers => WarningCode::UserCreatedByOthers,
         Safeguard::BackupEncryption => WarningCode::BackupEncryptionDisabled,
         Safeguard::BackupHistory => WarningCode::BackupsDeleted,
         Safeguard::BackupKeyCheck => WarningCode::BackupKeyMismatch,
@@ -86,6 +88,7 @@ pub(crate) fn settings_of(stack: &Stack) -> SafeguardSettings {
     };
     let ports = [("client", names.ports.client), ("peer", names.ports.peer)].into_iter();
     SafeguardSettings {
+        has_auth: stack.auth.as_ref().is_some_and(|auth| auth.enabled),
         retention: stack.backup.as_ref().map(Backup::store_retention),
         encrypt_to: stack.backup.as_ref().map(|backup| backup.encrypt_to.clone()).unwrap_or_default(),
         restricted_ports: ports.filter(is_restricted).map(|(name, _)| name.to_owned()).collect(),
@@ -104,6 +107,17 @@ pub(crate) fn last_applied_settings(live: &Live) -> Option<SafeguardSettings> {
 /// Returns [`Run::settings_before`] for a run that follows `last` and has the stack file `text`.
 pub fn settings_before(last: &Run, text: &str) -> Option<SafeguardSettings> {
     settings_in_force(last).filter(|settings| Some(settings) != settings_of_file(text).as_ref())
+}
+
+/// Returns [`Run::settings_before`] for the journal's run once that run has succeeded.
+///
+/// A run can succeed without disabling auth, for example while the stack hibernates. Auth then stays in force, so that
+/// the run that does disable it still needs consent.
+pub fn settings_after_success(journal: &Journal) -> Option<SafeguardSettings> {
+    let settings = settings_of_file(&journal.run.as_ref()?.stack)?;
+    let had_auth = settings_in_force(journal.run.as_ref()?)?.has_auth;
+    let is_auth_left = had_auth && journal.auth.enabled && !settings.has_auth;
+    is_auth_left.then_some(SafeguardSettings { has_auth: true, ..settings })
 }
 
 fn settings_in_force(run: &Run) -> Option<SafeguardSettings> {

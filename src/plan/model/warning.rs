@@ -197,7 +197,8 @@ warning_codes! {
         /// The NetworkPolicy blocks the tunnel of Istio's ambient mode.
         AmbientTunnelBlocked: FailsVisibly,
         /// The plan disables auth.
-        AuthDisabled: NotYetPrevented,
+        // Needs consent, unless the file says `enabled = false` or reverts a failed run.
+        AuthDisabled: Prevented,
         /// Someone disabled auth since the last run.
         AuthFoundDisabled: ExistingFault,
         /// Clients that log in with a password hang until they are restarted.
@@ -223,7 +224,8 @@ warning_codes! {
         NewClientCa: FailsVisibly,
         // The plan is blocked if the stack file names another Secret than before.
         OldPasswordKept: ExistingFault,
-        OpenWatchesKeepAccess: NotYetPrevented,
+        /// A user loses read access, but members without PVCs are not restarted.
+        OpenWatchesKeepAccess: Requested,
         /// An adoption of self-signed peers passes through plaintext.
         // `--adopt` has no other path to mutual TLS, and `apply` does not succeed until the members have it.
         PlaintextPeerStage: Requested,
@@ -231,6 +233,9 @@ warning_codes! {
         PasswordReplaced: Requested,
         /// The NetworkPolicy stops restricting a port that nothing else protects.
         PortOpened: NeedsDelete,
+        /// Access is revoked, but the restart that closes open watches is blocked.
+        // The run fails, and every later plan includes the restart.
+        RestartPostponed: Prevented,
         ReviewNoLongerRequired: Requested,
         /// The members cannot enforce a revocation, because of a setting that is not the default.
         RevocationIncomplete: Requested,
@@ -256,6 +261,9 @@ warning_codes! {
         TemplateFailedBefore: FailsVisibly,
     }
     Risk {
+        /// Someone has created a user or role since the last apply, or a restore has brought one back.
+        // Only `root` can create one while auth is enabled, and enabling auth with such a user needs consent.
+        AccountsAppeared: ExistingFault,
         /// The adoption has restarted a member, so the previous chart cannot take over again.
         AdoptionIrreversible: Requested,
         /// The NetworkPolicy blocks the kubelet's probes in Istio's ambient mode.
@@ -271,7 +279,8 @@ warning_codes! {
         /// The backup PVC is deleted together with the stack's namespace.
         BackupsInNamespace: OutsideOurControl,
         /// A binding that left the stack file cannot be written, so it keeps its values.
-        BindingNotEmptied: NotYetPrevented,
+        // Nobody gains access, and emptying a Secret revokes nothing: its readers could already copy the values.
+        BindingNotEmptied: ExistingFault,
         /// A binding cannot be written, so it keeps its values.
         BindingNotUpdated: FailsVisibly,
         /// A problem that would block the plan, if the plan did not first try to regain the quorum.
@@ -354,8 +363,6 @@ warning_codes! {
         OpenShiftRejectsUser: FailsVisibly,
         /// The chart that included etcd must be given the adopted cluster's address.
         ParentChartNeedsValues: FailsVisibly,
-        /// Any client could set passwords while auth was disabled.
-        PasswordsMayBeTampered: NotYetPrevented,
         PeerUrlsNotRestored: Requested,
         PodOnUnresponsiveNode: FailsVisibly,
         /// After the release of a partly adopted cluster, a deleted pod does not rejoin.
@@ -415,7 +422,9 @@ warning_codes! {
         /// A key must be written before the upgrade to etcd 3.5.
         // `apply` checks for the resulting damage before it upgrades to 3.6.
         UpgradeNeedsWrite: Prevented,
-        UserCreatedByOthers: NotYetPrevented,
+        /// The plan enables auth, and keeps users whose passwords are unknown.
+        // Needs consent, unless the plan reverts a failed run.
+        UserCreatedByOthers: Prevented,
         /// The run stops after the restore, before it configures the etcd users.
         UserSetupWillFail: FailsVisibly,
         V2KeysUnchecked: Requested,
@@ -455,6 +464,7 @@ warning_codes! {
         OldStorageClass: Informs,
         OtherObjectsInNamespace: Informs,
         RemovedMemberPvcsKept: Informs,
+        RestartClosesWatches: Informs,
         RestoreKeepsOldData: Informs,
         /// The revision that a restore point resolves to.
         RestorePoint: Informs,

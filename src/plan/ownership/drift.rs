@@ -44,7 +44,8 @@ pub struct Drift {
     pub added: Vec<Member>,
     /// The names of recorded members that etcd no longer lists.
     pub removed: Vec<String>,
-    /// The etcd roles and users that differ from what was applied. Each entry is the change that an apply would make.
+    /// The etcd roles and users that differ from what was applied. Each entry is the change that an apply would make,
+    /// or has no verb if someone else has added the role or user.
     pub access: Vec<AccessChange>,
     /// Descriptions of anything that could not be checked.
     pub unread: Vec<String>,
@@ -244,7 +245,10 @@ impl Drift {
 
     fn check_access(&mut self, applied: &Desired, observed: &Observed) {
         let found = access::changes(applied, observed, &Intent::default(), access::Cluster::Existing);
-        self.access.extend(found.shown.into_iter().filter(|change| change.verb.is_some()));
+        self.access.extend(
+            found.shown.into_iter().filter(|change| change.verb.is_some() && !change.is_precaution()),
+        );
+        self.access.extend(found.appeared);
         self.unread.extend(found.unread.iter().map(ToString::to_string));
     }
 

@@ -1,10 +1,11 @@
 //! Plans changes to etcd's users and roles by comparing the stack file with the cluster.
 //!
 //! A client must not temporarily lose access that it has both before and after the change, so grants come first
-//! and revocations last. Auth is enabled only after both. Every member then restarts, because etcd does not
-//! check permissions on watches that are already open.
+//! and revocations last. Auth is enabled only after both. If a client loses read access, every member then restarts,
+//! because etcd does not check permissions on watches that are already open.
 //!
-//! Roles and users that this tool did not create are kept, unless the user asks to delete them.
+//! Roles and users that this tool did not create are kept, unless the user asks to delete them. A restore
+//! does not bring back those that this tool has deleted.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -15,20 +16,23 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     desired::{Desired, parse_applied_stack},
-    plan::{Blocked, Command, Intent, Step, Verb, Warning, WarningCode, model::facts::certificate_in},
+    plan::{Blocked, Intent, Step, Verb, Warning, model::facts::certificate_in},
     value::access::{Auth, ROOT, User},
-    world::observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread},
+    world::observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread, journal::Account},
 };
 
 mod compare;
+pub mod consent;
+mod others;
 mod passwords;
 mod steps;
 mod switch;
+pub mod watches;
 
 use compare::AuthComparison;
 use passwords::passwords_with_placeholders;
 pub use switch::had_auth;
-use switch::{all_members_request_certificates, http_warning, tampering_warning};
+use switch::{all_members_request_certificates, http_warning};
 
 /// A planned change to a role, a user, or etcd's auth setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +45,15 @@ pub struct AccessChange {
     pub detail: Vec<String>,
 }
 
+impl AccessChange {
+    /// Whether a user is only recreated because auth was disabled, although nothing is known to differ.
+    pub(crate) fn is_precaution(&self) -> bool {
+        matches!(self.detail.as_slice(), [only] if only.ends_with(DISTRUSTED))
+    }
+}
+
+/// Ends the entry of [`AccessChange::detail`] for a user that is recreated before auth is enabled.
+const DISTRUSTED: &str = ", because any client can set a password while auth is disabled";
 /// Precedes the name of a user's role in [`AccessChange::detail`]. Saved plans store this text, so do not reword it.
 const ROLE_LABEL: &str = "role ";
 /// Precedes `ROLE_LABEL` if an existing user gains the role. Saved plans store this text too.
@@ -78,13 +91,19 @@ impl fmt::Display for Subject {
 pub struct Changes {
     /// The changes to display in the plan.
     pub shown: Vec<AccessChange>,
-    /// Steps that grant access, change passwords, and enable or disable auth. If the plan enables auth, the
-    /// revocations are included here too, because they must come first.
+    /// Steps that grant access, change passwords, and enable or disable auth. They precede all restarts, so the
+    /// revocations are included here too if the plan enables auth or must close watches.
     pub gives: Vec<Step>,
     /// Steps that revoke access.
     pub takes: Vec<Step>,
-    /// Whether all members must restart to close the watches that were opened before auth was enabled.
+    /// Whether all members must restart to close the watches that were opened before these changes.
     pub restarts: bool,
+    /// The users whose open watches must be closed, because they lose read access or a password.
+    pub disconnected: BTreeSet<String>,
+    /// The users and roles of others, as the journal will list them. `None` if they are unknown.
+    pub kept: Option<BTreeSet<Account>>,
+    /// The users and roles that others have created since the last apply, and that the plan leaves alone.
+    pub appeared: Vec<AccessChange>,
     /// Why the plan cannot be applied.
     pub blocked: Vec<Blocked>,
     /// Warnings to show with the plan.
@@ -96,8 +115,27 @@ pub struct Changes {
 }
 
 /// Defers all changes to the next plan, which can see the users and roles in the restored data.
-pub fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
-    Changes { later: is_managed(desired, live), ..Changes::default() }
+fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
+    Changes { later: is_managed(desired, live), kept: recorded_others(live), ..Changes::default() }
+}
+
+fn recorded_others(live: &Live) -> Option<BTreeSet<Account>> {
+    live.journal.found()?.accounts.kept.clone()
+}
+
+/// Defers all changes until after a restore. If the restore is just beginning, also records the current users and roles
+/// of others, so that the run can tell which ones the restored data adds.
+pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
+    let mut changes = deferred_to_next_plan(desired, &observed.live);
+    let journal = observed.live.journal.found();
+    if let Members::Read(EtcdReading { auth: Lookup::Found(current), .. }) = &observed.members
+        && changes.later
+        && journal.and_then(Journal::unfinished_restore).is_none()
+    {
+        let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
+        changes.track_others(current, &wanted, journal);
+    }
+    changes
 }
 
 /// Whether the etcd cluster has been bootstrapped.
@@ -115,10 +153,10 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
     // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
     let journal = if cluster == Cluster::Existing { observed.live.journal.found() } else { None };
     let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
-    let mut changes = Changes::default();
-    if desired.stack.auth.is_none() && made.is_nothing() {
-        return changes;
+    if desired.stack.auth.is_none() && !journal.is_some_and(Journal::manages_auth) {
+        return Changes::default();
     }
+    let mut changes = Changes { kept: recorded_others(&observed.live), ..Changes::default() };
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     match live_auth(desired, observed, cluster) {
         Ok(Some(current)) if enables && !current.enabled && !all_members_request_certificates(observed) => {
@@ -132,29 +170,30 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
                 "created by others"
             };
             let applied = journal.and_then(|journal| parse_applied_stack(&journal.run.as_ref()?.stack)?.auth);
+            let is_serving = observed.live.object(&desired.names.client_service()).is_some();
             let comparison = AuthComparison {
                 applied: applied.as_ref(),
                 wanted: &wanted,
                 current: &current,
                 made: &made,
                 delete: &intent.delete,
+                revived: &journal.map(others::revived).unwrap_or_default(),
                 origin,
+                distrusts_passwords: enables && !current.enabled && is_serving,
             };
             let edits = comparison.subject_changes(
                 &passwords_with_placeholders(desired, &observed.live, &current, &made),
                 &mut changes,
             );
-            let is_serving = observed.live.object(&desired.names.client_service()).is_some();
+            changes.track_others(&current, &wanted, journal);
             let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
-            let revokes = edits.iter().any(|(_, edits)| edits.revokes_access());
-            if revokes && current.enabled && (enables || !made.enabled) {
-                changes.warnings.push(WarningCode::OpenWatchesKeepAccess.warning(format!(
-                    "watches that are already open keep their access: to close them, run {} afterwards",
-                    Command::restart()
-                )));
+            let stays_enabled = current.enabled && (enables || !made.enabled);
+            // Hibernation closes every watch by itself.
+            if stays_enabled && !desired.stack.hibernate {
+                changes.disconnected = watches::users_to_disconnect(&current, &wanted, &edits);
+                changes.restarts = !changes.disconnected.is_empty() && !desired.names.data_in_pods;
             }
             if enable.is_some() && is_serving {
-                changes.warnings.extend(tampering_warning(&wanted, &current, &made));
                 changes.warnings.extend(http_warning(desired));
             }
             changes.add_steps(edits, enable);
@@ -176,15 +215,17 @@ pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &A
         current,
         made: &made,
         delete: &BTreeSet::new(),
+        revived: &BTreeSet::new(),
         origin: "",
+        distrusts_passwords: false,
     };
     compared.subject_changes(&passwords_with_placeholders(desired, live, current, &made), &mut changes);
     changes.blocked
 }
 
 /// Returns true if the stack file has an `[auth]` section, or the journal records auth changes by earlier runs.
-pub fn is_managed(desired: &Desired, live: &Live) -> bool {
-    desired.stack.auth.is_some() || live.journal.found().is_some_and(|journal| !journal.auth.is_nothing())
+fn is_managed(desired: &Desired, live: &Live) -> bool {
+    desired.stack.auth.is_some() || live.journal.found().is_some_and(Journal::manages_auth)
 }
 
 /// Returns the cluster's current users and roles.

@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Action, Draft, Warning, WarningCode},
+    plan::{Action, Cost, Draft, RestartReason, Warning, WarningCode},
     value::{access::Change, shell::backquoted},
     world::observed::{Intended, Members, Observed, journal::Source},
 };
@@ -42,14 +42,19 @@ pub fn client_restart_warning(
 
 /// Returns true if the only remaining work of a restore is to make users and roles match the stack file.
 ///
-/// The original plan announced this work, but could not list the steps without knowing the snapshot's users.
+/// The original plan announced this work, but could not list the steps without knowing the snapshot's users. The work
+/// includes the restarts that close the watches which clients have opened with the snapshot's permissions.
 pub fn only_sets_users(remaining: &Draft) -> bool {
     let sets_user = |action: &Action| {
         matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable)
-            || matches!(action, Action::Bind { .. })
+            || matches!(action, Action::Bind { .. } | Action::Restart { why: RestartReason::Asked, .. })
     };
+    let is_announced = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
     remaining.intended.restore.is_some()
         && remaining.is_applicable()
         && !remaining.is_empty()
-        && remaining.steps.iter().all(|step| step.costs.is_empty() && step.actions.iter().all(sets_user))
+        && remaining
+            .steps
+            .iter()
+            .all(|step| step.costs.iter().all(is_announced) && step.actions.iter().all(sets_user))
 }

@@ -244,7 +244,7 @@ fn steps_to_empty_secret_copies(
             }
             Err(why) => plan.warnings.push(
                 WarningCode::BindingNotEmptied
-                    .warning(format!("{why}. This stack no longer manages it, and leaves it unchanged")),
+                    .warning(format!("{why}. This stack no longer manages it, so any credentials in it stay there until you delete them")),
             ),
         }
     }

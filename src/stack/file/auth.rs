@@ -12,7 +12,7 @@ use crate::value::access::Access;
 pub struct AuthSection {
     /// Whether etcd checks permissions. If so, a client authenticates as the user named in its certificate, and
     /// is refused if there is no such user. Defaults to `false`, which creates users and roles without any
-    /// effect on clients.
+    /// effect on clients. To disable auth again, write `false`: leaving the key out needs `--allow-delete`.
     #[schemars(extend("default" = false))]
     pub enabled: Option<bool>,
     /// Roles, and what each of them can do.

@@ -37,6 +37,10 @@ use crate::value::{
     source::Moving,
 };
 
+mod accounts;
+
+pub use accounts::{Account, AccountRecord};
+
 /// The format version, `MAJOR.MINOR`. Increment it whenever you add a field or a value, or change what one means.
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
 pub const FORMAT_VERSION: &str = "1.8";
@@ -96,6 +100,10 @@ pub struct Journal {
     /// The etcd users and roles that runs have created.
     #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
+    /// The etcd users and roles that runs have deleted or kept. They are stored beside the journal, so that earlier
+    /// releases can still read the journal.
+    #[serde(skip)]
+    pub accounts: AccountRecord,
     /// The active data directory. `None` if the stack has only ever had the default, `Names::data_folder`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,

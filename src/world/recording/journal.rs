@@ -14,7 +14,9 @@ use crate::{
     world::observed::{
         DormantCluster, Intended, Inventory, Journal,
         guard::GuardRecord,
-        journal::{BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source},
+        journal::{
+            AccountRecord, BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source,
+        },
     },
 };
 
@@ -37,6 +39,8 @@ pub struct Past {
     inventory: Inventory,
     #[serde(default, skip_serializing_if = "Made::is_empty")]
     auth: Made,
+    #[serde(default, skip_serializing_if = "AccountRecord::is_empty")]
+    accounts: AccountRecord,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     folder: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -79,6 +83,7 @@ impl Past {
             members,
             inventory,
             auth,
+            accounts,
             folder,
             before,
             left,
@@ -113,6 +118,7 @@ impl Past {
             members,
             inventory,
             auth,
+            accounts,
             folder,
             before,
             left,
@@ -155,6 +161,7 @@ impl Past {
             members,
             inventory,
             auth,
+            accounts: self.accounts.clone(),
             folder,
             before,
             left,

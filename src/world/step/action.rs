@@ -506,8 +506,8 @@ pub enum Fill {
 pub enum RestartReason {
     /// The pod was created from an older template. It is left alone if it is up to date when the step runs.
     Outdated,
-    /// A user requested the restart, or auth was enabled. etcd does not check permissions for watches that are
-    /// already open.
+    /// A user requested the restart, auth was enabled, or access was revoked. etcd does not check permissions for
+    /// watches that are already open.
     Asked,
     /// The volume's file system can only be expanded by a restart. The pod is left alone if the expansion has
     /// finished when the step runs.

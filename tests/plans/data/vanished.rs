@@ -111,7 +111,7 @@ fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
 }
 
 /// Returns the warning that names the Helm token for the plan.
-fn helm_token(world: &World) -> String {
+pub fn helm_token(world: &World) -> String {
     let text = format!("# Applied by the Helm release shop.\n# {{}}\n{}", stack_file(""));
     let checked = parse_and_check("helm:etcd-orders/orders", &text).expect("a valid file");
     let file =

@@ -15,6 +15,7 @@ use crate::harness::{
     typing::{after, quoted},
 };
 
+mod auth;
 mod expect;
 mod git_ops;
 mod required;

@@ -77,13 +77,13 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     get("first").expect(0);
     let second = r#"{"stringData":{"password":"second"}}"#;
     place.kubectl(&["patch", "secret", "legacy", "-p", second]).expect(0);
-    says(&place.tool("plan", &[]).expect(0), &["change the password of user legacy"]);
-    place.apply(&[]);
+    says(&place.tool("plan", &[]).expect(3), &["change the password of user legacy"]);
+    place.apply(&["--allow-downtime"]);
     get("second").expect(0);
     says(&get("first").expect(2), &["authentication failed"]);
 
     place.write(&file(&[AUTH]));
-    place.apply(&[]);
+    place.apply(&["--allow-downtime"]);
     place.is_settled(1);
     says(&get("second").expect(2), &["authentication failed"]);
 
@@ -91,8 +91,11 @@ fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     assert!(etcdctl_stack::backup::snapshot::contents(snapshot.trim().as_ref()).has_auth);
 
     place.write(&file(&[]));
-    says(&place.tool("plan", &[]).expect(0), &["on -> off", "every client with a certificate"]);
-    place.apply(&[]);
+    let refused = place.tool("apply", &["--auto-approve"]).expect(3);
+    println!("{}{}", refused.stdout, refused.stderr);
+    says(&refused, &["on -> off", "every client with a certificate", "--allow-delete Safeguard/auth"]);
+    says(&place.as_reader(None, &["get", "payments/1"]).expect(1), &["permission denied"]);
+    place.apply(&["--allow-delete", "Safeguard/auth"]);
     place.is_settled(1);
     place.as_reader(None, &["put", "payments/1", "new"]).expect(0);
 }
@@ -119,4 +122,25 @@ fn auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
     place.tool("connect", &["--", "etcdctl", "move-leader", &id]).expect(0);
     grow(3);
     place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_password_set_while_auth_was_disabled_does_not_work_afterwards() {
+    let place = Place::applied("tampered", &[members(1).as_str(), READER, AUTH].concat());
+    place.tool("connect", &["--", "etcdctl", "auth", "disable"]).expect(0);
+    place.as_reader(None, &["user", "delete", "root"]).expect(0);
+    for user in ["root", "extra"] {
+        place.as_reader(None, &["user", "add", &format!("{user}:planted")]).expect(0);
+        place.as_reader(None, &["user", "grant-role", user, "root"]).expect(0);
+    }
+
+    let refused = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(3);
+    println!("{}{}", refused.stdout, refused.stderr);
+    says(&refused, &["someone else created the user `extra`", "--allow-delete Safeguard/auth-users"]);
+    place.apply(&["--allow-downtime", "--allow-delete", "User/extra"]);
+    place.is_settled(1);
+    for user in ["root:planted", "extra:planted"] {
+        says(&place.as_reader(Some(user), &["get", "orders/1"]), &["authentication failed"]);
+    }
 }

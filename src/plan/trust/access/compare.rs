@@ -2,15 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{AccessChange, Changes, GAINED, ROLE_LABEL, Subject, passwords::PLACEHOLDER_UID};
+use super::{AccessChange, Changes, DISTRUSTED, GAINED, ROLE_LABEL, Subject, passwords::PLACEHOLDER_UID};
 use crate::{
-    plan::{Action, Cost, Verb, WarningCode},
+    plan::{Action, Cost, Verb},
     value::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         object::{Kind, Named},
-        shell::{backquoted, quoted},
     },
-    world::observed::{Lookup, Password, journal::Made},
+    world::observed::{
+        Lookup, Password,
+        journal::{Account, Made},
+    },
 };
 
 /// The changes to one role or user.
@@ -20,16 +22,11 @@ pub(super) struct SubjectChanges {
     pub password: Option<Action>,
     pub takes: Vec<Action>,
     pub costs: Vec<Cost>,
+    /// Whether the role or user is deleted for good, as opposed to being recreated.
+    pub is_deletion: bool,
+    /// Whether a password that the user may have had stops working.
+    pub ends_password: bool,
     details: Vec<String>,
-}
-
-impl SubjectChanges {
-    /// Returns true if a client may lose access through a revocation, a new password or a recreated user.
-    pub(super) fn revokes_access(&self) -> bool {
-        let deletes =
-            |action: &Action| matches!(action, Action::ChangeAuth { change: Change::DeleteUser { .. }, .. });
-        !self.takes.is_empty() || self.password.is_some() || self.gives.iter().any(deletes)
-    }
 }
 
 pub(super) fn auth_action(change: Change) -> Action {
@@ -44,8 +41,12 @@ pub(super) struct AuthComparison<'a> {
     pub current: &'a Auth,
     pub made: &'a Made,
     pub delete: &'a BTreeSet<Named>,
+    /// The users and roles that runs have deleted, and that a restore may have brought back.
+    pub revived: &'a BTreeSet<Account>,
     /// A phrase for messages that explains the origin of roles and users missing from the journal.
     pub origin: &'a str,
+    /// Whether the plan enables auth on a cluster that clients can reach. Until then, any client can set any password.
+    pub distrusts_passwords: bool,
 }
 
 impl AuthComparison<'_> {
@@ -74,51 +75,53 @@ impl AuthComparison<'_> {
             );
         }
         for name in current.roles.keys().filter(|name| !wanted.roles.contains_key(*name)) {
-            let (verb, edits) = self.delete_or_keep(Kind::Role, name, made.roles.contains(name));
+            let (verb, edits) = self.delete_or_keep(Account::Role(name.clone()), made.roles.contains(name));
             add(Subject::Role(name.clone()), verb, edits, changes);
         }
         for (name, user) in &wanted.users {
             let existing = current.users.get(name);
-            let is_theirs = existing.is_some() && !made.users.contains_key(name);
-            if is_theirs && wanted.enabled && !current.enabled && user.password_secret.is_none() {
-                let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
-                changes.warnings.push(WarningCode::UserCreatedByOthers.warning(format!(
-                    "someone else created the user {}, and may know a password that will work once auth \
-                     is enabled. If you did not expect this user, run `etcdctl user delete \
-                     {end_of_flags}{}` first",
-                    backquoted(name),
-                    quoted(name)
-                )));
-            }
             let edits = compare_user(name, user, self, passwords, changes);
             add(Subject::User(name.clone()), verb(existing.is_some()), edits, changes);
         }
         for name in current.users.keys().filter(|name| !wanted.users.contains_key(*name)) {
-            let (verb, edits) = self.delete_or_keep(Kind::User, name, made.users.contains_key(name));
+            let (verb, edits) =
+                self.delete_or_keep(Account::User(name.clone()), made.users.contains_key(name));
             add(Subject::User(name.clone()), verb, edits, changes);
         }
         all
     }
 
-    /// Handles a role or user that exists in etcd but not in the stack file. It is deleted only if this tool
-    /// created it or its deletion was requested. etcd does not allow deleting `root` while auth is enabled.
-    fn delete_or_keep(&self, kind: Kind, name: &str, is_ours: bool) -> (Option<Verb>, SubjectChanges) {
-        let named = Named { kind, name: name.to_owned() };
+    /// Handles a role or user that exists in etcd but not in the stack file. It is deleted only if this tool created it
+    /// or had deleted it before a restore, or if its deletion was requested. etcd does not allow deleting `root` while
+    /// auth is enabled.
+    fn delete_or_keep(&self, account: Account, is_ours: bool) -> (Option<Verb>, SubjectChanges) {
+        let is_revived = self.revived.contains(&account);
+        let (named, change) = match account {
+            Account::Role(role) => {
+                (Named { kind: Kind::Role, name: role.clone() }, Change::DeleteRole { role })
+            }
+            Account::User(user) => {
+                (Named { kind: Kind::User, name: user.clone() }, Change::DeleteUser { user })
+            }
+        };
         let stays_on = self.current.enabled && !self.made.enabled;
-        let asked = self.delete.contains(&named);
-        if (name == ROOT && stays_on) || (!is_ours && !asked) {
+        let is_asked = self.delete.contains(&named);
+        if (named.name == ROOT && stays_on) || !(is_ours || is_revived || is_asked) {
             let details = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
             return (None, SubjectChanges { details, ..SubjectChanges::default() });
         }
-        let change = match kind {
-            Kind::Role => Change::DeleteRole { role: name.to_owned() },
-            _ => Change::DeleteUser { user: name.to_owned() },
+        let (detail, costs) = if is_ours {
+            ("no longer in the stack file", Vec::new())
+        } else if is_revived {
+            ("deleted by an earlier run, and brought back by the restore", Vec::new())
+        } else {
+            (self.origin, vec![Cost::Deletion { object: named }])
         };
-        let costs = if is_ours { Vec::new() } else { vec![Cost::Deletion { object: named }] };
-        let details = vec![if is_ours { "no longer in the stack file" } else { self.origin }.to_owned()];
+        let details = vec![detail.to_owned()];
+        let takes = vec![auth_action(change)];
         (
             Some(Verb::Delete),
-            SubjectChanges { takes: vec![auth_action(change)], costs, details, ..SubjectChanges::default() },
+            SubjectChanges { takes, costs, details, is_deletion: true, ..SubjectChanges::default() },
         )
     }
 }
@@ -172,10 +175,12 @@ fn compare_role(
 ///
 /// If the user has a password, its entry in the journal holds the version of the password Secret. etcd cannot add or
 /// remove an existing user's password, so either change recreates the user.
+///
+/// If passwords are distrusted, every user is recreated, except those that someone else created.
 fn compare_user(
     name: &str,
     wanted: &User,
-    AuthComparison { applied, current, made, .. }: &AuthComparison<'_>,
+    AuthComparison { applied, current, made, distrusts_passwords, .. }: &AuthComparison<'_>,
     passwords: &BTreeMap<String, Lookup<Password>>,
     changes: &mut Changes,
 ) -> SubjectChanges {
@@ -184,7 +189,8 @@ fn compare_user(
     let recorded = made.users.get(name);
     let secret = wanted.password_secret.as_ref();
     let had_password = recorded.is_some_and(Option::is_some);
-    let may_stay = if had_password == secret.is_some() { existing } else { None };
+    let is_distrusted = *distrusts_passwords && (recorded.is_some() || existing.is_none());
+    let may_stay = if had_password == secret.is_some() && !is_distrusted { existing } else { None };
     // Someone who names another Secret may be replacing a leaked password, which must not stay valid.
     let applied_secret = applied.and_then(|applied| applied.users.get(name)?.password_secret.as_ref());
     let may_keep_password =
@@ -197,11 +203,22 @@ fn compare_user(
     let kept = if is_restored && version.is_some() { None } else { may_stay };
     let mut edits = SubjectChanges::default();
     if kept.is_none() {
-        if let Some(existing) = existing {
+        // A client could still create a distrusted user that is missing now. Deleting it in any case also gives a
+        // resumed run the same actions.
+        if existing.is_some() || is_distrusted {
             edits.gives.push(auth_action(Change::DeleteUser { user: user() }));
+        }
+        if let Some(existing) = existing {
+            edits.ends_password = recorded != Some(&None);
             let how = if secret.is_some() { "with a password" } else { "without a password" };
-            let why = if is_restored { ", because the snapshot may have a different password" } else { "" };
-            edits.details.push(format!("recreated {how}{why}: its clients are briefly refused"));
+            let why = if is_distrusted {
+                DISTRUSTED
+            } else if is_restored {
+                ", because the snapshot may have a different password: its clients are briefly refused"
+            } else {
+                ": its clients are briefly refused"
+            };
+            edits.details.push(format!("recreated {how}{why}"));
             edits
                 .details
                 .extend(existing.roles.difference(&wanted.roles).map(|role| format!("- {ROLE_LABEL}{role}")));
@@ -214,7 +231,9 @@ fn compare_user(
     let sign = if existing.is_none() { "" } else { GAINED };
     for role in wanted.roles.difference(roles) {
         edits.gives.push(auth_action(Change::GiveRole { user: user(), role: role.clone() }));
-        edits.details.push(format!("{sign}{ROLE_LABEL}{role}"));
+        if existing.is_none_or(|existing| !existing.roles.contains(role)) {
+            edits.details.push(format!("{sign}{ROLE_LABEL}{role}"));
+        }
     }
     if name != ROOT {
         for role in roles.difference(&wanted.roles) {
@@ -226,6 +245,7 @@ fn compare_user(
         && version != *recorded
     {
         let change = Change::ChangePassword { user: user(), password_secret: secret.clone() };
+        edits.ends_password = version.uid != PLACEHOLDER_UID;
         edits.details.push(if version.uid == PLACEHOLDER_UID {
             format!(
                 "keeps the password from the application's Secret. To change the password, edit \

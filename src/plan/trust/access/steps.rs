@@ -34,11 +34,10 @@ impl Changes {
             let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
             self.takes.push(Step::new(title, actions).costing(costs));
         }
-        // Revoke access before enabling auth. Otherwise, watches that reconnect after the restarts would keep
-        // the old permissions.
-        if let Some(enable) = enable {
+        // Revoke access before any member restarts. Otherwise, watches that reconnect would keep the old permissions.
+        if enable.is_some() || !self.disconnected.is_empty() {
             self.gives.append(&mut self.takes);
-            self.gives.push(enable);
         }
+        self.gives.extend(enable);
     }
 }

@@ -61,9 +61,6 @@ impl Changes {
     }
 
     fn plan_disabling_auth(&mut self) {
-        let warning = "the stack file no longer enables auth: every client with a certificate will be able to read \
-                       and write everything";
-        self.warnings.push(WarningCode::AuthDisabled.warning(warning));
         self.show_auth_change(Some(Verb::Update), "on -> off");
         let title = "disable auth: every client with a certificate can do everything from now on";
         self.gives.push(Step::new(title, vec![auth_action(Change::Disable)]));
@@ -99,21 +96,4 @@ pub(super) fn http_warning(desired: &Desired) -> Option<Warning> {
          uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
          password, and set `login = \"password\"` so that its certificate has no common name"
     )))
-}
-
-/// Warns that, while auth was disabled, any client could have set a password for the users that this tool created.
-pub(super) fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<Warning> {
-    let kept = wanted
-        .users
-        .keys()
-        .filter(|name| current.users.contains_key(*name) && made.users.contains_key(*name));
-    let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
-    (!names.is_empty()).then(|| {
-        WarningCode::PasswordsMayBeTampered.warning(format!(
-            "while auth is disabled, any client can set a password for {}, and that password stays valid \
-             after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
-             each of these users",
-            names.join(", ")
-        ))
-    })
 }

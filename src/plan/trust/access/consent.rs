@@ -1,0 +1,90 @@
+//! Requires consent before a plan disables auth, or enables it with users that someone else created.
+//!
+//! For example, a revert removes `[auth]`, which would let every client read and write every key. The plan needs
+//! `--allow-delete Safeguard/auth`. With `enabled = false` in the stack file, it needs nothing.
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Draft,
+        model::safeguards::{GivenUp, last_applied_settings},
+    },
+    value::{
+        access::{Auth, Change, ROOT},
+        safeguard::Safeguard,
+        shell::{backquoted, quoted},
+    },
+    world::observed::{Live, Members, Observed},
+};
+
+/// Adds the costs and warnings of disabling or enabling auth.
+pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed) {
+    check_disabling(plan, desired, &observed.live);
+    if let Members::Read(reading) = &observed.members
+        && let Some(current) = reading.auth.found()
+    {
+        check_enabling(plan, desired, &observed.live, current);
+    }
+}
+
+fn check_disabling(plan: &mut Draft, desired: &Desired, live: &Live) {
+    let Some(step) = step_that_makes(plan, &Change::Disable) else { return };
+    // If only a failed run has enabled auth, reverting that run needs no consent.
+    let had_auth = last_applied_settings(live).is_none_or(|applied| applied.has_auth);
+    let needs_consent = had_auth && !desired.stack.disables_auth;
+    let mut message =
+        "the stack file no longer enables auth: every client with a certificate will be able to \
+                       read and write everything"
+            .to_owned();
+    if needs_consent {
+        message.push_str(". To keep auth, restore `[auth]` with `enabled = true`");
+    }
+    plan.give_up(GivenUp { safeguard: Safeguard::Auth, step: Some(step), needs_consent, message });
+}
+
+/// While auth is disabled, any client can create a user with a password, even `root`. The plan recreates this tool's own
+/// users, but recreating the others would destroy passwords that their clients may need.
+fn check_enabling(plan: &mut Draft, desired: &Desired, live: &Live, current: &Auth) {
+    let Some(step) = step_that_makes(plan, &Change::Enable) else { return };
+    let is_ours =
+        |name: &str| live.journal.found().is_some_and(|journal| journal.auth.users.contains_key(name));
+    let is_deleted =
+        |name: &str| step_that_makes(plan, &Change::DeleteUser { user: name.to_owned() }).is_some();
+    let is_listed =
+        |name: &str| name == ROOT || desired.stack.auth.iter().any(|auth| auth.users.contains_key(name));
+    let with_access = current.users.iter().filter(|(name, user)| is_listed(name) || !user.roles.is_empty());
+    let names: Vec<&str> = with_access
+        .map(|(name, _)| name.as_str())
+        .filter(|name| !is_ours(name) && !is_deleted(name))
+        .collect();
+    if names.is_empty() {
+        return;
+    }
+    let command = |name: &&str| {
+        let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
+        format!("`etcdctl user delete {end_of_flags}{}`", quoted(name))
+    };
+    let message = format!(
+        "someone else created the {} {}, and may know a password that will work once auth is enabled. If you \
+         did not expect a user, first run {}",
+        if names.len() == 1 { "user" } else { "users" },
+        Vec::from_iter(names.iter().map(|name| backquoted(name))).join(", "),
+        Vec::from_iter(names.iter().map(command)).join(" or ")
+    );
+    let needs_consent = !reverts_failed_disabling(live);
+    plan.give_up(GivenUp { safeguard: Safeguard::AuthUsers, step: Some(step), needs_consent, message });
+}
+
+/// Returns true if auth was in force before the last run, and that run has not succeeded.
+fn reverts_failed_disabling(live: &Live) -> bool {
+    let run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let has_failed = run.is_some_and(|run| {
+        run.settings_before.is_some() || run.finished_at.is_none() && run.intended.restore.is_none()
+    });
+    has_failed && last_applied_settings(live).is_some_and(|applied| applied.has_auth)
+}
+
+fn step_that_makes(plan: &Draft, wanted: &Change) -> Option<usize> {
+    let makes = |action: &Action| matches!(action, Action::ChangeAuth { change, .. } if change == wanted);
+    plan.steps.iter().position(|step| step.actions.iter().any(makes))
+}
