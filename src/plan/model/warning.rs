@@ -85,8 +85,6 @@ pub enum WhyNoConsent {
     OnlyInStatus,
     /// The harm comes from a later command or from something that cannot be observed, so consent would not prevent it.
     OutsideOurControl,
-    /// No reason holds: the harm is real, and nothing prevents it yet. Do not use this for a new code.
-    NotYetPrevented,
     /// There is no harm.
     Informs,
 }
