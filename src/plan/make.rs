@@ -92,7 +92,7 @@ pub(super) fn draft_for_approval<'a>(
     let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
     check(&mut plan, desired, observed, intent, now);
     keys::hide_names_unless_requested(&mut plan, intent);
-    revoking::postpone_blocked_restarts(&mut plan);
+    revoking::postpone_blocked_restarts(&mut plan, desired);
     Drafted { plan, accepted, dry_runs }
 }
 

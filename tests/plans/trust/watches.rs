@@ -122,6 +122,16 @@ fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
 }
 
 #[test]
+fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
+    const GUARD: &str = "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['lost-pod']\n";
+    let mut world = after(&format!("{ORDERS}{GUARD}"));
+    world.desired = settle(&stack(&format!("{}{GUARD}", without_role())), &world.live);
+    world.claims()[1].terminating = true;
+    let plan = world.applicable_plan();
+    assert_eq!((verbs(&plan), plan.complete), (vec!["revoke", "apply"], false));
+}
+
+#[test]
 fn blocked_restarts_are_not_postponed_if_the_plan_changes_anything_else() {
     let mut world = after(ORDERS);
     let file = format!("{}[pod]\nannotations = {{ a = 'b' }}\n", without_role());
