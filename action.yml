@@ -42,6 +42,7 @@ runs:
           exit 1
         fi
         # Git prints file names from the pull request, which must not be read as commands to the runner.
+        exec 2>&1
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         # GitHub's own merge commit can be out of date. With conflicts, the output goes on to list them.
@@ -54,7 +55,7 @@ runs:
           exit 1
         fi
         git diff-tree -r --binary HEAD "$tree" -- ':(glob)stacks/**/*.toml' ':(glob)**/_*.toml' |
-          git apply --index --allow-empty --whitespace=nowarn 2>&1
+          git apply --index --allow-empty --whitespace=nowarn
         echo "::$token::"
     - name: Check the inputs
       shell: bash

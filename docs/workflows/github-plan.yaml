@@ -12,6 +12,8 @@ name: etcd plan
 on:
   pull_request_target:
     branches: [main]
+    # `edited` is sent when a pull request is retargeted to main.
+    types: [opened, reopened, synchronize, edited]
     # If this check is required, do not add `paths:`: GitHub would wait for it forever.
   # In a merge queue, the jobs are skipped, which counts as passed. Nobody could approve a plan there,
   # and `apply` compares again after the merge.
@@ -54,9 +56,9 @@ jobs:
     steps:
       - name: Check that no branch can read a kubeconfig
         env:
-          IS_EXPOSED: ${{ secrets.PLAN_KUBECONFIG != '' || secrets.APPLY_KUBECONFIG != '' }}
+          IS_EXPOSED: ${{ secrets.PLAN_KUBECONFIG != '' || secrets.APPLY_KUBECONFIG != '' || secrets.ETCD_APP_KEY != '' }}
         run: |
           if [ "$IS_EXPOSED" = true ]; then
-            echo '::error::PLAN_KUBECONFIG or APPLY_KUBECONFIG is a secret of the repository or the organization, so every branch can read it. Delete that secret, revoke its token, and store a new kubeconfig in the environment'
+            echo '::error::PLAN_KUBECONFIG, APPLY_KUBECONFIG or ETCD_APP_KEY is a secret of the repository or the organization, so every branch can read it. Delete that secret, revoke its token or key, and store a new one in the environment'
             exit 1
           fi

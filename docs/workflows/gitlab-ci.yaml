@@ -56,9 +56,9 @@ plan:
     - command -v jq > /dev/null || { apt-get update -qq && apt-get install -y -qq jq > /dev/null; }
     - |
       # Only an update that adds commits has `oldrev`.
-      request=$(jq -r '.object_attributes? // {}
+      request=$(jq -r '.changes.target_branch as $retargeted | .object_attributes? // {}
         | select(.state == "opened" and .source_project_id == .target_project_id and .target_branch == env.CI_DEFAULT_BRANCH)
-        | select(.action == "open" or .action == "reopen" or .oldrev)
+        | select(.action == "open" or .action == "reopen" or .oldrev or $retargeted)
         | "\(.iid) \(.last_commit.id)" | select(test("^[0-9]+ [0-9a-f]{40,64}$"))' "${TRIGGER_PAYLOAD:-/dev/null}")
       if [ -z "$request" ]; then
         echo 'this event brings no new commits from a branch of this project, so there is nothing to plan'
@@ -85,7 +85,11 @@ plan:
       rm -rf plans
       code=0
       etcdctl-stack plan stacks/ --untrusted --out plans/ || code=$?
-      if [ -d plans ]; then
+      # The job of a later push may have finished first, and its comment must stay.
+      branches=$(git ls-remote --heads origin)
+      if ! grep -q "^$head" <<< "$branches"; then
+        echo "the branch of merge request $number has changed meanwhile, so this plan is not posted"
+      elif [ -d plans ]; then
         etcdctl-stack comment plans/ --number "$number" --head "$head" --base "$CI_COMMIT_SHA" --run-url "$CI_JOB_URL" --artifact-url "$CI_JOB_URL/artifacts/browse"
       fi
       # 1: an error. 3: the plan is blocked, or deletes data or causes downtime that nobody allowed yet.

@@ -147,3 +147,24 @@ fn gitlab_plans_only_new_commits_of_open_merge_requests_within_the_project() {
         assert!(calls_with(skipped.clone()).is_empty(), "{skipped}");
     }
 }
+
+#[test]
+fn gitlab_plans_a_merge_request_that_is_retargeted_to_the_default_branch() {
+    let runner = Runner::new(&["a.toml"]);
+    let mut event = merge_request_event(SHA);
+    event["object_attributes"]["action"] = json!("update");
+    event["changes"] = json!({ "target_branch": { "previous": "other", "current": "main" } });
+    fs::write(runner.path("payload"), event.to_string()).expect("a writable folder");
+    assert_eq!(run(&runner, ON_GITLAB, &[]).calls[1][0], "comment");
+}
+
+#[test]
+fn gitlab_posts_no_plan_for_a_commit_that_a_later_push_has_replaced() {
+    let (runner, _) = cloned("echo branch > stacks/a.toml", "");
+    let commands = |ran: Ran| Vec::from_iter(ran.calls.into_iter().map(|mut call| call.remove(0)));
+    assert_eq!(commands(run(&runner, ON_GITLAB, &[])), ["plan", "comment"]);
+
+    let (runner, _) = cloned("echo branch > stacks/a.toml", "");
+    shell(&runner, "origin", "git switch -q branch && git commit -q --allow-empty -m later");
+    assert_eq!(commands(run(&runner, ON_GITLAB, &[])), ["plan"]);
+}

@@ -159,8 +159,13 @@ exit "$code"
 /// Stands for a download.
 const CURL: &str = "#!/bin/bash\nwhile [ $# -gt 0 ]; do [ \"$1\" = --output ] && cp \"$STUBS/archive\" \"$2\"; shift; done\n";
 
-/// Stands for a complete clone, in which every command succeeds.
-const GIT: &str = "#!/bin/bash\nif [ \"$1\" = rev-parse ]; then echo false; fi\n";
+/// Stands for a complete clone, in which every command succeeds and a branch points to [`SHA`].
+const GIT: &str = r#"#!/bin/bash
+case $1 in
+  rev-parse) echo false ;;
+  ls-remote) echo "0123456789abcdef0123456789abcdef01234567 refs/heads/branch" ;;
+esac
+"#;
 
 /// A test must not install packages.
 const APT_GET: &str = "#!/bin/bash\necho 'these tests need jq'\nexit 1\n";

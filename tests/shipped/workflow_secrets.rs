@@ -35,7 +35,8 @@ fn each_github_job_gets_only_the_permissions_and_secrets_it_needs() {
     }
 }
 
-/// Returns the jobs that refer to a secret, although some event runs them as a branch has edited them.
+/// Returns the jobs that refer to a secret, although some event runs them as a branch has edited them. A branch can
+/// remove a condition on `github.ref`, so that condition only counts together with an environment.
 fn editable_jobs_with_secrets(workflow: &Value) -> Vec<String> {
     let events = workflow["on"].as_object().expect("a table of events");
     let is_editable = |job: &Value| {
@@ -45,7 +46,7 @@ fn editable_jobs_with_secrets(workflow: &Value) -> Vec<String> {
         let runs_from_main = |event: &String| ["pull_request_target", "schedule"].contains(&event.as_str());
         !(events.keys().all(runs_from_main)
             || requires("github.event_name == 'pull_request_target'")
-            || requires("github.ref == 'refs/heads/main'"))
+            || requires("github.ref == 'refs/heads/main'") && job["environment"].is_string())
     };
     let has_secret = |job: &Value| format!("{job}{}", workflow["env"]).contains("secrets");
     let jobs = workflow["jobs"].as_object().expect("a table of jobs").iter();
@@ -63,6 +64,9 @@ fn no_github_job_that_a_branch_can_edit_refers_to_a_secret() {
     }
     let earlier = crate::documents("tests/fixtures/workflows/d0c24ed/github-plan.yaml");
     assert_eq!(editable_jobs_with_secrets(&earlier[0]), ["plan"]);
+    let mut drift = scripts::workflow("github-drift.yaml");
+    drift["jobs"]["drift"]["environment"] = Value::Null;
+    assert_eq!(editable_jobs_with_secrets(&drift), ["drift"]);
 }
 
 #[test]
