@@ -244,7 +244,8 @@ const UNLIMITED: [&str; 16] = [
 ];
 
 /// Where they are safe. `input` itself is the place for them.
-const SAFE: [(&str, &str, &str); 7] = [
+const SAFE: [(&str, &str, &str); 8] = [
+    ("src/backup/snapshot/encrypted.rs", "BufReader", "a snapshot, which is streamed"),
     ("src/cli/commands/image.rs", "fs::read(", "the running program"),
     ("src/backup/image/libraries.rs", "fs::read(", "the libraries of the running program"),
     ("src/backup/image/libraries.rs", ".output()", "a line for each of those libraries"),

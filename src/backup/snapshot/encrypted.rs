@@ -141,8 +141,8 @@ async fn on_blocking_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send +
     done.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
 }
 
-#[cfg(test)]
 #[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
+#[cfg(test)]
 mod tests {
     use age::{secrecy::ExposeSecret as _, x25519};
     use tempfile::TempDir;

@@ -260,6 +260,7 @@ fn a_renewed_ca_keeps_its_key_subject_and_usage() {
             not_before: whole_second - SignedDuration::from_hours(1),
             not_after: whole_second + SignedDuration::from_hours(24 * 7000),
             sha256: is.sha256.clone(),
+            serial: is.serial.clone(),
             ..was
         };
         assert_eq!(is, wanted);

@@ -123,7 +123,7 @@ fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
 
 #[test]
 fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
-    const GUARD: &str = "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['lost-pod']\n";
+    const GUARD: &str = "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['certificates']\n";
     let mut world = after(&format!("{ORDERS}{GUARD}"));
     world.desired = settle(&stack(&format!("{}{GUARD}", without_role())), &world.live);
     world.claims()[1].terminating = true;

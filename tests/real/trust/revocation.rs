@@ -196,6 +196,28 @@ fn removed_client_is_refused_and_its_watch_ends() {
     place.is_settled(3);
 }
 
+/// Follows the recipe in `docs/tls.md`.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_renaming_a_client_locks_out_its_leaked_credential() {
+    let place = Place::applied("orders", &format!("{}{API}", members(3)));
+    let leaked = copy_of(&place, "api");
+    place.write(&format!("{}[[tls.users]]\nname = \"api-2\"\nsecret = \"orders-user-api\"\n", members(3)));
+    let planner = Identity::beside(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]);
+    says(&planner.tool("plan", &[]).expect(0), &["revoke 1 certificate of `api`"]);
+    println!("{}", place.apply(&[]).stdout);
+
+    let get_with = |pair: &Pair| {
+        let certificate = place.write_file("leaked.crt", &pair.certificate_pem);
+        let key = place.write_file("leaked.key", &pair.key_pem);
+        let certificate = format!("ETCDCTL_CERT={}", certificate.display());
+        let key = format!("ETCDCTL_KEY={}", key.display());
+        place.tool("connect", &["--", "env", &certificate, &key, "etcdctl", "get", "a"])
+    };
+    get_with(&copy_of(&place, "api")).expect(0);
+    says(&get_with(&leaked).expect(1), &["Error: context deadline exceeded"]);
+}
+
 fn revocation_lasts(version: &str) {
     skip_unless_may_break!("a guard");
     let cluster = members(3).replace("[cluster]\n", &format!("[cluster]\nversion = \"{version}\"\n"));

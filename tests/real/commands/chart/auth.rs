@@ -1,4 +1,4 @@
-//! Tests Helm upgrades and rollbacks that disable auth.
+//! Tests Helm upgrades and rollbacks that disable auth or revoke a client.
 
 use super::{CHART, IMAGE, place, required::wait_for_jobs};
 use crate::harness::kubernetes::says;
@@ -34,4 +34,26 @@ fn soak_dropping_auth_needs_a_token_but_a_rollback_after_a_failed_run_does_not()
     place.helm("rollback shop 3").expect(0);
     wait_for_jobs(&place);
     assert!(!has_auth());
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_chart_job_revokes_a_renamed_client_and_an_uninstall_keeps_the_revocation() {
+    let place = place("shop");
+    let helm_with_client = |verb: &str, name: &str| {
+        let values = format!("tool.image={IMAGE},storage.size=1Gi,placement.nodes=preferred");
+        let client = format!("tls.users[0].name={name},tls.users[0].secret=client");
+        place.helm(&format!("{verb} shop {CHART} --set {values} --set '{client}' --timeout 10m")).expect(0);
+        wait_for_jobs(&place);
+    };
+    let revoked = || place.get("configmap", "shop-etcd-revoked-clients")["data"]["serial-numbers"].take();
+    helm_with_client("install", "api");
+    helm_with_client("upgrade", "api-2");
+    let serials = revoked();
+    assert_eq!(serials.as_str().map(|text| text.lines().count()), Some(1));
+
+    place.helm("uninstall shop").expect(0);
+    helm_with_client("install", "api-2");
+    assert_eq!(revoked(), serials);
+    assert!(place.get("pod", "shop-etcd-0").to_string().contains("--client-crl-file="));
 }
