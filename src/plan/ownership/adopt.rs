@@ -276,7 +276,7 @@ fn adoption_refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Obj
     match found.key.kind {
         Kind::Secret => secret_refusal(live, wanted, found),
         Kind::Service => service_refusal(wanted, found),
-        Kind::ConfigMap => bootstrap_list_refusal(desired, live, found),
+        Kind::ConfigMap if found.key == desired.bootstrap.key => bootstrap_list_refusal(desired, live, found),
         Kind::StatefulSet => stateful_set_refusal(desired, live, wanted, found),
         _ => None,
     }

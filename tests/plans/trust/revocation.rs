@@ -230,3 +230,13 @@ fn record_in_format_1_is_read_without_loss() {
     assert_eq!(record.to_json(), stored.as_bytes());
     assert_eq!(record.revoked().map(ClientCertificate::client).collect::<Vec<_>>(), ["api"]);
 }
+
+#[test]
+fn released_list_can_be_adopted_again() {
+    let mut world = after_removal(recorded(""));
+    let list = world.desired.names.revocation_list();
+    world.body(&list)["metadata"]["labels"] = json!({});
+    assert_eq!(codes(&world.plan()), ["plan::foreign_object"]);
+    world.intent.adopt = ["ConfigMap/orders-revoked-clients".parse().unwrap()].into();
+    assert_eq!(codes(&world.plan()), [""; 0]);
+}

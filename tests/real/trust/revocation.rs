@@ -21,6 +21,7 @@ use crate::{
         identities::Identity,
         kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break, wait_until},
         snapshots::{ALLOWED, saved},
+        typing::after,
     },
     members::earlier::{binary, load_image},
     process::Process,
@@ -301,7 +302,9 @@ fn soak_revocation_lasts_through_hibernation_destroy_release_and_a_new_ca() {
     place.tool("release", &["--auto-approve"]).expect(0);
     place.delete_pods(&["orders-0"]);
     only_web_connects(&place, 1, &["api"]);
-    place.apply(&["--adopt", "StatefulSet/orders"]);
+    let refused = place.tool("plan", &[]).expect(3);
+    let adoptions = after(&refused.stdout, " --adopt ").into_iter().flat_map(|object| ["--adopt", object]);
+    place.apply(&Vec::from_iter(adoptions));
     only_web_connects(&place, 1, &["api"]);
     place.is_settled(1);
 
