@@ -98,10 +98,10 @@ fn stamp_of(template: &serde_json::Value) -> Option<String> {
 fn renewed_once(members: usize, more: &str) -> (Simulator, [BTreeSet<Serial>; 2]) {
     let world = Simulator::new(stack(members, &format!("{more}{REMAINING}{FIRST}{SECOND}")));
     let serials = || ["orders-user-first", "orders-user-second"].map(|secret| world.read().serial_in(secret));
-    goal(members).reached_from(&world).unwrap();
+    goal(members).reached_from(&world).expect("the goal is reached");
     let [first, second] = serials();
     world.state.borrow_mut().now += SignedDuration::from_hours(24 * 300);
-    goal(members).reached_from(&world).unwrap();
+    goal(members).reached_from(&world).expect("the goal is reached");
     let [first_renewed, second_renewed] = serials();
     let both = [[first, first_renewed], [second, second_renewed]];
     let both = both.map(|serials| serials.into_iter().flatten().collect::<BTreeSet<_>>());
@@ -119,7 +119,7 @@ fn revokes_despite_faults(name: &str, world: &Simulator, goal: &Goal, serials: &
     let goal = Goal { undisturbed: true, ..goal.clone() };
     let finish = |world: &Simulator| goal.reached_from(world).and_then(|()| world.read().enforces(serials));
     let whole = world.clone();
-    finish(&whole).unwrap();
+    finish(&whole).expect("the run finishes");
     let faults = (0..whole.calls()).flat_map(|call| Fault::ALL.map(|fault| (call, fault)));
     let is_kill = |fault: Fault| matches!(fault, Fault::CrashBefore | Fault::CrashAfter);
     let sample =

@@ -236,6 +236,7 @@ fn released_list_can_be_adopted_again() {
     let mut world = after_removal(recorded(""));
     let list = world.desired.names.revocation_list();
     world.body(&list)["metadata"]["labels"] = json!({});
+    world.body(&list)["metadata"]["managedFields"] = json!([]);
     assert_eq!(codes(&world.plan()), ["plan::foreign_object"]);
     world.intent.adopt = ["ConfigMap/orders-revoked-clients".parse().unwrap()].into();
     assert_eq!(codes(&world.plan()), [""; 0]);

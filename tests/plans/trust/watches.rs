@@ -128,7 +128,7 @@ fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
     world.desired = settle(&stack(&format!("{}{GUARD}", without_role())), &world.live);
     world.claims()[1].terminating = true;
     let plan = world.applicable_plan();
-    assert_eq!((verbs(&plan), plan.complete), (vec!["revoke", "apply"], false));
+    assert_eq!((verbs(&plan), plan.complete), (vec!["apply", "revoke"], false));
 }
 
 #[test]
