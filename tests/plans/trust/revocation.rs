@@ -44,7 +44,9 @@ fn unrecorded(more: &str) -> World {
 /// The same stack with a record, in which `api` also has an earlier certificate with the serial number 01.
 fn recorded(more: &str) -> World {
     let mut world = unrecorded(more);
-    let mut entry = |name: &str| ClientCertificate::issued(name, world.certificate(&secret(name))).unwrap();
+    let mut entry = |name: &str| {
+        ClientCertificate::issued(name, world.certificate(&secret(name))).expect("a certificate")
+    };
     let earlier = ClientCertificate { serial: Serial(vec![1]), ..entry("orders-user-api") };
     let certificates = vec![earlier, entry("orders-user-api"), entry("orders-user-web")];
     set_record(&mut world, Ok(ClientRecord { certificates }));
@@ -52,7 +54,7 @@ fn recorded(more: &str) -> World {
 }
 
 fn set_record(world: &mut World, record: Result<ClientRecord, String>) {
-    world.live.secrets.get_mut(&secret("orders-client-ca")).unwrap().clients = Some(record);
+    world.live.secrets.get_mut(&secret("orders-client-ca")).expect("the client CA").clients = Some(record);
 }
 
 fn wanting(mut world: World, rest: &str) -> World {
@@ -67,9 +69,9 @@ fn after_removal(world: World) -> World {
     record.add(&revoked_by(&world.plan()), NOW);
     set_record(&mut world, Ok(record));
     world.delete(&secret("orders-user-api"));
-    world.store(world.desired.revocation_list.clone().unwrap());
+    world.store(world.desired.revocation_list.clone().expect("a revocation list"));
     world.stateful_set()["spec"]["template"] = world.desired.stateful_set.body["spec"]["template"].clone();
-    world.journal().run.as_mut().unwrap().stack = stack_file(WEB);
+    world.journal().run.as_mut().expect("a run").stack = stack_file(WEB);
     wanting(world, WEB)
 }
 
