@@ -42,6 +42,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+pub use self::log::recipe::Recipe;
 use crate::{
     backup::snapshot::{Confirmed, Place, Saved},
     clients::{

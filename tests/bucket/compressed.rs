@@ -13,7 +13,7 @@ use crate::{
 
 /// Lets a streamer store a compressed snapshot, and checks a restore to a later point. Returns the snapshot's
 /// address, its file on the server, and its revision.
-fn stream_and_restore(rig: &mut Rig) -> (String, PathBuf, i64) {
+async fn stream_and_restore(rig: &mut Rig) -> (String, PathBuf, i64) {
     rig.compresses = true;
     let member = &rig.members[0];
     let first = member.write(&["put", "in-the-snapshot", "1"]);
@@ -21,7 +21,9 @@ fn stream_and_restore(rig: &mut Rig) -> (String, PathBuf, i64) {
     rig.has_stored(1, first);
     let last = member.write(&["put", "in-the-log", "2"]);
     rig.has_stored(1, last);
-    assert_eq!(rig.restore("@end").state(last).1, member.state(last).1);
+    let restored =
+        if rig.keys.is_some() { rig.restore_encrypted_log(last).await } else { rig.restore("@end") };
+    assert_eq!(restored.state(last).1, member.state(last).1);
     let address = rig.backups(&[])[0]["path"].as_str().expect("an address").to_owned();
     let file = rig.path(&address.replace("s3://", "data/"));
     (address, file, first)
@@ -35,7 +37,7 @@ async fn stored_snapshot_can_be_restored_with_age_zstd_and_etcdutl() {
     succeeds(Command::new("age-keygen").arg("-o").arg(&key));
     let public = succeeds(Command::new("age-keygen").arg("-y").arg(&key)).trim().to_owned();
     rig.keys = Some((fs::read_to_string(&key).expect("a key"), public));
-    let (address, file, revision) = stream_and_restore(&mut rig);
+    let (address, file, revision) = stream_and_restore(&mut rig).await;
     assert!(address.ends_with(".db.zst.age"), "{address}");
     let script = "age -d -i key \"$0\" | zstd -d -o plain.db";
     succeeds(Command::new("sh").args(["-c", script]).arg(file).current_dir(rig.path("")));
@@ -46,7 +48,7 @@ async fn stored_snapshot_can_be_restored_with_age_zstd_and_etcdutl() {
 #[ignore = "needs etcd and an S3 server: make test-all"]
 async fn a_truncated_snapshot_is_refused_without_being_downloaded() {
     let mut rig = Rig::new(&versions()[1], 1).await;
-    let (address, file, _) = stream_and_restore(&mut rig);
+    let (address, file, _) = stream_and_restore(&mut rig).await;
     let whole = fs::read(&file).expect("the object");
     fs::write(&file, &whole[..whole.len() / 2]).expect("room for it");
     let described = bucket(rig.server.port, SECRET).describe(&address.parse().expect("an address")).await;

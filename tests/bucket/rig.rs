@@ -10,9 +10,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+use etcdctl_stack::{backup::Recipe, stack::Address};
 use serde_json::Value;
 
-use crate::{SECRET, Server, free_port, process::Process, server};
+use crate::{SECRET, Server, free_port, process::Process, server, with};
 
 pub fn signal(child: &Child, which: &str) {
     succeeds(Command::new("kill").args([which, &child.id().to_string()]));
@@ -215,8 +216,8 @@ impl Rig {
         );
     }
 
-    /// The snapshot that a plan fetches or builds for `--restore`, or what it says instead.
-    pub fn planned(&self, restore: &str) -> Result<PathBuf, String> {
+    /// Plans a restore. Returns the plan's output and its snapshot directory.
+    fn plan(&self, restore: &str) -> (Output, PathBuf) {
         let folder = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
         let mut plan = self.tool();
         plan.arg("plan").arg(self.path("stack.toml")).args(["--against", "state/quickstart.json"]);
@@ -225,6 +226,12 @@ impl Rig {
             .env("ESTACK_SNAPSHOT_DIR", &folder)
             .output()
             .expect("it starts");
+        (ended, folder)
+    }
+
+    /// The snapshot that a plan fetches or builds for `--restore`, or what it says instead.
+    pub fn planned(&self, restore: &str) -> Result<PathBuf, String> {
+        let (ended, folder) = self.plan(restore);
         let files = fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path());
         let longest = files
             .filter(|file| file.extension().is_some_and(|it| it == "db"))
@@ -264,5 +271,31 @@ impl Rig {
     #[track_caller]
     pub fn restore(&self, restore: &str) -> Member {
         self.restored(&self.planned(restore).unwrap_or_else(|why| panic!("{why}")))
+    }
+
+    /// Returns a member with the data at the end of an encrypted change log, which must end at `revision`. The plan
+    /// must leave no decrypted file behind, so this builds the planned snapshot again.
+    pub async fn restore_encrypted_log(&self, revision: i64) -> Member {
+        let base: Address =
+            self.backups(&[])[0]["path"].as_str().expect("a path").parse().expect("an address");
+        let (ended, folder) = self.plan("@end");
+        let printed = text(&ended);
+        assert!(printed.contains(&format!("restore {}@{revision} into", base.name())), "{printed}");
+        assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0);
+
+        let (private_key, _) = self.keys.as_ref().expect("a key");
+        let url = self.server.url();
+        let variables = [
+            ("AWS_ENDPOINT_URL", url.as_str()),
+            ("AWS_ACCESS_KEY_ID", "test"),
+            ("AWS_SECRET_ACCESS_KEY", SECRET),
+            ("ESTACK_AGE_KEY", private_key),
+        ];
+        let bucket = with(&base, &variables);
+        let snapshot = bucket.fetch(&base, &folder).await.expect("the snapshot is decrypted");
+        let recipe = Recipe::of(&bucket, &base, revision).await.expect("the log reaches the revision");
+        let built = recipe.file_in(&folder);
+        recipe.build(&bucket, &snapshot, &built).await.expect("the log is replayed");
+        self.restored(&built)
     }
 }

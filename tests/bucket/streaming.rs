@@ -226,7 +226,8 @@ async fn backup_encryption_is_compatible_with_the_age_cli_in_both_directions() {
     let first = member.write(&["put", "a-known-key", "a-known-value"]);
     let _streamer = rig.streamer("spool");
     rig.has_stored(1, first);
-    rig.has_stored(1, member.write(&["put", "in-the-log", "a-known-value"]));
+    let last = member.write(&["put", "in-the-log", "a-known-value"]);
+    rig.has_stored(1, last);
     // Compression alone would hide a value from this search.
     let search = "for file in $(find . -type f); do cat $file; gunzip < $file 2> /dev/null; done | grep -ac a-known || true";
     assert_eq!(succeeds(Command::new("sh").args(["-c", search]).current_dir(&folder)), "0\n");
@@ -236,7 +237,7 @@ async fn backup_encryption_is_compatible_with_the_age_cli_in_both_directions() {
     succeeds(Command::new("age").arg("-d").arg("-i").arg(&key).arg("-o").arg(&plain).arg(&object));
     assert_eq!(rig.restored(&plain).state(first), member.state(first));
     succeeds(Command::new("age").args(["-r", &public, "-o"]).arg(&object).arg(&plain));
-    assert_eq!(value(&rig.restore("@end"), "in-the-log"), value(member, "a-known-key"));
+    assert_eq!(value(&rig.restore_encrypted_log(last).await, "in-the-log"), value(member, "a-known-key"));
 
     rig.keys = Some((succeeds(&mut Command::new("age-keygen")), public));
     let refused = rig.planned("@end").expect_err("another key");
