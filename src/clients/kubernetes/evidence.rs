@@ -132,18 +132,16 @@ impl Reader {
         members: &[(usize, Option<Id>)],
         now: Timestamp,
     ) -> BTreeMap<String, Evidence> {
-        let started = pods.iter().filter(|pod| pod.phase != "Pending");
-        let logs = started.filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))).map(
-            async |(ordinal, pod)| {
-                let query = if members.iter().any(|(member, _)| *member == ordinal) {
-                    MEMBER_LOG_QUERY
-                } else {
-                    PEER_LOG_QUERY
-                };
+        let is_examined = |ordinal: usize| members.iter().any(|(member, _)| *member == ordinal);
+        let is_pending = |name: &str| pods.iter().any(|pod| pod.name == name && pod.phase == "Pending");
+        // A Pending pod has no log, but the response shows whether its kubelet works.
+        let logs = (pods.iter().filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))))
+            .filter(|(ordinal, pod)| !is_pending(&pod.name) || is_examined(*ordinal) && pod.node.is_some())
+            .map(async |(ordinal, pod)| {
+                let query = if is_examined(ordinal) { MEMBER_LOG_QUERY } else { PEER_LOG_QUERY };
                 let log = self.read_log(&names.pod(ordinal), query).await;
                 (pod.name.clone(), log.map(|log| (member_log::lines(&log, redact_and_shorten), log)))
-            },
-        );
+            });
         let states = members.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
         let (logs, states) = join(join_all(logs), join_all(states)).await;
         let logs: Logs = logs.into_iter().collect();
@@ -163,6 +161,8 @@ impl Reader {
                     evidence.database_behind = member_log::stale_database_indexes(log);
                     evidence.log = Some(member_log::telling(lines));
                 }
+                Some(Err(error)) if is_waiting_to_start(error) => evidence.is_waiting_to_start = true,
+                Some(Err(_)) if is_pending(&name) => {}
                 Some(Err(error)) => evidence.unread.push(describe_read_failure(
                     "its log",
                     error,
@@ -248,6 +248,12 @@ fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(
         }
     }
     all
+}
+
+/// Whether the kubelet refused a request for a log because the container has never run, as in `container "etcd" in pod
+/// "orders-1" is waiting to start: trying and failing to pull image`.
+fn is_waiting_to_start(error: &Error) -> bool {
+    matches!(error, Error::Invalid { message, .. } if message.contains("is waiting to start"))
 }
 
 fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str) -> String {

@@ -23,6 +23,8 @@ pub struct Evidence {
     pub pod: Vec<String>,
     /// Lines from the member's log, most relevant first. `None` if the log was not read.
     pub log: Option<Vec<Line>>,
+    /// Whether the kubelet, when asked for the log, responded that etcd's container has not started yet.
+    pub is_waiting_to_start: bool,
     /// The time of the last log line, if the log went quiet before the pod stopped being Ready.
     pub log_ends: Option<Timestamp>,
     /// Whether the member recently failed to publish itself to the cluster through Raft. etcd only opens its
@@ -55,6 +57,11 @@ pub struct Clue {
 }
 
 impl Evidence {
+    /// Whether the pod's kubelet responded to the request for the log.
+    pub(crate) fn has_kubelet_responded(&self) -> bool {
+        self.log.is_some() || self.is_waiting_to_start
+    }
+
     /// Returns the clues to display, omitting Events that only repeat the pod's status.
     pub(crate) fn clues(&self, pod: Option<&Pod>) -> Vec<Clue> {
         let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };

@@ -143,9 +143,9 @@ enum SignOfLife {
     VotesUnseen,
     /// The member's pod is Ready.
     PodIsReady,
-    /// The pod's node is unknown or not Ready, so the state of the pod may be out of date.
-    NodeNotReady,
-    /// A Ready node reports that the pod is not Ready, or the pod is missing or unscheduled.
+    /// The pod's kubelet is not known to work, so the state of the pod may be out of date.
+    StatusMayBeStale,
+    /// A working kubelet reports that the pod is not Ready, or the pod is missing or unscheduled.
     Nothing,
 }
 
@@ -357,12 +357,24 @@ impl Known<'_> {
             SignOfLife::VotesUnseen
         } else if self.pod.is_some_and(|pod| pod.ready) {
             SignOfLife::PodIsReady
-        } else if self.pod.is_some_and(|pod| pod.node.is_some()) && !self.node.is_some_and(|node| node.ready)
-        {
-            SignOfLife::NodeNotReady
+        } else if self.pod.is_some_and(|pod| pod.node.is_some()) && !self.has_working_kubelet() {
+            SignOfLife::StatusMayBeStale
         } else {
             SignOfLife::Nothing
         }
+    }
+
+    /// Whether the pod's node is Ready. If the node is unknown, as it is to the Helm chart's Jobs, a response from its
+    /// kubelet counts instead.
+    fn has_working_kubelet(&self) -> bool {
+        match self.node {
+            Some(node) => node.ready,
+            None => self.has_kubelet_responded(),
+        }
+    }
+
+    fn has_kubelet_responded(&self) -> bool {
+        self.evidence().is_some_and(Evidence::has_kubelet_responded)
     }
 
     /// Whether the member might be serving clients. Only `false` if it is known to be down.
@@ -373,15 +385,13 @@ impl Known<'_> {
     /// Whether the member might be serving clients even if this tool cannot reach it. While this is true of any
     /// member, an apparent loss of quorum is not treated as real.
     ///
-    /// A pod that is not Ready does not count if we could read its log. A readable log proves that the kubelet is
-    /// working, so the pod's status is up to date.
+    /// A pod that is not Ready does not count if its kubelet has responded, because the pod's status is then up to date.
     pub(crate) fn may_serve_while_unreachable(&self) -> bool {
-        let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         let may_run_unseen = match self.sign_of_life() {
-            SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::NodeNotReady => true,
+            SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::StatusMayBeStale => true,
             SignOfLife::Answers | SignOfLife::Nothing => false,
         };
-        self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !has_sent_log
+        self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !self.has_kubelet_responded()
     }
 
     /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may

@@ -4,12 +4,12 @@
 use etcdctl_stack::{
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
     value::member::{Alarm, Role::Learner},
-    world::observed::{Lookup, Members},
+    world::observed::{Evidence, Lookup, Members},
 };
 use serde_json::json;
 
 use crate::harness::{
-    faults::waiting,
+    faults::{dies, waiting},
     warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
@@ -159,6 +159,49 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     world.members = Members::Failed("the operator's Secret may not be read".into());
     let plan = world.plan();
     assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest.clone()), (1, 0, None));
+}
+
+/// A cluster of one or two members whose last member is down, as seen by an identity that cannot list nodes.
+fn small_cluster_without_nodes(members: usize, evidence: Evidence) -> World {
+    let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n{QUOTA}"));
+    let last = members - 1;
+    dies(&mut world, last, "unexpected TLS cipher suite");
+    if evidence.is_waiting_to_start {
+        let pod = &mut world.pods()[last];
+        pod.phase = "Pending".into();
+        pod.trouble = waiting("ImagePullBackOff", "Back-off pulling image");
+    }
+    world.reading().linearizable = false;
+    if members == 1 {
+        world.members = Members::Failed("connection refused".into());
+    }
+    world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
+    world.live.evidence.insert(format!("orders-{last}"), evidence);
+    world
+}
+
+#[test]
+fn member_on_an_unread_node_is_restarted_without_quorum_only_if_its_kubelet_responds() {
+    let has_log = Evidence { log: Some(Vec::new()), ..Evidence::default() };
+    let is_waiting = Evidence { is_waiting_to_start: true, ..Evidence::default() };
+    for members in [1, 2] {
+        let restart = format!("restart orders-{}, which currently serves no requests", members - 1);
+        for evidence in [&has_log, &is_waiting] {
+            let plan = small_cluster_without_nodes(members, evidence.clone()).unchecked_plan();
+            assert_eq!(titles(&plan), ["apply StatefulSet/etcd-orders/orders", &restart], "{evidence:?}");
+            assert!(plan.is_applicable(), "{:?} {:?}", plan.blocked, plan.unread);
+        }
+        let plan = small_cluster_without_nodes(members, Evidence::default()).unchecked_plan();
+        assert!(plan.restarts().is_empty(), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
+fn readable_log_does_not_overrule_a_node_that_is_not_ready() {
+    let mut world = small_cluster_without_nodes(2, Evidence { log: Some(Vec::new()), ..Evidence::default() });
+    world.live.nodes = World::founded().live.nodes;
+    world.nodes()[1].ready = false;
+    assert!(world.unchecked_plan().restarts().is_empty());
 }
 
 /// Gives these members a newer pod from another template, which is Ready but does not answer.
