@@ -12,8 +12,6 @@ rules:
   - { apiGroups: [""], resources: [secrets], verbs: [list] }
   # Optional: finds a release that Helm stores in ConfigMaps.
   - { apiGroups: [""], resources: [configmaps], verbs: [list] }
-  # Finds other PodDisruptionBudgets for the same pods. Kubernetes refuses to evict a pod that has two.
-  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
   # Optional: finds the parent chart under Argo CD, by the labels of its Services.
   - { apiGroups: [""], resources: [services], verbs: [list] }
 ---

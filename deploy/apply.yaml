@@ -54,6 +54,8 @@ rules:
   # Optional: shows whether the Services route to the members, and which NetworkPolicies block applications.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list] }
+  # Optional, except for an adoption: finds other budgets for the members. Kubernetes refuses to evict a pod that has two.
+  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
   # Optional: raises the resource requests of helper pods to the namespace's minimum.

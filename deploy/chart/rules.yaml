@@ -11,7 +11,7 @@
 - { apiGroups: [apps], resources: [statefulsets], verbs: [get, list, watch, create, patch, delete] }
 - { apiGroups: [apps], resources: [deployments], verbs: [get, create, patch, delete] }
 - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
-- { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete] }
+- { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list, create, patch, delete] }
 - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, create, patch, delete] }
 - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
 - { apiGroups: [batch], resources: [cronjobs], verbs: [get, create, patch, delete] }

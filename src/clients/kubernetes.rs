@@ -13,6 +13,7 @@ mod audit;
 mod backup_job;
 mod backup_test;
 mod binding;
+mod budgets;
 mod changes;
 mod client_record;
 mod clock;

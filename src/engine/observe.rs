@@ -79,6 +79,7 @@ pub async fn read_for_status(reader: &Reader, planned: &mut Planned) -> Result<(
     let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
     survey.read(reads::for_status(desired, observed), desired, observed).await?;
+    survey.read(reads::for_status_after_nodes(desired, &observed.live), desired, observed).await?;
     if let Members::Read(reading) = &mut observed.members {
         vitals::add_recent_log_findings(reader, &desired.names, reading).await;
         defragmentations::add_recent(reader, &desired.names, reading).await;

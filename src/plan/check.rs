@@ -28,6 +28,7 @@ pub mod ambient;
 pub mod applications;
 pub mod backup_volume;
 mod cron_jobs;
+pub mod eviction;
 pub mod guard;
 pub mod open_ports;
 mod permissions;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Check, Draft, Ending, Intent, Restore, applications, check,
+    Check, Draft, Ending, Intent, Restore, Warning, WarningCode, applications, check,
     data::{encryption, restore::rebuild, retention, vanished},
     deletes,
     ending::has_foreign_pods,
@@ -36,6 +36,8 @@ pub(crate) enum Read {
     Kinds,
     /// The LimitRanges, which the guard's and the CronJobs' pods must satisfy.
     LimitRanges,
+    /// The PodDisruptionBudgets of the namespace.
+    Budgets,
     /// Whether the guard may list nodes.
     GuardView,
     /// The ControllerRevisions of a deleted StatefulSet. They are the only record of which defaults its pods received.
@@ -136,6 +138,7 @@ pub(crate) const PLAN: &[Read] = &[
     Bindings,
     Kinds,
     LimitRanges,
+    Budgets,
     GuardView,
     Revisions,
     Former,
@@ -170,7 +173,7 @@ pub(crate) fn reads_due_at(
     let names = &desired.names;
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
-        Passwords | Kinds | LimitRanges | GuardView => Milestone::File,
+        Passwords | Kinds | LimitRanges | Budgets | GuardView => Milestone::File,
         Auth | Evidence | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
         _ => Milestone::Objects,
     };
@@ -180,6 +183,7 @@ pub(crate) fn reads_due_at(
             !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
         }
         LimitRanges => intent.end.is_none() && (!desired.schedules.is_empty() || !desired.guard.is_empty()),
+        Budgets => intent.end.is_none(),
         Neighbours => intent.end == Some(Ending::Destroy),
         AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
@@ -219,9 +223,8 @@ pub(crate) fn missing_reads(
     observed: &Observed,
     done: &Reads,
 ) -> Reads {
-    let has_nothing_to_check = plan.is_empty()
-        && plan.unread.is_empty()
-        && plan.warnings.iter().all(new_defaults::is_template_warning);
+    let has_nothing_to_check =
+        plan.is_empty() && plan.unread.is_empty() && plan.warnings.iter().all(needs_no_further_reads);
     // The dry runs may change the steps, so postpone the reads that depend on the steps.
     if !has_nothing_to_check && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;
@@ -272,6 +275,11 @@ pub(crate) fn missing_reads(
     &reads - done
 }
 
+/// Whether a plan without changes can show this warning without the checks for a change.
+fn needs_no_further_reads(warning: &Warning) -> bool {
+    new_defaults::is_template_warning(warning) || warning.code == WarningCode::SeveralBudgets
+}
+
 /// Returns true if the last run's snapshot only counts if `read` finds it, and not if the store is unreadable.
 ///
 /// A quick look that fails proves nothing, because a pod may be able to read the store. After a thorough look, a
@@ -291,7 +299,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         });
     let cron_jobs = [desired.names.backup(), desired.names.defragment()];
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
-    select_reads([
+    let mut reads = select_reads([
         (Slices, has_service),
         (Policies, has_service && observed.live.network.policies.is_absent()),
         (Rejections, has_service && desired.uses_tls()),
@@ -307,7 +315,14 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
             Links,
             matches!(&observed.members, Members::Read(reading) if links::confirmed_failures(reading).is_empty()),
         ),
-    ])
+    ]);
+    reads.extend(check::eviction::pod_to_dry_run(desired, observed).map(Successor));
+    reads
+}
+
+/// Returns the reads that `status` needs once it knows the nodes.
+pub(crate) fn for_status_after_nodes(desired: &Desired, live: &Live) -> Reads {
+    select_reads([(Volumes, check::eviction::depends_on_unread_volumes(desired, live))])
 }
 
 /// Returns the reads that show where a replacement member could run. They are skipped unless the guard may need to

@@ -62,7 +62,7 @@ pub use members::{EtcdReading, Members};
 pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
-pub use placing::{Node, Traits, Volume};
+pub use placing::{Budget, Node, Traits, Volume};
 pub use pod::{ForeignPod, Pod, Revision};
 pub use prometheus::{Prometheus, Selection};
 pub use quota::{Quota, Scope};
@@ -243,6 +243,9 @@ pub struct Live {
     /// The entries of the namespace's LimitRanges. `Absent` unless requested. Not serialized.
     #[serde(skip, default = "absent")]
     pub limit_ranges: Lookup<Vec<serde_json::Value>>,
+    /// The PodDisruptionBudgets of the namespace, or `None` if they were not read. Not serialized.
+    #[serde(skip)]
+    pub budgets: Option<Lookup<Vec<Budget>>>,
     /// The previous tool's setup, if there is a cluster to adopt.
     pub former: Lookup<Former>,
     /// The kinds that the stack uses but whose CRDs are not installed.
@@ -307,6 +310,7 @@ impl Live {
             network: Network::default(),
             prometheuses: Lookup::Absent,
             limit_ranges: Lookup::Absent,
+            budgets: None,
             guard_obstacles: Lookup::Absent,
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

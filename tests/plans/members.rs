@@ -4,6 +4,7 @@
 pub mod attention;
 pub mod budgets;
 mod clients;
+mod evictions;
 pub mod evidence;
 pub mod founding;
 pub mod growth;

@@ -2,6 +2,7 @@
 
 pub mod clusters;
 pub mod earlier;
+pub mod evictions;
 pub mod in_pods;
 pub mod maintenance;
 pub mod membership;

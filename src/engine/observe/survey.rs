@@ -233,6 +233,11 @@ impl<'a> Survey<'a> {
                     to.live.limit_ranges = ranges
                 })
             }
+            Read::Budgets => {
+                deferred_update(reader.disruption_budgets(&names.namespace).await?, |to, value| {
+                    to.live.budgets = Some(value)
+                })
+            }
             Read::GuardView => deferred_update(reader.guard_node_access(desired).await, |to, value| {
                 to.live.guard_view = value
             }),

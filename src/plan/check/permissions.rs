@@ -55,9 +55,7 @@ enum Grant {
 fn rbac_file_for(permission: &Permission, has_guard: bool) -> Grant {
     match (permission.verb.as_str(), permission.resource.as_str()) {
         ("create" | "delete", "namespaces") => Grant::NoFile,
-        (_, "pods/exec") | ("list", "secrets" | "poddisruptionbudgets") => {
-            Grant::Addition("`deploy/adopt.yaml`")
-        }
+        (_, "pods/exec") | ("list", "secrets") => Grant::Addition("`deploy/adopt.yaml`"),
         (_, "podmonitors" | "prometheusrules") => Grant::Addition("`deploy/monitoring.yaml`"),
         (_, "deployments") if !has_guard => Grant::Addition("`deploy/streamer.yaml`"),
         (_, "deployments" | "serviceaccounts" | "roles" | "rolebindings") => {

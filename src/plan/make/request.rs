@@ -171,6 +171,7 @@ impl Parts<'_> {
         warnings.extend(check::guard::notices(desired, &observed.live, given.now));
         warnings.extend(check::guard::empty_volume_warning(desired, &observed.live));
         warnings.extend(check::ambient::warning(desired, &observed.live));
+        warnings.extend(check::eviction::several_budgets_warning(desired, &observed.live));
         changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
         let mut plan = Draft {
             changes,

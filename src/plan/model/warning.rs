@@ -380,6 +380,8 @@ warning_codes! {
         RestoreSpace: FailsVisibly,
         /// Not every member still has the data that `--restore previous` needs.
         RestoreUndoUncertain: NeedsRollback,
+        /// More than one PodDisruptionBudget selects the members, so no member can be evicted.
+        SeveralBudgets: FailsVisibly,
         /// Clients and members share a CA, so a client can bypass auth.
         SharedCa: ExistingFault,
         SidecarInjection: FailsVisibly,

@@ -49,7 +49,7 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
     }
 }
 
-/// Reports members that are degraded or reject some clients.
+/// Reports members that are degraded, reject some clients, or would not survive a drain.
 fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
@@ -57,6 +57,9 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.attention.extend(restarts::warnings(live, now));
     status.notes.extend(restarts::notes(live, now));
     status.attention.extend(attention::collect_warnings(status, &desired.names));
+    let evictions = plan::eviction::check(desired, observed);
+    status.notes.extend(evictions.describe_unchecked());
+    status.attention.extend(evictions.obstacles);
     status.attention.extend(clients::unknown_user_warnings(desired, &roster));
     status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
     status.attention.extend(disks::disk_warnings(desired, &roster));

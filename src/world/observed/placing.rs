@@ -1,4 +1,4 @@
-//! What determines where a member's pod can run: nodes and existing volumes.
+//! What determines where a member's pod can run and whether it can be moved: nodes, existing volumes and budgets.
 
 use std::collections::BTreeMap;
 
@@ -38,6 +38,15 @@ pub struct Traits {
     pub labels: BTreeMap<String, String>,
     /// The node's taints, including one for a cordon.
     pub taints: Vec<Value>,
+}
+
+/// A PodDisruptionBudget.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Budget {
+    /// The budget's name.
+    pub name: String,
+    /// The label selector for the budget's pods. Null selects no pods.
+    pub selector: Value,
 }
 
 /// A PersistentVolume.

@@ -70,6 +70,9 @@ impl<'a> Trial<'a> {
             "list storageclasses.storage.k8s.io" => self.new_says("not allowed to list StorageClasses"),
             "list endpointslices.discovery.k8s.io" => self.status_says("not allowed to list EndpointSlices"),
             "list networkpolicies.networking.k8s.io" => self.cannot_check_policies_for_an_application(),
+            "list poddisruptionbudgets.policy" => {
+                self.status_says("not allowed to list PodDisruptionBudgets")
+            }
             "list events" => !self.fails_with_an_event(),
             "list controllerrevisions.apps" => says(&self.takes_back(), "RESTART of 1 member"),
             _ if permission.verb == "delete"
