@@ -36,6 +36,7 @@ pub mod placement;
 pub mod quota;
 mod room;
 pub mod scheduling;
+mod shared_nodes;
 mod storage_class;
 mod stranded;
 
@@ -147,6 +148,7 @@ fn check_placement(
 ) -> Vec<Checked> {
     let replaced: Vec<usize> = moves.iter().filter_map(replaced_ordinal).collect();
     let restarted: Vec<usize> = moves.iter().filter_map(restarted_ordinal).chain(to_return.clone()).collect();
+    warnings.extend(shared_nodes::warning(given, &replaced, &restarted, growing));
     let mut results = Vec::new();
     if growing {
         let check = check_node_count(given);

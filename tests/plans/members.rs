@@ -24,6 +24,7 @@ mod restarts;
 mod retries;
 pub mod room;
 pub mod scheduling;
+mod shared_nodes;
 pub mod slowness;
 pub mod stopping;
 pub mod upgrading;

@@ -38,7 +38,8 @@ pub(crate) enum OldVolume {
     Occupied,
 }
 
-/// Returns the first node that could run the pod at `ordinal` once its old member and PVC are gone.
+/// Returns a node that could run the pod at `ordinal` once its old member and PVC are gone, preferring the node with
+/// the fewest members.
 ///
 /// `replicas` is the StatefulSet's size at that point.
 pub fn find_node_for_member<'a>(
@@ -73,8 +74,10 @@ pub fn find_node_after_replacements<'a>(
                 && volume.emptied
                 && volume.claim.as_ref() == Some(&old_pvc))
     };
+    let mut candidates = Vec::from_iter(nodes);
+    candidates.sort_by_key(|node| count_members_on(node, &others));
     let mut reasons = Reasons::new();
-    for node in nodes {
+    for node in candidates {
         let why = rejection_reason(desired, node)
             .or_else(|| conflict_with_members(desired, node, nodes, &others))
             .or_else(|| no_free_volume_reason(desired, live, node, is_free));
@@ -86,8 +89,8 @@ pub fn find_node_after_replacements<'a>(
     Err(reasons)
 }
 
-/// Returns a node that could run the member at `ordinal` with its current volume, preferring the node that it is on.
-/// If the volume is unknown, any node is assumed to reach it.
+/// Returns a node that could run the member at `ordinal` with its current volume, preferring the node that it is on,
+/// and then the node with the fewest members. If the volume is unknown, any node is assumed to reach it.
 pub fn find_node_for_restart<'a>(
     desired: &Desired,
     live: &'a Live,
@@ -100,7 +103,7 @@ pub fn find_node_for_restart<'a>(
     let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
     let current = live.pod(&desired.names.member(ordinal)).and_then(|pod| pod.node.as_ref());
     let mut candidates = Vec::from_iter(nodes);
-    candidates.sort_by_key(|node| Some(&node.name) != current);
+    candidates.sort_by_key(|node| (Some(&node.name) != current, count_members_on(node, &others)));
     let mut reasons = Reasons::new();
     for node in candidates {
         let why = if volume.is_some_and(|volume| !selects_node(&volume.nodes, node)) {
@@ -147,6 +150,10 @@ fn other_members<'a>(
     });
     let moved = promised.iter().filter(|(other, _)| **other != ordinal);
     staying.chain(moved.map(|(_, node)| Neighbour { node, spec: None })).collect()
+}
+
+fn count_members_on(node: &Node, members: &[Neighbour<'_>]) -> usize {
+    members.iter().filter(|member| member.node.name == node.name).count()
 }
 
 /// Returns the template that a pod was created from, if it is the StatefulSet's or the revisions could be read.

@@ -338,6 +338,8 @@ warning_codes! {
         /// Explains `MemberUnhealthy` and similar faults, so it must not rank before them.
         MemberDiagnostics: Informs,
         MembersInferredFromPvcs: ExistingFault,
+        // Only a `[placement]` that is not the default lets members share a node.
+        MembersShareNode: Requested,
         MemberUnhealthy: ExistingFault,
         MinikubeProvisioner: FailsVisibly,
         MinorUpgrade: Requested,

@@ -138,3 +138,16 @@ fn soak_alone_node_that_loses_its_label_is_reported_and_the_replacement_warns_of
     load.stop();
     assert_eq!(load.verify(), Vec::<String>::new());
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_plan_warns_if_a_new_stack_has_more_members_than_nodes() {
+    let node = kubectl(&["get", "nodes", "-o", "jsonpath={.items[0].metadata.name}"]).expect(0).stdout;
+    let place = Place::new("crowded", &members(3));
+    assert!(!place.tool("plan", &[]).expect(0).stdout.contains("share"));
+    place.write(&format!("{}node_selector.\"kubernetes.io/hostname\" = \"{node}\"\n", members(3)));
+    says(
+        &place.tool("plan", &[]).expect(0),
+        &["members will share a node", "could run crowded-1 and crowded-2"],
+    );
+}
