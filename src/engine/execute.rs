@@ -15,6 +15,8 @@
 //! template_change    notices a member that cannot start, so that the caller can roll back
 //! until              polling and retries
 //! held               checks the lock before every write
+//! api_outage         waits out an outage of the API server
+//! early_end          reports on a run that stops or loses its lock
 //! record_*           updates the journal, and the record on the first member's PVC
 //! world, live, fake  the trait for a run's reads and writes, its real implementation, and a fake for tests
 //! ```
@@ -42,6 +44,7 @@ mod act;
 mod add_member;
 mod adopt;
 mod adopt_cluster;
+mod api_outage;
 mod ask_members;
 mod authorities;
 mod awaited;
@@ -51,6 +54,7 @@ mod delete_object;
 mod deliver;
 mod diagnose;
 mod downgrade;
+mod early_end;
 mod end_of_stack;
 mod failure;
 #[cfg(test)]
@@ -274,11 +278,10 @@ impl<'a, W: World> Run<'a, W> {
         self.number = steps_before;
         let began = self.world.now();
         let mut done = 0;
-        let result = self.run_all_steps(plan, &mut done).await;
-        if result.is_err() {
-            self.report_outage(plan, done).await;
-            self.report_unfinished_move().await;
-        }
+        let result = match self.run_all_steps(plan, &mut done).await {
+            Ok(()) => Ok(()),
+            Err(halt) => Err(self.report_early_end(plan, done, halt).await),
+        };
         let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
         let title = left.first().cloned().unwrap_or_default();
         let outcome = match result {
@@ -341,18 +344,41 @@ impl<'a, W: World> Run<'a, W> {
 
     /// Executes one step: checks its preconditions, performs its actions, waits for their results, and records it.
     /// `stops` lists the members that the step stops or removes.
+    async fn execute_step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
+        let mut awaited = Vec::new();
+        while let Err(halt) = self.check_and_perform_actions(step, stops, &mut awaited).await {
+            if self.has_begun && !api_outage::can_start_again(step) {
+                return Err(halt);
+            }
+            self.wait_out_outage(halt).await?;
+        }
+        self.repeat_after_outages(async |run| run.record_created_objects(step).await).await?;
+        for (index, wait) in step.after.iter().enumerate() {
+            if !awaited.contains(&index) {
+                self.repeat_after_outages(async |run| run.wait(wait).await).await?;
+            }
+        }
+        self.record_serving_after_step(step).await?;
+        self.repeat_after_outages(async |run| run.record_step_done().await).await
+    }
+
+    /// Checks the step's preconditions, and performs those of its actions that are not done yet.
     ///
     /// If the step restarts several members, the checks run just before each restart instead, and the restarts may be
-    /// reordered. See `several_restarts`.
-    async fn execute_step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
+    /// reordered. `awaited` then collects the indices of the waits that are done. See `several_restarts`.
+    async fn check_and_perform_actions(
+        &mut self,
+        step: &Step,
+        stops: &[stopping::Stop],
+        awaited: &mut Vec<usize>,
+    ) -> Result<(), Halt> {
         let restarts_several = several_restarts::has_reorderable_restarts(step);
         if !restarts_several {
             self.wait_for_preconditions(&step.before, stops).await?;
         }
         self.has_begun = true;
-        let mut awaited = Vec::new();
-        for planned in 0..step.actions.len() {
-            let index = if restarts_several { self.next_restart(step, &mut awaited).await? } else { planned };
+        for planned in self.acted.len()..step.actions.len() {
+            let index = if restarts_several { self.next_restart(step, awaited).await? } else { planned };
             let action = &step.actions[index];
             // A member that was down when the step began may be serving again.
             if restarts_several
@@ -366,14 +392,7 @@ impl<'a, W: World> Run<'a, W> {
             Box::pin(self.perform_action(action)).await?;
             self.acted.push(index);
         }
-        self.record_created_objects(step).await?;
-        for (index, wait) in step.after.iter().enumerate() {
-            if !awaited.contains(&index) {
-                self.wait(wait).await?;
-            }
-        }
-        self.record_serving_after_step(step).await?;
-        self.record_step_done().await
+        Ok(())
     }
 
     /// Waits until the step's preconditions hold and its members are safe to stop.

@@ -96,7 +96,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 ✗ lost the lock: it is held by ci@run/8841
 Stopped: 3 steps done, 1 left.
   left: the rest
-Next: etcdctl-stack apply orders.toml  to resume
+Next: etcdctl-stack status orders.toml  to see the state of the cluster
 "#,
     );
 }

@@ -229,7 +229,9 @@ impl Progress {
             if let Some(warning) = self.rolled_back.take().and_then(|event| render::event(&event, style)) {
                 self.say(&warning);
             }
-            if let Some(Outage { way_back }) = self.outage.get() {
+            if let Some(Outage { way_back }) = self.outage.get()
+                && !matches!(report.outcome, Outcome::LockLost(_))
+            {
                 self.say(&render::cluster_down(way_back, self.end, target, flags, style));
             }
         }

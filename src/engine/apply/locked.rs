@@ -7,7 +7,7 @@ use crate::{
     clients::kubernetes,
     desired::Desired,
     engine::{
-        execute::{LiveWorld, Options, Stop, World as _, execute, finished, forget_settings_before},
+        execute::{Failure, LiveWorld, Options, Stop, World as _, execute, finished, forget_settings_before},
         handle::{Handle, LockWait, Proposal, Ready},
         identity::is_dead,
         observe::{Planned, observe_settled},
@@ -150,6 +150,7 @@ impl<'a> Locked<'a> {
         };
         self.test_backup_if_due(planned, &mut report, stop, events).await;
         self.record_success(planned, &mut report).await;
+        self.blame_lost_lock(plan, &mut report).await;
         let total_steps = self.steps_before() + plan.steps.len();
         Box::pin(old_source::check_source_stays_stopped(
             &self.world,
@@ -246,6 +247,17 @@ impl<'a> Locked<'a> {
             let title = "record that the run has succeeded".to_owned();
             let reason = failure.to_string();
             report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details: Vec::new() };
+        }
+    }
+
+    /// If the run has stopped and its lock is lost, reports only the lost lock. A rollback or a final check may have
+    /// failed because of another run's changes. `destroy` and `release` delete the lock themselves.
+    async fn blame_lost_lock(&self, plan: &Plan, report: &mut Report) {
+        if matches!(report.outcome, Outcome::Stopped { .. })
+            && plan.intended.end.is_none()
+            && let Err(Failure::LockLost(reason)) = self.world.hold_lock().await
+        {
+            report.outcome = Outcome::LockLost(reason);
         }
     }
 

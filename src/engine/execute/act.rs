@@ -201,7 +201,8 @@ impl<W: World> Run<'_, W> {
         self.read_with_retries(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
     }
 
-    /// Reads a resource from the API server, retrying failures for up to `READ_RETRY_TIMEOUT`.
+    /// Reads a resource from the API server, retrying for up to `READ_RETRY_TIMEOUT` after the first failure. One
+    /// request can take that long to time out.
     ///
     /// Returns `None` only if the resource is known to be absent. A read that keeps failing is an error, whose message
     /// refers to the resource as `what`.
@@ -210,13 +211,14 @@ impl<W: World> Run<'_, W> {
         what: &str,
         lookup: impl AsyncFn(&W) -> Lookup<T>,
     ) -> Result<Option<T>, Halt> {
+        let mut has_failed = false;
         let read = self.poll_until_done(Deadline::After(READ_RETRY_TIMEOUT), SECOND, async |run| {
             Ok(match lookup(&run.world).await {
                 Lookup::Found(live) => Probe::Done(Some(live)),
                 Lookup::Absent => Probe::Done(None),
                 Lookup::Failed(reason) => {
                     run.report_waiting_for(format!("the API server to answer: {reason}"));
-                    Probe::NotYet(reason)
+                    if std::mem::replace(&mut has_failed, true) { Probe::NotYet(reason) } else { Probe::Progress(reason) }
                 }
             })
         });

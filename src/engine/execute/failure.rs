@@ -28,6 +28,21 @@ pub enum Failure {
     LockLost(String),
 }
 
+impl Failure {
+    /// Builds the failure of a run whose lock may have expired. `reason` says why the renewal failed.
+    pub(super) fn unrenewed_lock(reason: &str) -> Self {
+        Failure::LockLost(format!("it could not be renewed: {reason}"))
+    }
+
+    /// Converts a failure of `World::hold_lock` for a caller that does not wait for a later renewal.
+    pub(super) fn into_lock_loss(self) -> Self {
+        match self {
+            Failure::Unknown(reason) => Failure::unrenewed_lock(&reason),
+            lost => lost,
+        }
+    }
+}
+
 impl From<kubernetes::Error> for Failure {
     fn from(error: kubernetes::Error) -> Self {
         let text = error.to_string();

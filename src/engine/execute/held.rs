@@ -55,9 +55,15 @@ impl<'a, W: World> Held<'a, W> {
         Held { world, is_deleted: Cell::new(false) }
     }
 
-    /// Renews the lock if needed, and fails if it has been lost. Long read-only operations also call this, to keep the
-    /// lock from expiring. Does nothing once the run has begun to delete its own lock.
+    /// Renews the lock if needed, and fails if it has been lost or may have expired. Long read-only operations also call
+    /// this, to keep the lock from expiring.
     pub(super) async fn hold_lock(&self) -> Result<(), Failure> {
+        self.try_to_hold_lock().await.map_err(Failure::into_lock_loss)
+    }
+
+    /// Like `hold_lock`, but fails with `Failure::Unknown` while a renewal may still succeed. Does nothing once the run
+    /// has begun to delete its own lock.
+    pub(super) async fn try_to_hold_lock(&self) -> Result<(), Failure> {
         if self.has_lock_and_journal() { Box::pin(self.world.hold_lock()).await } else { Ok(()) }
     }
 

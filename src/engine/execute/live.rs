@@ -37,6 +37,7 @@ use crate::{
         put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
+        shell::sanitize_untrusted,
         source::{Fence, Position, Question, SourceReading},
         transfer::{Mark, Transfer},
         vitals::Vitals,
@@ -67,6 +68,9 @@ const RENEW_INTERVAL: SignedDuration = SignedDuration::from_secs(8);
 
 struct HeldLock {
     lock: Lock,
+    /// The identity under which this run holds the lock.
+    identity: String,
+    acquired_at: Timestamp,
     /// When the lock was acquired or last renewed.
     renewed_at: Timestamp,
 }
@@ -118,7 +122,7 @@ impl LiveWorld {
             writer,
             names,
             clock,
-            lock: Mutex::new(HeldLock { lock, renewed_at: now }),
+            lock: Mutex::new(HeldLock { lock, identity: identity.to_owned(), acquired_at: now, renewed_at: now }),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
@@ -192,6 +196,28 @@ impl LiveWorld {
         self.with_keepalive(async || self.renew_lock().await.map(drop), work).await
     }
 
+    /// Fails unless this run may write.
+    async fn require_lock(&self) -> Result<(), Failure> {
+        self.hold_lock().await.map_err(Failure::into_lock_loss)
+    }
+
+    /// Says who has taken the lock. If that run has already released the lock, the journal names the run.
+    async fn describe_takeover(&self, held: &HeldLock) -> String {
+        let other = match self.reader.lease(&self.names).await {
+            Lookup::Found(holder) => Some(holder.identity),
+            Lookup::Absent | Lookup::Failed(_) => {
+                let journal = self.reader.journal(&self.names).await.ok();
+                let last = journal.as_ref().and_then(|journal| journal.found()?.0.run.as_ref());
+                last.filter(|run| run.who != held.identity && run.started_at > held.acquired_at)
+                    .map(|run| run.who.clone())
+            }
+        };
+        match other {
+            Some(other) => format!("another run has taken over: {}", sanitize_untrusted(&other)),
+            None => "someone else has taken or deleted it".to_owned(),
+        }
+    }
+
     /// Renews the lock if that is due, and fails if another run has taken the lock.
     ///
     /// Returns `None` if the run can keep writing. If the renewal fails and the last successful renewal is at least
@@ -207,7 +233,7 @@ impl LiveWorld {
                 held.renewed_at = now;
                 Ok(None)
             }
-            Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
+            Err(error) if error.is_stale() => Err(Failure::LockLost(self.describe_takeover(&held).await)),
             // Tolerate a busy API server while the lock is still valid. Read the clock again, because the failed
             // request may have been slow.
             Err(error) => {
@@ -492,7 +518,7 @@ impl World for LiveWorld {
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
         let changing = self.send_member_request(via, async |member| member.change(change).await);
-        let changed = self.with_keepalive(async || self.hold_lock().await, changing).await?;
+        let changed = self.with_keepalive(async || self.require_lock().await, changing).await?;
         // The first three errors may mean that the change has already been made. The next read will tell.
         changed.or_fail(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
@@ -601,7 +627,7 @@ impl World for LiveWorld {
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
-        self.with_keepalive(async || self.hold_lock().await, async {
+        self.with_keepalive(async || self.require_lock().await, async {
             Ok(self.source_cluster()?.set_fence(fence, is_raised).await?)
         })
         .await
@@ -660,7 +686,8 @@ impl World for LiveWorld {
     async fn hold_lock(&self) -> Result<(), Failure> {
         match self.renew_lock().await? {
             None => Ok(()),
-            Some(error) => Err(Failure::LockLost(format!("it could not be renewed: {error}"))),
+            Some(error) if error.is_ambiguous() => Err(Failure::Unknown(error.to_string())),
+            Some(error) => Err(Failure::unrenewed_lock(&error.to_string())),
         }
     }
 }

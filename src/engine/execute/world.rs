@@ -242,6 +242,9 @@ pub trait World {
     async fn journal(&self) -> Result<Journal, Failure>;
     /// Writes the journal, if it is unchanged since this run last read or wrote it.
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;
-    /// Renews the lock if it is due, and fails if it was lost.
+    /// Renews the lock if it is due. Nothing may be written after a failure, until a later call succeeds.
+    ///
+    /// Fails with [`Failure::Unknown`] if the lock may have expired because the API server does not answer, and with
+    /// [`Failure::LockLost`] if the lock is lost for good.
     async fn hold_lock(&self) -> Result<(), Failure>;
 }

@@ -99,7 +99,7 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, s
         }
         Outcome::LockLost(reason) => {
             let what = style.wrap(&format!("{bad} lost the lock: "), 2, reason);
-            (format!("{what}\nStopped: {steps}."), Some(wording.resume))
+            (format!("{what}\nStopped: {steps}."), Some(("status", "to see the state of the cluster")))
         }
         Outcome::Stopped { number, title, reason, details } => {
             let mut what = style.line(&format!(" {bad} {number:>2} "), 6, title);

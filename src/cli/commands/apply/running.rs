@@ -27,7 +27,7 @@ use crate::{
     },
     output::render::{self, About, View},
     plan::{Allowances, Plan, applications::suggested_probe_command, destroys_different_data, served},
-    report::{Approved, Event, Report, reasons},
+    report::{Approved, Event, Outcome, Report, reasons},
 };
 
 const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
@@ -126,6 +126,7 @@ impl Supervisor for Applying<'_> {
         // The steps that are left may belong to a follow-up plan, which discards nothing.
         if !report.left.is_empty()
             && report.done < plan.steps.len()
+            && !matches!(report.outcome, Outcome::LockLost(_))
             && let Some(writes) =
                 served::describe_discarded_writes(plan, desired, &self.ready.planned().observed.live)
         {

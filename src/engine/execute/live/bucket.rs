@@ -252,7 +252,7 @@ impl LiveWorld {
                 ))
                 .into());
             }
-            self.hold_lock().await?;
+            self.require_lock().await?;
             sleep(POLL_INTERVAL).await;
         }
         Ok(())
