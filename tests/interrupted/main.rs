@@ -22,6 +22,7 @@
 //! manual_edits       changes made by users, nodes and disks
 //! ailments           damaged files, memory shortages, full databases and lost nodes
 //! obstacles          network partitions, webhooks, finalizers and idle clusters
+//! api_server         outages of the API server, and the lock
 //! incidents          persistent failures that tests can combine
 //! rules              safety invariants within one cluster
 //! clients            safety invariants across restores and moves
@@ -46,6 +47,7 @@
 //! in_pods            in-memory stacks
 //! inventory          recording and pruning objects
 //! keys               restoring keys into a running cluster
+//! locking            runs that cannot renew their lock
 //! meanwhile          member failures during a run
 //! moving             moving an external cluster into a stack
 //! operations         resizing, restarting, replacing and reverting manual changes
@@ -68,6 +70,7 @@ mod adopting;
 mod adopting_clusters;
 mod advice;
 mod ailments;
+mod api_server;
 mod chance;
 mod clients;
 mod combined;
@@ -86,6 +89,7 @@ mod incidents;
 mod inventory;
 mod keys;
 mod kills;
+mod locking;
 mod manual_edits;
 mod meanwhile;
 mod moving;

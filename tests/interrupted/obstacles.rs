@@ -27,6 +27,7 @@ pub struct Obstacles {
     /// The members whose pods, and whose claims, have a finalizer.
     pub held_pods: BTreeSet<usize>,
     pub held_claims: BTreeSet<usize>,
+    pub api_server: crate::api_server::ApiServer,
     /// Whether no client writes.
     pub is_idle: bool,
     /// In an idle cluster, the entry at which each process got its copy. It only serves after the next one.

@@ -34,11 +34,19 @@ use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
 use crate::{
+    api_server::UNREACHABLE,
     folders::RECORD,
     simulator::{Claim, Fault, Simulator, State},
 };
 
 impl Simulator {
+    fn look_up<T>(&self, found: Option<T>) -> Lookup<T> {
+        if self.read().is_api_server_down() {
+            return Lookup::Failed(UNREACHABLE.to_owned());
+        }
+        found.map_or(Lookup::Absent, Lookup::Found)
+    }
+
     /// A call that changes something, with its fault if it has one.
     async fn call<T>(
         &self,
@@ -47,6 +55,7 @@ impl Simulator {
     ) -> Result<T, Failure> {
         let fault = {
             let mut state = self.state.borrow_mut();
+            state.admit_call(name)?;
             // Clients keep writing meanwhile.
             state.write_a_key();
             state.write_to_source();
@@ -106,6 +115,9 @@ impl World for Simulator {
 
     async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
         let state = self.read();
+        if state.is_api_server_down() {
+            return Lookup::Failed(UNREACHABLE.to_owned());
+        }
         let uid = state.ordinal_of(key).and_then(|ordinal| match key.kind {
             Kind::Pod => state.pods.get(&ordinal).map(|pod| pod.uid.clone()),
             _ => state.claims.get(&ordinal).map(|claim| claim.uid.clone()),
@@ -125,11 +137,11 @@ impl World for Simulator {
     }
 
     async fn pod(&self, ordinal: usize) -> Lookup<Pod> {
-        self.pod_of(ordinal).map_or(Lookup::Absent, Lookup::Found)
+        self.look_up(self.pod_of(ordinal))
     }
 
     async fn claim(&self, ordinal: usize) -> Lookup<observed::Claim> {
-        self.claim_of(ordinal).map_or(Lookup::Absent, Lookup::Found)
+        self.look_up(self.claim_of(ordinal))
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {
@@ -334,6 +346,7 @@ impl World for Simulator {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
+        self.read().reach_api_server()?;
         self.read().lets_the_tool_in(ordinal)?;
         self.status_of(ordinal).ok_or_else(|| Failure::NotNow("connection refused".into()))
     }
@@ -344,6 +357,7 @@ impl World for Simulator {
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
         let state = self.read();
+        state.reach_api_server()?;
         state.lets_the_tool_in(via)?;
         let log = state.served_by(via)?;
         Ok(state.membership(&log, via))
@@ -536,6 +550,6 @@ impl World for Simulator {
     }
 
     async fn hold_lock(&self) -> Result<(), Failure> {
-        Ok(())
+        self.read().hold_lock()
     }
 }

@@ -4,3 +4,4 @@ pub mod chaos;
 pub mod dying_server;
 pub mod interrupted;
 pub mod kills;
+pub mod lost_locks;

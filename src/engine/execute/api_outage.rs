@@ -16,9 +16,9 @@ use crate::{
 /// Whether a run may start the step again after performing some of its actions. Other actions, such as a restore, keep
 /// state within the run, so only a new plan can resume them.
 pub(super) fn can_start_again(step: &Step) -> bool {
-    step.actions.iter().all(|action| {
-        matches!(action, Action::Apply { .. } | Action::Grow { .. } | Action::Restart { .. })
-    })
+    step.actions
+        .iter()
+        .all(|action| matches!(action, Action::Apply { .. } | Action::Grow { .. } | Action::Restart { .. }))
 }
 
 impl<W: World> Run<'_, W> {

@@ -38,8 +38,9 @@ impl<W: World> Run<'_, W> {
         }
         let step = plan.steps.get(done).filter(|_| self.has_begun);
         let restarted = step.and_then(|step| step.rolling_restarts().next());
-        let member = restarted
-            .map(|ordinal| format!("had not seen {} return from its restart, and ", self.names.member(ordinal)));
+        let member = restarted.map(|ordinal| {
+            format!("had not seen {} return from its restart, and ", self.names.member(ordinal))
+        });
         Some(format!(". This run {}has not rolled back its edit", member.unwrap_or_default()))
     }
 }

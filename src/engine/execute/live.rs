@@ -122,7 +122,12 @@ impl LiveWorld {
             writer,
             names,
             clock,
-            lock: Mutex::new(HeldLock { lock, identity: identity.to_owned(), acquired_at: now, renewed_at: now }),
+            lock: Mutex::new(HeldLock {
+                lock,
+                identity: identity.to_owned(),
+                acquired_at: now,
+                renewed_at: now,
+            }),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),

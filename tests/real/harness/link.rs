@@ -25,6 +25,7 @@ struct Shared {
     /// Bytes a second for each connection and direction; 0 for no limit.
     rate: AtomicU64,
     stalled_until: Mutex<Instant>,
+    cut_until: Mutex<Instant>,
     breaks_bulk: AtomicBool,
     is_closed: AtomicBool,
     /// Bytes to the server, and from it.
@@ -40,7 +41,9 @@ impl Shared {
                 thread::sleep(Duration::from_millis(100));
             }
             all += read as u64;
-            if all > BULK && self.breaks_bulk.load(SeqCst) || to.write_all(&piece[..read]).is_err() {
+            let is_cut = Instant::now() < *self.cut_until.lock().expect("no panic while held");
+            if is_cut || all > BULK && self.breaks_bulk.load(SeqCst) || to.write_all(&piece[..read]).is_err()
+            {
                 break;
             }
             self.passed[direction].fetch_add(read as u64, SeqCst);
@@ -60,6 +63,7 @@ impl Link {
         let shared = Arc::new(Shared {
             rate: rate.into(),
             stalled_until: Mutex::new(Instant::now()),
+            cut_until: Mutex::new(Instant::now()),
             breaks_bulk: false.into(),
             is_closed: false.into(),
             passed: Default::default(),
@@ -99,6 +103,12 @@ impl Link {
     /// Nothing passes for this long, from now on.
     pub fn stall(&self, seconds: u64) {
         *self.shared.stalled_until.lock().expect("no panic while held") =
+            Instant::now() + Duration::from_secs(seconds);
+    }
+
+    /// For this long, from now on, a connection breaks as soon as it is used.
+    pub fn cut(&self, seconds: u64) {
+        *self.shared.cut_until.lock().expect("no panic while held") =
             Instant::now() + Duration::from_secs(seconds);
     }
 
