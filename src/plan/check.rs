@@ -169,6 +169,11 @@ fn check_placement(
         results.extend(room::check_any_node_accepts_pods(given, warnings));
     }
     results.extend(restarted.into_iter().filter_map(|ordinal| room::check_stranded_volume(given, ordinal)));
+    if let Some(failed) = room::check_any_volume_is_free(given, &replaced) {
+        // The node checks would fail too, but no change to the nodes can help.
+        results.push(failed);
+        return results;
+    }
     let mut promised = placement::Promised::new();
     for ordinal in replaced {
         results.push(room::check_node_for_replacement(
@@ -241,7 +246,8 @@ fn check_node_count(given: Given<'_>) -> Check {
     Check::new(Check::NODES, Outcome::Pass, detail)
 }
 
-/// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning.
+/// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning, or if
+/// no member is added and no volume is free. The checks of replacements then decide whether that matters.
 fn check_volume_count(given: Given<'_>) -> Option<Check> {
     const NAME: &str = Check::VOLUMES;
     let Given { desired, observed, .. } = given;
@@ -258,7 +264,7 @@ fn check_volume_count(given: Given<'_>) -> Option<Check> {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
         return Some(Check::new(NAME, Outcome::Fail, detail));
     }
-    Some(Check::new(NAME, Outcome::Pass, suitable))
+    (free > 0).then(|| Check::new(NAME, Outcome::Pass, suitable))
 }
 
 /// Checks the dry run of a new pod or PVC. The check's detail is part of the plan's digest, so rewording it requires a

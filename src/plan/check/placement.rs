@@ -66,14 +66,7 @@ pub fn find_node_after_replacements<'a>(
 ) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     let others = other_members(desired, live, ordinal, replicas, promised);
-    let claim = desired.names.claim(ordinal);
-    let old_pvc = format!("{}/{}", desired.names.namespace, claim.name);
-    let is_free = |volume: &Volume| {
-        volume.free
-            || (old_volume == OldVolume::Reusable
-                && volume.emptied
-                && volume.claim.as_ref() == Some(&old_pvc))
-    };
+    let is_free = |volume: &Volume| is_free_for(desired, ordinal, old_volume, volume);
     let mut candidates = Vec::from_iter(nodes);
     candidates.sort_by_key(|node| count_members_on(node, &others));
     let mut reasons = Reasons::new();
@@ -87,6 +80,19 @@ pub fn find_node_after_replacements<'a>(
         }
     }
     Err(reasons)
+}
+
+fn is_free_for(desired: &Desired, ordinal: usize, old_volume: OldVolume, volume: &Volume) -> bool {
+    let old_pvc = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
+    volume.free || (old_volume == OldVolume::Reusable && volume.emptied && volume.claim == Some(old_pvc))
+}
+
+/// Returns true if the volumes are known to be statically provisioned, and none could take a new PVC for `ordinal`.
+pub fn lacks_free_volume(desired: &Desired, live: &Live, ordinal: usize) -> bool {
+    let is_usable = |volume: &Volume| {
+        is_free_for(desired, ordinal, OldVolume::Reusable, volume) && can_bind(desired, volume)
+    };
+    live.volumes.found().is_some_and(|all| are_statically_provisioned(all) && !all.iter().any(is_usable))
 }
 
 /// Returns a node that could run the member at `ordinal` with its current volume, preferring the node that it is on,

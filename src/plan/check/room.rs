@@ -24,6 +24,29 @@ const NOT_RECORDED: &str = "the recording has no node labels or taints";
 const RELAX_FIRST_HELP: &str = "the running pods keep their anti-affinity until they restart. First apply only the \
     change that relaxes it, and then move the members";
 
+/// Reports if no PersistentVolume could take the new PVC of one of the `replaced` members, whatever node it gets.
+pub fn check_any_volume_is_free(given: Given<'_>, replaced: &[usize]) -> Option<Checked> {
+    let Given { desired, observed: Observed { live, .. }, .. } = given;
+    let ordinal = replaced.iter().find(|ordinal| placement::lacks_free_volume(desired, live, **ordinal))?;
+    let storage = &desired.stack.storage;
+    let class = match storage.class.as_deref() {
+        None => "of the default StorageClass".to_owned(),
+        Some("") => "without a StorageClass".to_owned(),
+        Some(name) => format!("of StorageClass `{name}`"),
+    };
+    let reason = format!(
+        "no free PersistentVolume {class} suits the new PVC of {}, and no provisioner creates one",
+        desired.names.member(*ordinal)
+    );
+    let help = format!(
+        "create a PersistentVolume of at least {} for each member that is replaced, or set `storage.class` to \
+         another class",
+        storage.size
+    );
+    let check = Check::new(Check::VOLUMES, Outcome::Fail, "no suitable free volume");
+    Some((check, Some(Blocked::because(Code::NoNode, reason, help))))
+}
+
 /// Checks that a node can run a member's replacement, because removing the member cannot be undone. Adds that node
 /// to `promised`, so that a later replacement cannot count on it too.
 pub fn check_node_for_replacement<'a>(
@@ -64,9 +87,15 @@ pub fn check_node_for_replacement<'a>(
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP
     } else {
-        "a node must be available for the new member before the old member is removed, because the \
-        removal cannot be undone. First bring a node back, add a node, relax `[placement]`, or lower \
-        `members` by 2 (to no fewer than 3)"
+        let remedies = if desired.stack.members >= 5 {
+            "add a node, relax `[placement]`, or lower `members` by 2"
+        } else {
+            "add a node, or relax `[placement]`"
+        };
+        &format!(
+            "a node must be available for the new member before the old member is removed, because the \
+             removal cannot be undone. First bring a node back, {remedies}"
+        )
     };
     let new_node =
         if placement::new_node_has_a_volume(desired, live) { NewNode::Helps } else { NewNode::LacksVolume };

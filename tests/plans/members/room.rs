@@ -194,6 +194,39 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
 }
 
 #[test]
+fn class_without_a_free_volume_is_named_instead_of_the_nodes() {
+    let plan = replacing("[storage]\nclass = 'local'\n", &|world| {
+        world.intent.replace.insert("orders-2".into());
+        world.live.volumes = Lookup::Found(Vec::new());
+    })
+    .plan();
+    let reason = "no free PersistentVolume of StorageClass `local` suits the new PVC of orders-1, and no provisioner \
+                  creates one";
+    assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
+    let help = "create a PersistentVolume of at least 8Gi for each member that is replaced, or set `storage.class` \
+                to another class";
+    assert_eq!(plan.blocked[0].help.as_deref(), Some(help));
+    let checks = plan.checks.iter().filter(|check| check.name == "volumes");
+    assert_eq!(checks.map(|check| check.outcome).collect::<Vec<_>>(), [Outcome::Fail]);
+}
+
+#[test]
+fn fewer_members_are_only_suggested_if_there_are_at_least_five() {
+    for (members, is_suggested) in [(3, false), (5, true)] {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        *world.nodes() = (1..=members).map(node).collect();
+        world.nodes()[1].ready = false;
+        world.intent.replace.insert("orders-1".into());
+        let help = world.plan().blocked[0].help.clone().unwrap();
+        assert_eq!(
+            (help.contains("add a node"), help.contains("lower `members`")),
+            (true, is_suggested),
+            "{help}"
+        );
+    }
+}
+
+#[test]
 fn scale_up_warns_about_too_few_free_volumes() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
