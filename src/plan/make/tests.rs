@@ -6,11 +6,11 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, action_hashes, helm, plan, predict, reads,
-        removed, settle,
+        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, WarningCode, action_hashes, helm, plan,
+        predict, reads, removed, settle,
     },
     quickstart,
-    world::observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
+    world::observed::{Budget, Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
 const ON_PVC: &str = "[backup]\nclaim = 'backups'\nimage = 'tool:1'\n";
@@ -119,6 +119,22 @@ fn snapshots_and_private_keys_are_only_read_if_consent_or_the_backup_test_depend
     assert_eq!(reads(&edited(&keeping(28), &keeping(2))), [true, true]);
     let unencrypted = keeping(28).replace("encrypt_to", "#");
     assert_eq!(reads(&edited(&unencrypted, &keeping(28))), [false, true]);
+}
+
+#[test]
+fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
+    let mut scene = Scene::new("");
+    let Scene { desired, observed, intent } = &scene;
+    let first_round = reads::reads_due_at(reads::PLAN, reads::Milestone::File, desired, observed, intent);
+    assert!(first_round.contains(&reads::Read::Budgets));
+
+    let budget = Budget { name: "teamwide".to_owned(), selector: json!({}) };
+    scene.observed.live.budgets = Some(Lookup::Found(vec![budget]));
+    let plan = scene.plan();
+    assert!(plan.warnings.iter().any(|warning| warning.code == WarningCode::SeveralBudgets));
+    let Scene { desired, observed, intent } = &scene;
+    let later_rounds = reads::missing_reads(&plan, intent, desired, observed, &reads::Reads::new());
+    assert_eq!(later_rounds, reads::Reads::new());
 }
 
 #[test]
