@@ -5,4 +5,5 @@ pub mod basis;
 pub mod digest;
 mod requirement;
 pub mod resolve;
+mod reverted;
 pub mod same_action;

@@ -3,7 +3,7 @@
 //! 1. Create the namespace and protect the PVCs.
 //! 2. Adopt another tool's cluster, then individual objects.
 //! 3. Label the PVCs, remove foreign fields, and issue and revoke certificates.
-//! 4. Set the peer URLs that members need while they restart.
+//! 4. Grow the volumes, if the pod template changes. Set the peer URLs that members need while they restart.
 //! 5. Apply the objects that members need to start, and the pod template, which only takes effect on a restart.
 //! 6. Bootstrap the cluster.
 //! 7. Create the client Service once the cluster is sealed (no member can start without data). Any earlier, a
@@ -79,13 +79,15 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(removing_fields::remove_fields(inputs));
     steps.extend(certificates_step(inputs, is_immediate));
     steps.extend(revocation::step(inputs.desired, inputs.live));
+    let growing = moves.iter().take_while(|moved| !moved.before.rollout.grows_first.is_empty()).count();
+    steps.extend(moves[..growing].iter().map(|moved| moved.step.clone()));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
     steps.extend(apply_objects_step(inputs, &budget, is_immediate));
     steps.extend(upgrade.second.clone());
     // Only the peer Service is recreated here. The client Service is handled with the membership steps.
     steps.extend(recreating::recreate_service_step(inputs, &inputs.desired.peer_service));
-    steps.extend(membership_steps(inputs, &access.gives, &budget, moves));
+    steps.extend(membership_steps(inputs, &access.gives, &budget, moves, growing));
     if let Some(at) = applications::index_after_source_stops(&steps) {
         let written = certificates_step(inputs, is_deferred).into_iter().chain(apply_objects_step(
             inputs,
@@ -304,7 +306,14 @@ fn applied_key(action: &Action) -> Option<&ObjectKey> {
 }
 
 /// Returns the membership steps, interleaved with access grants, budget updates and the client Service's creation.
-fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
+/// Leaves out the first `skipped` moves.
+fn membership_steps(
+    inputs: &Inputs<'_>,
+    grants: &[Step],
+    budget: &Schedule,
+    moves: &[Moved],
+    skipped: usize,
+) -> Vec<Step> {
     let client = inputs.desired.names.client_service();
     let absent =
         inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && is_client_service_deferred(inputs);
@@ -333,7 +342,7 @@ fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, mov
     if let Some(first) = moves.first() {
         add_client_service_if_ready(&mut steps, &first.before);
     }
-    for (index, moved) in moves.iter().enumerate() {
+    for (index, moved) in moves.iter().enumerate().skip(skipped) {
         steps.extend(budget.with_budget_steps(inputs, index, moved.step.clone()));
         add_client_service_if_ready(&mut steps, &moved.after);
     }

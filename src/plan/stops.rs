@@ -127,6 +127,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
@@ -182,6 +183,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

@@ -47,6 +47,7 @@ pub fn describe(action: &Action) -> String {
         Action::Release { key, .. } => format!("release {key}"),
         Action::DeleteRecords => "delete the journal and the lock".to_owned(),
         Action::Empty { name, .. } => format!("delete the PVC and the pod of {name}"),
+        Action::RecreateUnboundClaim { claim, .. } => format!("delete PVC {claim} and its pod"),
         Action::Restart { name, .. } => format!("restart {name}"),
         Action::Orphan { key, .. } => format!("delete {key}, but keep its pods"),
         Action::Grow { claim, size, .. } => format!("grow PVC {claim} to {size}"),

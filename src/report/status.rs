@@ -36,6 +36,7 @@ mod attention;
 mod clients;
 mod differences;
 mod disks;
+mod expansions;
 mod findings;
 mod guard;
 mod health;

@@ -55,6 +55,7 @@
 //! refusals           the simulator's own behaviour
 //! remade             recreating objects and expanding volumes
 //! restoring          restores, recoveries and hibernation
+//! reverting          edits of the storage that get stuck
 //! rolling_back       edits with which a member cannot start
 //! rotation           CA rotation
 //! stopping           safety checks before a member is stopped
@@ -102,6 +103,7 @@ mod rebuilding;
 mod refusals;
 mod remade;
 mod restoring;
+mod reverting;
 mod revoking;
 mod rolling_back;
 mod rotation;

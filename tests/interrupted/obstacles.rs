@@ -28,6 +28,8 @@ pub struct Obstacles {
     pub held_pods: BTreeSet<usize>,
     pub held_claims: BTreeSet<usize>,
     pub api_server: crate::api_server::ApiServer,
+    /// Whether volumes never grow.
+    pub lacks_resizer: bool,
     /// Whether no client writes.
     pub is_idle: bool,
     /// In an idle cluster, the entry at which each process got its copy. It only serves after the next one.

@@ -268,7 +268,7 @@ impl State {
 
     /// Requests a larger volume.
     pub fn grow(&mut self, key: &ObjectKey, uid: &str, size: Quantity) -> Result<(), Failure> {
-        let grown = self.now + GROWING;
+        let grown = if self.obstacles.lacks_resizer { jiff::Timestamp::MAX } else { self.now + GROWING };
         let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
         match claim.filter(|claim| claim.uid == uid) {
             None => Err(Failure::Stale("another uid".into())),

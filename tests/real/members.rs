@@ -8,5 +8,6 @@ pub mod maintenance;
 pub mod membership;
 pub mod memory;
 pub mod put_back;
+pub mod reverting;
 pub mod rolling_back;
 pub mod upgrading;

@@ -115,7 +115,7 @@ impl Reader {
         let mut probes = 0..;
         warnings.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
         if let Lookup::Found(claim) = self.claim(names, ordinal).await
-            && (claim.phase != "Bound" || claim.growing.is_some())
+            && (claim.phase != "Bound" || claim.growing.is_some() || claim.is_expanding())
         {
             let events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
             warnings
@@ -334,11 +334,12 @@ fn last_etcd_start_time(pod: &Value) -> &str {
     pointers.iter().find_map(|pointer| state?.pointer(pointer)?["startedAt"].as_str()).unwrap_or_default()
 }
 
-/// Whether an Event is a warning or explains an unbound PVC. Events about unbound PVCs can have the type `Normal`.
+/// Whether an Event is a warning, or explains what a PVC is waiting for. Such Events can have the type `Normal`.
 fn is_problem_event(event: &Value) -> bool {
     event["type"] == "Warning"
         || event["reason"] == "FailedBinding"
         || event["reason"] == "ExternalProvisioning"
+        || event["reason"] == "ExternalExpanding"
 }
 
 /// Redacts quoted objects, passwords and PEM blocks from untrusted text and joins its lines. The result is limited

@@ -94,6 +94,9 @@ impl<W: World> Run<'_, W> {
             Action::Empty { ordinal, name: _, claim_uid } => {
                 self.delete_pvc_and_pod(*ordinal, claim_uid).await
             }
+            Action::RecreateUnboundClaim { ordinal, claim: _, uid } => {
+                self.delete_unbound_pvc_and_pod(*ordinal, uid).await
+            }
             Action::Restart { ordinal, name, pod_uid, why, hand_over } => {
                 self.restart(*ordinal, name, pod_uid, *why, hand_over).await
             }

@@ -1,14 +1,16 @@
 //! Deletes members' pods and PVCs, including their data.
 //!
-//! A PVC is only deleted if it still has the UID from the plan, and its member is not in etcd's member list. Every
-//! deletion has a UID precondition, so an object that has since been recreated is kept.
+//! A PVC is only deleted if it still has the UID from the plan, and its member is not in etcd's member list or the
+//! PVC has never had a volume. Every deletion has a UID precondition, so an object that has since been recreated is kept.
 //!
 //! For example, a plan removes orders-3 and deletes its PVC, whose UID is `a1`. If the UID has changed to `b2`, the
 //! PVC is kept and the step continues. If the UID is still `a1` but etcd lists orders-3 again, the PVC is kept and the
 //! run fails.
 
+use serde_json::json;
+
 use super::{Halt, Run, World, until::SECOND};
-use crate::value::object::ObjectKey;
+use crate::value::object::{Object, ObjectKey};
 
 impl<W: World> Run<'_, W> {
     /// Deletes the PVC with this UID, if it still exists. Fails if its member is in etcd's member list, because the
@@ -42,6 +44,33 @@ impl<W: World> Run<'_, W> {
         match self.pod(ordinal).await? {
             Some(pod) if !pod.terminating => self.delete(&self.names.pod(ordinal), &pod.uid).await,
             _ => Ok(()),
+        }
+    }
+
+    /// Deletes the PVC with this UID and then its pod, unless the PVC has been recreated. Fails if the PVC has a volume.
+    /// The deletion is conditional on the `resourceVersion`, so a PVC that is bound after the check is checked again.
+    pub(super) async fn delete_unbound_pvc_and_pod(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
+        let key = self.names.claim(ordinal);
+        let pod = self.pod(ordinal).await?;
+        if self.read_member_pvc(ordinal).await?.is_some_and(|claim| claim.uid != uid) {
+            return Ok(());
+        }
+        self.retry_transient_failures(SECOND, async |run| {
+            let claim = run.read_member_pvc(ordinal).await?;
+            let Some(claim) = claim.filter(|claim| claim.uid == uid) else { return Ok(Ok(())) };
+            if !claim.is_unbound() {
+                return Err(Halt::because(format!(
+                    "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
+                    claim.name
+                )));
+            }
+            let body = json!({ "metadata": { "uid": uid, "resourceVersion": claim.version } });
+            Ok(run.world.delete_as_read(&Object { key: key.clone(), body }).await)
+        })
+        .await?;
+        match pod {
+            Some(pod) => self.delete(&self.names.pod(ordinal), &pod.uid).await,
+            None => Ok(()),
         }
     }
 

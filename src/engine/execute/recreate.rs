@@ -13,7 +13,7 @@ use crate::{
         quantity::{Quantity, count},
         shell::sanitize_untrusted,
     },
-    world::observed::Pod,
+    world::observed::{Claim, Pod},
 };
 
 impl<W: World> Run<'_, W> {
@@ -167,6 +167,15 @@ impl<W: World> Run<'_, W> {
             }
         }
         Ok(None)
+    }
+
+    /// Builds the error for a volume that has not grown in time, from its PVC and that PVC's Events.
+    pub(super) async fn diagnose_expansion_timeout(&self, ordinal: usize, reason: String) -> Halt {
+        let claim = self.world.claim(ordinal).await;
+        let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
+        let events = self.world.events(ordinal).await;
+        details.extend(events.iter().filter(|event| event.claim.is_some()).map(ToString::to_string));
+        Halt::Stopped { reason, details }
     }
 
     /// Returns `None` once the volume has grown to `size`. Until then, returns a phrase to print after "waiting for".

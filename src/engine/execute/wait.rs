@@ -49,8 +49,10 @@ impl<W: World> Run<'_, W> {
         self.give_up_if_failing(ordinal);
         let name = self.names.member(ordinal);
         let seconds = self.options.step_timeout.as_secs();
-        Err(self
-            .diagnose_timeout(ordinal, format!("timed out on {name}: waited {seconds} s for {missing}"))
-            .await)
+        let reason = format!("timed out on {name}: waited {seconds} s for {missing}");
+        Err(match wait {
+            Wait::Grown { .. } => self.diagnose_expansion_timeout(ordinal, reason).await,
+            _ => self.diagnose_timeout(ordinal, reason).await,
+        })
     }
 }

@@ -54,8 +54,8 @@ pub trait World {
     async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
     /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
-    /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound, the PVC's Events
-    /// follow. If the pod does not exist, returns the Events that explain why.
+    /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound or expanding, the
+    /// PVC's Events follow. If the pod does not exist, returns the Events that explain why.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> Evidence;

@@ -148,9 +148,9 @@ fn foreign_field_input(foreign: &Foreign) -> Value {
 fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
     match action {
         Action::RemoveMember { id, peer_url, .. } => Some(json!([peer_url, id])),
-        Action::DeleteClaim { claim, uid, .. } | Action::DiscardBootstrapClaim { claim, uid, .. } => {
-            Some(json!([claim, uid]))
-        }
+        Action::DeleteClaim { claim, uid, .. }
+        | Action::DiscardBootstrapClaim { claim, uid, .. }
+        | Action::RecreateUnboundClaim { claim, uid, .. } => Some(json!([claim, uid])),
         Action::Empty { name, claim_uid, .. } => Some(json!([name, claim_uid])),
         Action::Adopt { object, uid, .. } => Some(json!([object.key.to_string(), uid])),
         Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
+use super::reverted;
 use crate::{
     desired::Desired,
     plan::{
@@ -39,8 +40,8 @@ pub struct Resolved {
     pub intended: Intended,
     /// The problems that prevent requests from being resolved.
     pub unresolved: Vec<Blocked>,
-    /// A warning that a restored database would be full. Only set if every request was resolved.
-    pub warning: Option<Warning>,
+    /// Warnings about cancelled replacements, and about a restored database that would be full.
+    pub warnings: Vec<Warning>,
 }
 
 pub fn resolve(
@@ -60,6 +61,7 @@ pub fn resolve(
             |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
         intended.replace.retain(|_, old| !is_back(old));
     }
+    let cancelled = reverted::cancel_replacements(desired, live, roster, intent, &mut intended.replace);
     let mut unresolved = resolve_replacements(desired, observed, roster, intent, &mut intended.replace);
     let every_pod = pod_uids_by_name(live);
     let left = every_pod.iter().any(|(name, uid)| intended.restart.get(name) == Some(uid));
@@ -84,9 +86,9 @@ pub fn resolve(
     let restore = if keys::is_key_restore_requested(desired, intent) { None } else { intent.restore.clone() };
     let intent = &Intent { restore, ..intent.clone() };
     unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
-    let warning =
+    let full =
         if unresolved.is_empty() { restore::full_database_warning(desired, roster, intent) } else { None };
-    Resolved { intended, unresolved, warning }
+    Resolved { intended, unresolved, warnings: cancelled.into_iter().chain(full).collect() }
 }
 
 /// Adds the members named by `--replace` to `replace`. Also adds adopted members that have no volume yet, and members

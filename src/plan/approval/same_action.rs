@@ -251,6 +251,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::RevokeCertificates { .. }
         | Action::StopRequiringExpect { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

@@ -294,6 +294,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

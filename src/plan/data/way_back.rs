@@ -221,6 +221,7 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::ReadVolumes { .. }
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

@@ -147,6 +147,7 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

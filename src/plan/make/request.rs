@@ -40,8 +40,8 @@ pub struct Request<'a> {
     pub intended: Intended,
     /// Errors from resolving `intent`. Each one blocks the plan.
     unresolved: Vec<Blocked>,
-    /// A warning from resolving `intent`.
-    warning: Option<Warning>,
+    /// The warnings from resolving `intent`.
+    warnings: Vec<Warning>,
     /// The foreign fields that the user has asked to remove.
     removals: Vec<Removal>,
     /// The foreign fields that the plan leaves in place.
@@ -62,10 +62,10 @@ impl<'a> Request<'a> {
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::find_foreign_fields(desired, &observed.live);
-        let Resolved { intended, unresolved, warning } =
+        let Resolved { intended, unresolved, warnings } =
             resolve::resolve(desired, observed, &roster, intent, &foreign, now);
         let (removals, foreign) = foreign::partition_removals(foreign, &intended.take);
-        Request { desired, observed, intent, roster, intended, unresolved, warning, removals, foreign, now }
+        Request { desired, observed, intent, roster, intended, unresolved, warnings, removals, foreign, now }
     }
 
     /// Returns the inputs for planning changes to `cluster`.
@@ -79,7 +79,7 @@ impl<'a> Request<'a> {
     /// certificates that would lock this tool out, and any failure to read another tool's objects.
     pub fn compare(&self, given: Given<'_>) -> Comparison {
         let mut comparison = compare::compare(given);
-        comparison.warnings.extend(self.warning.clone());
+        comparison.warnings.extend(self.warnings.clone());
         comparison.blocked.extend(self.unresolved.iter().cloned());
         comparison.blocked.extend(fit::trust_mismatch_blocker(given));
         comparison.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));

@@ -130,9 +130,11 @@ fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
 
     let budget = Budget { name: "teamwide".to_owned(), selector: json!({}) };
     scene.observed.live.budgets = Some(Lookup::Found(vec![budget]));
-    let plan = scene.plan();
-    assert!(plan.warnings.iter().any(|warning| warning.code == WarningCode::SeveralBudgets));
     let Scene { desired, observed, intent } = &scene;
+    let now = observed.live.journal.found().and_then(|journal| journal.run.as_ref()).unwrap().started_at;
+    let mut plan = plan(PlanInputs::new(desired, observed, intent, now)).into_draft();
+    plan.warnings.retain(|warning| warning.code == WarningCode::SeveralBudgets);
+    assert_eq!((plan.is_empty(), plan.unread.len(), plan.warnings.len()), (true, 0, 1), "{plan:?}");
     let later_rounds = reads::missing_reads(&plan, intent, desired, observed, &reads::Reads::new());
     assert_eq!(later_rounds, reads::Reads::new());
 }

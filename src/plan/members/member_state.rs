@@ -206,6 +206,11 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         ..base
     });
     state.rollout = pending_rollout(given, template, &outlived.soon, &state);
+    if *template != Template::Stays {
+        let live_revision = (observed.live.object(&desired.names.stateful_set()))
+            .and_then(|set| current_revision(&observed.live, set));
+        state.rollout.grows_first = volumes::members_to_expand_first(given, &state, live_revision);
+    }
     State { lost: reasons::dispensable_lost_voters(given, &state), ..state }
 }
 
@@ -230,6 +235,8 @@ fn pending_rollout(
         ),
         resizing: volumes::awaiting_resize_restart(given, &small),
         small,
+        grows_first: BTreeSet::new(),
+        unbound: volumes::unbound_pvcs_to_recreate(given, state),
         crashing: given
             .ordinals_where(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
     }

@@ -15,6 +15,7 @@
 //! restart     restart 2, restart 1, restart 0 (the leader goes last)
 //! resize      expand the volumes of 0, 1 and 2
 //! recreate    recreate the StatefulSet while its pods keep running
+//! unbound     recreate the StatefulSet, then the PVC that has never had a volume
 //! disarm      clear the NOSPACE alarm
 //! rotate      issue certificates from the new CA, then stop trusting the old CA
 //! stop        stop all members, for hibernation or a restore
@@ -48,6 +49,7 @@ mod rotate;
 mod shrink;
 mod state;
 mod stop;
+mod unbound;
 
 #[cfg(test)]
 mod tests;
@@ -65,6 +67,9 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     }
     if state.needs_another_plan() {
         return None;
+    }
+    if let Some(growth) = resize::before_new_template(state) {
+        return Some(growth);
     }
     // No pod starts without the bootstrap ConfigMap.
     if state.recorded && state.window.is_none() && !state.recreate.is_theirs && !state.hibernates {
@@ -111,6 +116,8 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     // A replacement's PVC must come from the new template, so the StatefulSet is recreated before the dead member is
     // removed. Recreating requires the replicas to match the member list, and after the removal they would not.
     recreate::before_replacing,
+    // A learner whose PVC gets no volume could never finish joining.
+    unbound::next,
     // Joins and rolling restarts require every voter to be healthy.
     replace::remove_dead,
     // Only one learner may exist at a time, so a join in progress finishes before another change begins.

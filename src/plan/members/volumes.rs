@@ -11,24 +11,30 @@ use serde_json::json;
 
 use super::{
     old_class,
-    procedures::{Moved, State},
+    procedures::{Listed, Moved, Replacing, State},
 };
 use crate::{
-    desired::Desired,
+    desired::{Desired, Window},
     plan::{
         Action, Blocked, Change, Code, Command, FieldChange, Intent, Source, Verb, Warning, WarningCode,
-        model::given::Given, objects::immutable,
+        model::{facts::matches_storage, given::Given},
+        objects::immutable,
     },
     value::{quantity::Quantity, shell::backquoted},
     world::{
         observed::{Claim, Live, Observed},
+        roster::Known,
         rules::placement::may_allow_expansion,
     },
 };
 
-/// Returns the ordinal and PVC of each member that is neither removed nor replaced.
+/// Returns the ordinal and PVC of each member that is neither removed nor replaced, and that keeps its PVC.
 fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
-    let stays = |ordinal: &usize| *ordinal < state.wanted && !state.replace.contains_key(ordinal);
+    let stays = |ordinal: &usize| {
+        *ordinal < state.wanted
+            && !state.replace.contains_key(ordinal)
+            && !state.rollout.unbound.contains(ordinal)
+    };
     let members = state.members.keys().copied().filter(stays);
     members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.claim?))).collect()
 }
@@ -62,6 +68,51 @@ pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTr
         claim.is_some_and(Claim::waits_for_restart)
     };
     small.iter().copied().filter(waits).collect()
+}
+
+/// Returns the members whose volumes grow before the pod template changes. `live_revision` is the revision of the
+/// StatefulSet's template before that change.
+///
+/// Growing first must not prolong an outage that the new template may end, or wait for a pod that only starts with that
+/// template. So this leaves out a member whose pod has not mounted its volume. Without a quorum, it only includes
+/// crashing members, whose disks may be full.
+///
+/// A file system that only grows during a restart is included if that restart is safe now. The member's pod must already
+/// run with the live template, because this plan may be reverting a template with which no member can start.
+pub fn members_to_expand_first(
+    given: Given<'_>,
+    state: &State,
+    live_revision: Option<&str>,
+) -> BTreeSet<usize> {
+    let rollout = &state.rollout;
+    if state.recreate.is_theirs || state.hibernates || state.window.is_none() || !state.refusing.is_empty() {
+        return BTreeSet::new();
+    }
+    let is_cluster_settled = state.window == Some(Window::Sealed)
+        && state.members.values().all(|listed| *listed == Listed::Voter)
+        && state.replace.values().all(|progress| *progress == Replacing::Listed)
+        && state.sick.is_empty()
+        && state.unrecorded.is_empty()
+        && !state.has_alarm;
+    given.ordinals_where(|known| {
+        let Some(pod) = known.pod.filter(|pod| pod.phase == "Running") else { return false };
+        let may_restart = is_cluster_settled && pod.revision.as_deref() == live_revision;
+        rollout.small.contains(&known.ordinal)
+            && (state.quorum || rollout.crashing.contains(&known.ordinal))
+            && (may_restart || !rollout.resizing.contains(&known.ordinal))
+    })
+}
+
+/// Returns the members whose PVCs have never had a volume, and either differ from the stack file or are being deleted.
+/// If the wanted class is unknown, a PVC counts as different whenever the volume claim template changes.
+pub fn unbound_pvcs_to_recreate(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+    let is_unsuitable = |claim: &Claim| {
+        let matches = matches_storage(claim, &given.desired.stack.storage, &given.observed.live);
+        claim.terminating || !matches.unwrap_or(!state.recreate.is_due)
+    };
+    given.ordinals_where(|known: &Known<'_>| {
+        known.claim.is_some_and(|claim| claim.is_unbound() && is_unsuitable(claim))
+    })
 }
 
 /// Returns true if `storage.size` differs from the size in the live StatefulSet's volume claim template.

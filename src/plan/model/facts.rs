@@ -5,6 +5,7 @@ use serde_json::json;
 use crate::{
     desired::{self, CLUSTER_ID, Desired},
     plan::{Blocked, Code},
+    stack::Storage,
     value::{
         certificate::{Facts, Shows},
         data_directory,
@@ -14,7 +15,7 @@ use crate::{
         options::option,
         version::Version,
     },
-    world::observed::{Live, Lookup, Members, Observed},
+    world::observed::{Claim, Live, Lookup, Members, Observed},
 };
 
 /// Returns the members' active data directory, which a restore may have changed. The sources are, in order: the
@@ -220,4 +221,19 @@ pub fn running_quota(status: &Status, stateful_set: Option<&Object>) -> Option<u
 pub fn live_quota(stateful_set: &Object) -> Option<u64> {
     let etcd = stateful_set.etcd()?;
     option(etcd, "quota-backend-bytes")?.parse().ok()
+}
+
+/// Whether the PVC has the size and the class that `storage` asks for. Returns `None` if the size matches, but the class
+/// is left to a default that is unknown.
+pub fn matches_storage(claim: &Claim, storage: &Storage, live: &Live) -> Option<bool> {
+    if claim.requested.is_some_and(|requested| requested != storage.size) {
+        return Some(false);
+    }
+    let class = claim.class.as_deref().unwrap_or_default();
+    if let Some(named) = &storage.class {
+        return Some(named == class);
+    }
+    let mut defaults = live.storage_classes.found()?.iter().filter(|class| class.is_default).peekable();
+    defaults.peek()?;
+    Some(defaults.any(|default| default.name == class))
 }

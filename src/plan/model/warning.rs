@@ -254,6 +254,7 @@ warning_codes! {
         MoveUnfinished: Requested,
         NothingToAbandon: Informs,
         ReleaseLeavesStopped: ExistingFault,
+        ReplacementsCancelled: Informs,
         RunAbandoned: Requested,
         /// An earlier run rolled back this pod template.
         TemplateFailedBefore: FailsVisibly,

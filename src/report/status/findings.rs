@@ -81,6 +81,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
         desired,
         staying.filter_map(|known| Some((known.ordinal, known.claim?))),
     ));
+    super::expansions::add(status, desired, &roster);
     differences::add(status, &roster);
     slowness::add(status, &roster, &desired.stack, now);
 }

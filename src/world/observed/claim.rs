@@ -79,6 +79,24 @@ impl Claim {
         self.phase == "Pending" && self.volume.is_none()
     }
 
+    /// Whether the PVC has a volume that is smaller than its request.
+    pub(crate) fn is_expanding(&self) -> bool {
+        self.capacity.is_some() && self.capacity < self.requested
+    }
+
+    /// Says that the volume is smaller than the PVC's request, and what it is waiting for. Returns `None` unless the
+    /// PVC is expanding.
+    pub(crate) fn describe_pending_expansion(&self) -> Option<String> {
+        let (capacity, requested) = self.capacity.zip(self.requested).filter(|_| self.is_expanding())?;
+        let advice = if self.waits_for_restart() {
+            "the storage driver has yet to resize its file system, which some drivers only do when the pod restarts"
+        } else {
+            "the storage driver has yet to expand its volume. If that persists, check the PVC's Events, and that \
+             the driver's resizer is running"
+        };
+        Some(format!("PVC `{}` requests {requested} but has {capacity}: {advice}", self.name))
+    }
+
     /// Whether the volume has been expanded but its file system has not. Some drivers only resize the file system
     /// when the pod starts.
     pub fn waits_for_restart(&self) -> bool {

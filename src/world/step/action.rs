@@ -327,6 +327,16 @@ pub enum Action {
         /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         claim_uid: String,
     },
+    /// Deletes a PVC that has never had a volume, and its pod. The StatefulSet recreates both. Fails if the PVC has been
+    /// bound since the plan was made.
+    RecreateUnboundClaim {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The PVC's name.
+        claim: String,
+        /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
+        uid: String,
+    },
     /// Deletes a pod so that it is recreated from the current template. If the member is the leader, leadership is
     /// first transferred to the first healthy member in `hand_over`.
     Restart {

@@ -60,6 +60,7 @@ impl Action {
             | Action::RecordCluster
             | Action::RecordMember { .. }
             | Action::RecordVersion { .. }
+            | Action::RecreateUnboundClaim { .. }
             | Action::Release { .. }
             | Action::RemoveField { .. }
             | Action::RequireExpect

@@ -569,6 +569,7 @@ fn is_move(step: &Step) -> bool {
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
         | Action::RecordVersion { .. }
+        | Action::RecreateUnboundClaim { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::ReadVolumes { .. }

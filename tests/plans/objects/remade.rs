@@ -74,10 +74,10 @@ fn recreated_stateful_set_keeps_its_replica_count_and_cluster_id() {
 fn size_and_template_change_updates_the_stateful_set_before_recreating_it() {
     let plan = expandable("[storage]\nsize = \"16Gi\"\n").plan();
     let titles = titles(&plan);
-    assert_eq!(titles[0], "apply StatefulSet/etcd-orders/orders");
+    assert_eq!(titles[3], "apply StatefulSet/etcd-orders/orders");
     assert!(titles[4].starts_with("recreate StatefulSet"), "{titles:?}");
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
-    let Action::Apply { object, .. } = &plan.steps[0].actions[0] else { panic!("no apply") };
+    let Action::Apply { object, .. } = &plan.steps[3].actions[0] else { panic!("no apply") };
     assert_eq!(
         object.body.pointer("/spec/volumeClaimTemplates/0/spec/resources/requests/storage"),
         Some(&json!("8Gi"))
@@ -221,6 +221,41 @@ fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
     );
     let help = world.plan().into_draft().blocked.remove(0).help.unwrap_or_default();
     assert!(help.starts_with("set `storage.size` to \"8Gi\". Alternatively"), "{help}");
+}
+
+/// The first word of each step's title.
+fn verbs(plan: &Plan) -> Vec<&str> {
+    titles(plan).into_iter().filter_map(|title| title.split(' ').next()).collect()
+}
+
+#[test]
+fn larger_quota_is_applied_only_after_the_volumes_have_grown() {
+    let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
+    let rest = ["apply", "recreate", "restart", "restart", "restart"];
+    assert_eq!(verbs(&world.unblocked_plan()), [&["grow", "grow", "grow"][..], &rest].concat());
+
+    // The restart that grows a file system uses the old template, so the member restarts again.
+    world.claims()[0].requested = "16Gi".parse().ok();
+    world.claims()[0].growing = Some("FileSystemResizePending".to_owned());
+    assert_eq!(verbs(&world.unblocked_plan()), [&["restart", "grow", "grow", "grow"][..], &rest].concat());
+}
+
+#[test]
+fn file_system_is_not_grown_by_a_restart_with_a_template_that_the_member_has_never_run() {
+    let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
+    world.claims()[0].requested = "16Gi".parse().ok();
+    world.claims()[0].growing = Some("FileSystemResizePending".to_owned());
+    world.pods()[0].revision = Some("orders-earlier".to_owned());
+    assert_eq!(verbs(&world.unblocked_plan())[..5], ["grow", "grow", "apply", "restart", "grow"]);
+}
+
+#[test]
+fn volume_of_a_pending_pod_grows_after_the_new_template_has_started_that_pod() {
+    let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
+    world.pods()[1].phase = "Pending".to_owned();
+    world.pods()[1].ready = false;
+    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    assert_eq!(verbs(&world.unblocked_plan())[..5], ["grow", "grow", "apply", "restart", "grow"]);
 }
 
 #[test]

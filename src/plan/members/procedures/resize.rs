@@ -1,6 +1,9 @@
 //! Expands PVCs one at a time, before the StatefulSet's volume claim template changes.
 
-use super::state::{Move, State};
+use super::{
+    restart,
+    state::{Move, State},
+};
 use crate::plan::{
     Action, Step, Wait,
     actions::{Inputs, claim_uid},
@@ -12,6 +15,17 @@ struct Resize(usize);
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.small.first().map(|ordinal| Box::new(Resize(*ordinal)) as _)
+}
+
+/// Expands the next volume that has to grow before the pod template changes. A crashing member comes first, because its
+/// disk may be full.
+pub fn before_new_template(state: &State) -> Option<Box<dyn Move>> {
+    let rollout = &state.rollout;
+    let ordinal = *rollout.grows_first.iter().min_by_key(|ordinal| !rollout.crashing.contains(ordinal))?;
+    if rollout.resizing.contains(&ordinal) {
+        return Some(restart::with_old_template(ordinal));
+    }
+    Some(Box::new(Resize(ordinal)))
 }
 
 /// Expands the volume of a crashing member, whose disk may be full. This needs no quorum.
@@ -27,6 +41,7 @@ pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
 impl Move for Resize {
     fn change(&self, state: &mut State) {
         state.rollout.small.remove(&self.0);
+        state.rollout.grows_first.remove(&self.0);
     }
 
     fn step(&self, inputs: &Inputs<'_>, _: &State, _: &State) -> Step {

@@ -19,6 +19,8 @@ use crate::{
 enum Restart {
     /// Restart one running member.
     One(usize),
+    /// Restart one running member so that its file system grows, before the new pod template is applied.
+    WithOldTemplate(usize),
     /// Restart members that are already down, all at once.
     Revive(BTreeSet<usize>),
     /// Restart members that have not responded since their pods changed, all at once.
@@ -43,6 +45,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 /// Restarts a member whose file system is only resized when its pod starts.
 pub fn for_file_system_resize(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
+}
+
+/// Restarts a member so that its file system grows. The member restarts again later, to get the new pod template.
+pub fn with_old_template(ordinal: usize) -> Box<dyn Move> {
+    Box::new(Restart::WithOldTemplate(ordinal))
 }
 
 /// Restarts outdated members that are down, or have been unreachable since their pods changed. These restarts do
@@ -79,6 +86,11 @@ impl Move for Restart {
                 state.mark_restarted(*ordinal);
                 state.rollout.resizing.remove(ordinal);
             }
+            Restart::WithOldTemplate(ordinal) => {
+                let outdated = state.rollout.outdated.clone();
+                Restart::One(*ordinal).change(state);
+                state.rollout.outdated = outdated;
+            }
             Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
                 ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal))
             }
@@ -91,7 +103,9 @@ impl Move for Restart {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
-            Restart::One(ordinal) => restart_step(inputs, before, after, *ordinal),
+            Restart::One(ordinal) | Restart::WithOldTemplate(ordinal) => {
+                restart_step(inputs, before, after, *ordinal)
+            }
             Restart::Revive(ordinals) => restart_down_members_step(inputs, before, ordinals),
             Restart::Unreachable(ordinals) => restart_unreachable_step(inputs, before, ordinals),
             Restart::Together(ordinals) => restart_together_step(inputs, before, ordinals),
@@ -190,6 +204,7 @@ fn restart_action(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action
     let asked = inputs.intended.restart.get(&name) == Some(&pod_uid(inputs, ordinal));
     let why = match (asked, before.rollout.resizing.contains(&ordinal)) {
         _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
+        _ if before.rollout.grows_first.contains(&ordinal) => RestartReason::Volume,
         (true, _) => RestartReason::Asked,
         (_, true) if !before.rollout.outdated.contains(&ordinal) => RestartReason::Volume,
         _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Authority,

@@ -88,8 +88,10 @@ impl Move for Shrink {
             }
             Shrink::DeleteClaim(ordinal) => {
                 state.claims.remove(ordinal);
+                state.rollout.unbound.remove(ordinal);
             }
             Shrink::Empty(ordinal) => {
+                state.rollout.unbound.remove(ordinal);
                 state.claims.insert(*ordinal, Volume::Fresh);
                 // The new pod is made from the current template.
                 state.rollout.outdated.remove(ordinal);

@@ -121,6 +121,11 @@ pub struct Rollout {
     pub small: BTreeSet<usize>,
     /// The members in `small` whose file system resize is waiting for a pod restart.
     pub resizing: BTreeSet<usize>,
+    /// The members in `small` whose volumes grow before the new pod template is applied, because its quota may not fit
+    /// the old size. Their moves come before all others.
+    pub grows_first: BTreeSet<usize>,
+    /// Members whose PVCs have never had a volume, and have to be recreated to match the stack file.
+    pub unbound: BTreeSet<usize>,
     /// Members whose processes exit soon after they start.
     pub crashing: BTreeSet<usize>,
 }

@@ -1,0 +1,14 @@
+//! Reports PVCs whose volumes have not grown to the size that they request.
+
+use super::ClusterStatus;
+use crate::{desired::Desired, world::roster::Roster};
+
+/// A PVC keeps its request after `storage.size` is reverted. The volume is then large enough, so a note will do.
+pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
+    let staying = roster.members().filter(|known| known.ordinal < desired.stack.members.into());
+    for claim in staying.filter_map(|known| known.claim) {
+        let is_too_small = claim.capacity < Some(desired.stack.storage.size);
+        let list = if is_too_small { &mut status.attention } else { &mut status.notes };
+        list.extend(claim.describe_pending_expansion());
+    }
+}
