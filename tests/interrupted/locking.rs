@@ -79,7 +79,7 @@ fn apply(
 fn at_first_crash(happen: impl Fn(&mut State)) -> impl FnMut(&Event, &mut State) {
     let mut happen = Some(happen);
     move |event, state| {
-        if matches!(event, Event::StepProgress { waiting_for, .. } if waiting_for.contains("CrashLoopBackOff"))
+        if matches!(event, Event::StepProgress { waiting_for, .. } if waiting_for.contains("exit code"))
             && let Some(happen) = happen.take()
         {
             happen(state);
@@ -138,7 +138,7 @@ fn voters_are_checked_again_before_a_restart_that_an_outage_has_delayed() {
         }
     });
     assert!(
-        matches!(&outcome, Outcome::Stopped { reason, .. } if reason.contains("orders-1")),
+        matches!(&outcome, Outcome::Stopped { reason, .. } if reason.starts_with("only 2 of 3 voters")),
         "{outcome:?}"
     );
     assert_eq!(world.read().pods[&2].uid, pod);

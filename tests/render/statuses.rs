@@ -40,7 +40,7 @@ fn empty() -> Observed {
         revisions: Lookup::Found(Vec::new()),
         claims: Lookup::Found(Vec::new()),
         storage_classes: Lookup::Failed("not asked".into()),
-        nodes: Lookup::Failed("not asked".into()),
+        nodes: Lookup::Absent,
         volumes: Lookup::Absent,
         quotas: Lookup::Absent,
         journal: Lookup::Absent,
