@@ -4,7 +4,7 @@ use etcdctl_stack::{
     plan::{Intent, PlanInputs, Remedy, plan},
     report::{
         Outcome, Report,
-        status::{self, ClusterStatus, Next},
+        status::{self, ClusterStatus},
     },
     world::observed::Lookup,
 };
@@ -98,12 +98,9 @@ fn reverted_move_returns_to_three_voters_and_keeps_the_sound_pvcs() {
 #[test]
 fn status_advises_a_plain_apply_once_the_move_is_reverted() {
     let status = status(&reverted_after(NO_PROVISIONER));
-    let is_plain_apply = match &status.remedy {
-        Some(Remedy::Apply { flags, .. }) => flags.is_empty(),
-        None => status.next == Some(Next::ApplyAgain),
-        Some(_) => false,
-    };
-    assert!(is_plain_apply && status.last_resort.is_none(), "{status:#?}");
+    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".to_owned();
+    assert_eq!(status.remedy, Some(Remedy::Apply { flags: Vec::new(), purpose }));
+    assert_eq!(status.last_resort, None);
 }
 
 /// The Helm chart's Jobs cannot list StorageClasses.

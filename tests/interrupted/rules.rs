@@ -197,7 +197,12 @@ impl State {
             let listed = log.at(&self.urls[ordinal]).is_some();
             let founds = self.foundings == 0 && ordinal == 0;
             let alone = wanted == has + 1 && (listed || founds);
-            if !alone && !self.is_recorded(ordinal) && !self.waits_without_data(ordinal) {
+            // The StatefulSet only adopts the pod of this joining member, which cannot start without a volume.
+            let awaits_volume = listed
+                && absent
+                && self.pods.contains_key(&ordinal)
+                && self.claims.get(&ordinal).is_some_and(|claim| !claim.is_bound);
+            if !alone && !awaits_volume && !self.is_recorded(ordinal) && !self.waits_without_data(ordinal) {
                 self.against(format!(
                     "replicas were raised from {has} to {wanted}, but {ordinal} is not listed, or not recorded with its claim"
                 ));

@@ -10,11 +10,11 @@
 use self::Rule::{Conditional, Plain};
 use super::{
     Advice, PlannedAdvice, Remedy, advise_adopting_restored_stack, advise_after_quorum_loss, advise_repair,
-    causes, choices, edits, first_member, identity, last_copy, nodes, path, restarting, surroundings,
-    template, unexplained,
+    causes, choices, edits, fallback_remedy, first_member, identity, last_copy, nodes, path, restarting,
+    surroundings, template, unexplained,
 };
 use crate::plan::{
-    Code, Intent, Plan,
+    Action, Code, Intent, Plan,
     data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
     model::given::Given,
     trust::revocation,
@@ -63,6 +63,8 @@ const RULES: &[Rule] = &[
     // A finalizer, or an API server that refuses the pod, would block a replacement member too.
     Conditional(|given, _| surroundings::remove_blocking_finalizer(given)),
     Plain(surroundings::fix_refused_pod),
+    // The rules below would ask for a working StorageClass, although the stack file already names another class.
+    Plain(advise_recreating_unbound_pvc),
     // The rules below would blame the nodes or the volume for a pod that fails because of its template. A foreign field
     // comes first, because reverting the stack file would keep that field.
     Plain(edits::revert_placement_edits),
@@ -132,6 +134,20 @@ fn advise_rebuilding_revocation_list(given: Given<'_>) -> Option<Advice> {
     }
     let planned = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
     planned.plan.is_applicable().then(|| planned.into_advice("rebuilds the revocation list"))
+}
+
+/// If the plain plan also deletes data or objects, the advice is to read that plan first.
+fn advise_recreating_unbound_pvc(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let mut actions = plain_plan.steps.iter().flat_map(|step| &step.actions);
+    let recreates_pvc = actions.any(|action| matches!(action, Action::RecreateUnboundClaim { .. }));
+    if !recreates_pvc || !plain_plan.is_applicable() {
+        return None;
+    }
+    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".to_owned();
+    Some(match fallback_remedy(plain_plan, "", None, given.now) {
+        Remedy::Apply { flags, .. } => Remedy::Apply { flags, purpose },
+        read_plan_first => read_plan_first,
+    })
 }
 
 fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {

@@ -194,14 +194,20 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let has_logged_loss = |known: &Known<'_>| {
         state.silent.contains(&known.ordinal) && known.describe_logged_data_loss().is_some()
     };
+    // A PVC that has never had a volume holds no data, and the plan recreates it.
+    let has_no_data_yet = |known: &Known<'_>| {
+        state.members.get(&known.ordinal) == Some(&Listed::Invited)
+            && state.rollout.unbound.contains(&known.ordinal)
+    };
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated = state.quorum
         && !state.in_pods
         && listed().all(|known| known.recorded_pvc_problem() == Some(Doubt::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
-    let lost =
-        listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
+    let lost = listed()
+        .filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known) && !has_no_data_yet(known))
+        .filter_map(|known| {
             let what = known.recorded_pvc_problem()?;
             let member = &known.name;
             Some(Blocked::because(
