@@ -46,6 +46,8 @@ pub struct FakeState {
     pub pods: BTreeMap<usize, Pod>,
     pub claims: BTreeMap<usize, Claim>,
     pub nodes: BTreeMap<String, Node>,
+    pub are_nodes_forbidden: bool,
+    pub are_logs_readable: bool,
     pub statuses: BTreeMap<usize, Status>,
     /// The member list; `None` without a quorum.
     pub membership: Option<Membership>,
@@ -302,6 +304,9 @@ impl World for Fake {
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {
+        if self.state().are_nodes_forbidden {
+            return Lookup::Failed("forbidden".to_owned());
+        }
         to_lookup(self.state().nodes.get(name))
     }
 
@@ -310,7 +315,8 @@ impl World for Fake {
     }
 
     async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
-        Evidence { events: self.events(ordinal).await, ..Evidence::default() }
+        let log = self.state().are_logs_readable.then(Vec::new);
+        Evidence { events: self.events(ordinal).await, log, ..Evidence::default() }
     }
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {

@@ -312,6 +312,18 @@ mod tests {
     }
 
     #[test]
+    fn member_on_a_forbidden_node_may_restart_without_quorum_only_if_its_kubelet_responds() {
+        for are_logs_readable in [true, false] {
+            let fake = Fake::of(2);
+            fake.state().membership = None;
+            fake.state().are_nodes_forbidden = true;
+            fake.state().are_logs_readable = are_logs_readable;
+            make_unresponsive(&mut fake.state(), 1);
+            assert_eq!(run_precondition_check(&fake, &may_restart(1)).is_ok(), are_logs_readable);
+        }
+    }
+
+    #[test]
     fn corrupt_alarm_only_allows_removing_the_corrupt_member() {
         let removable = |fake: &Fake, ordinal| {
             run_precondition_check(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) })

@@ -91,7 +91,7 @@ fn soak_status_and_plan_name_a_second_budget_that_blocks_evictions() {
     says(&deployer.tool("status", &[]).expect(0), &["not allowed to list PodDisruptionBudgets"]);
 
     place.write(&format!("{file}[disruption]\nbudget = \"off\"\n"));
-    place.apply(&["--allow-delete", "PodDisruptionBudget/budgets"]);
+    place.apply(&[]);
     assert!(!warns_of_evictions(&place));
     wait_until("the member is evicted", 30, || evict(&place).code == 0);
     load.stop();
