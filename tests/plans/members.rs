@@ -4,6 +4,7 @@
 pub mod attention;
 pub mod budgets;
 mod clients;
+mod evictions;
 pub mod evidence;
 pub mod founding;
 pub mod growth;
@@ -23,6 +24,7 @@ mod restarts;
 mod retries;
 pub mod room;
 pub mod scheduling;
+mod shared_nodes;
 pub mod slowness;
 pub mod stopping;
 pub mod upgrading;

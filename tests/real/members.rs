@@ -2,10 +2,12 @@
 
 pub mod clusters;
 pub mod earlier;
+pub mod evictions;
 pub mod in_pods;
 pub mod maintenance;
 pub mod membership;
 pub mod memory;
 pub mod put_back;
+pub mod reverting;
 pub mod rolling_back;
 pub mod upgrading;

@@ -54,8 +54,8 @@ pub trait World {
     async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
     /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
-    /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound, the PVC's Events
-    /// follow. If the pod does not exist, returns the Events that explain why.
+    /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound or expanding, the
+    /// PVC's Events follow. If the pod does not exist, returns the Events that explain why.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> Evidence;
@@ -242,6 +242,9 @@ pub trait World {
     async fn journal(&self) -> Result<Journal, Failure>;
     /// Writes the journal, if it is unchanged since this run last read or wrote it.
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;
-    /// Renews the lock if it is due, and fails if it was lost.
+    /// Renews the lock if it is due. Nothing may be written after a failure, until a later call succeeds.
+    ///
+    /// Fails with [`Failure::Unknown`] if the lock may have expired because the API server does not answer, and with
+    /// [`Failure::LockLost`] if the lock is lost for good.
     async fn hold_lock(&self) -> Result<(), Failure>;
 }

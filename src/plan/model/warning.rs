@@ -254,6 +254,7 @@ warning_codes! {
         MoveUnfinished: Requested,
         NothingToAbandon: Informs,
         ReleaseLeavesStopped: ExistingFault,
+        ReplacementsCancelled: Informs,
         RunAbandoned: Requested,
         /// An earlier run rolled back this pod template.
         TemplateFailedBefore: FailsVisibly,
@@ -338,6 +339,8 @@ warning_codes! {
         /// Explains `MemberUnhealthy` and similar faults, so it must not rank before them.
         MemberDiagnostics: Informs,
         MembersInferredFromPvcs: ExistingFault,
+        // Only a `[placement]` that is not the default lets members share a node.
+        MembersShareNode: Requested,
         MemberUnhealthy: ExistingFault,
         MinikubeProvisioner: FailsVisibly,
         MinorUpgrade: Requested,
@@ -380,6 +383,8 @@ warning_codes! {
         RestoreSpace: FailsVisibly,
         /// Not every member still has the data that `--restore previous` needs.
         RestoreUndoUncertain: NeedsRollback,
+        /// More than one PodDisruptionBudget selects the members, so no member can be evicted.
+        SeveralBudgets: FailsVisibly,
         /// Clients and members share a CA, so a client can bypass auth.
         SharedCa: ExistingFault,
         SidecarInjection: FailsVisibly,
