@@ -117,7 +117,7 @@ impl<W: World> Run<'_, W> {
             }
             Retryable::TryAgain(list_error) => {
                 let is_responsive = self.world.status(ordinal).await.is_ok();
-                Ok(self.check_restart_without_member_list(&pod, is_responsive, list_error).await)
+                Ok(self.check_restart_without_member_list(ordinal, &pod, is_responsive, list_error).await)
             }
         }
     }
@@ -126,6 +126,7 @@ impl<W: World> Run<'_, W> {
     /// lost. Returns `None` if the restart is safe.
     async fn check_restart_without_member_list(
         &self,
+        ordinal: usize,
         pod: &Pod,
         is_responsive: bool,
         list_error: String,
@@ -134,7 +135,11 @@ impl<W: World> Run<'_, W> {
             Some(node) => Some(self.world.node(node).await),
             None => None,
         };
-        let objection = restart_risk_without_quorum(pod, is_responsive, node.as_ref())?;
+        // The Helm chart's Jobs cannot read nodes, but a response from the kubelet also shows that the status is current.
+        let has_kubelet_responded = matches!(node, Some(Lookup::Failed(_)))
+            && self.world.evidence(ordinal, None).await.has_kubelet_responded();
+        let node_to_check = node.filter(|_| !has_kubelet_responded);
+        let objection = restart_risk_without_quorum(pod, is_responsive, node_to_check.as_ref())?;
         let reason = format!("{objection}, and no voter returned the member list: {list_error}");
         Some(Objection {
             waiting_for: format!("a voter to answer: {list_error}"),
@@ -235,7 +240,7 @@ impl<W: World> Run<'_, W> {
 /// - A responsive member is kept. Without a quorum it would not reopen its client port after a restart, so its data
 ///   could no longer be saved. (etcd's `server/embed/serve.go` waits for `ReadyNotify`.)
 /// - A member whose node is NotReady or cannot be read is kept, because its peers may still be able to reach it.
-/// - An unscheduled pod is not running, so it can be deleted.
+/// - `node` is `None` if the pod is unscheduled, or its status is known to be current. Such a pod can be deleted.
 fn restart_risk_without_quorum(
     pod: &Pod,
     is_responsive: bool,
