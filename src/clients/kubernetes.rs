@@ -49,6 +49,7 @@ mod refusal;
 mod release;
 mod remove;
 mod request;
+mod restore_template;
 mod secret;
 mod session;
 mod spares;

@@ -19,6 +19,7 @@ mod owned;
 
 pub use owned::Owned;
 
+pub mod revert;
 pub mod takeover;
 
 /// The name of our field manager.

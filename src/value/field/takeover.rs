@@ -113,7 +113,10 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
 
 /// Merges two `fieldsV1` trees. An empty node means that the manager owns the field itself. If the merge adds children
 /// to such a node, the node needs a `.` entry to record that ownership.
-fn merge_field_sets(mut merged: Map<String, Value>, other: Map<String, Value>) -> Map<String, Value> {
+pub(super) fn merge_field_sets(
+    mut merged: Map<String, Value>,
+    other: Map<String, Value>,
+) -> Map<String, Value> {
     for (key, child) in other {
         let existing = merged.remove(&key).and_then(|existing| existing.as_object().cloned());
         let child = child.as_object().cloned().unwrap_or_default();
