@@ -76,7 +76,7 @@ rules:
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [delete] }
   - { apiGroups: [batch], resources: [cronjobs], verbs: [delete] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [delete] }
-  # Optional: shows which members need no restart when a change is reverted.
+  # Optional: shows which members need no restart when a change is reverted. A rollback needs it.
   - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
   # Optional: shows whether the Services route to the members, and which NetworkPolicies block applications.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }

@@ -119,7 +119,7 @@ pub use model::known_after_apply::unknown;
 pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
-pub use model::rollback::Rollback;
+pub use model::rollback::{NoRollback, Rollback};
 pub use model::safeguards::{settings_after_success, settings_before};
 pub use model::source::{FieldChange, Source};
 pub(crate) use model::warning::sort as sort_warnings;
@@ -192,7 +192,8 @@ pub struct Draft {
     pub warnings: Vec<Warning>,
     /// What was checked, and the results.
     pub checks: Vec<Check>,
-    /// The promise to roll back the pod template, if the run can keep one. A saved plan lists it among the checks.
+    /// Whether the run rolls back its pod template. `None` if the plan restarts no member, is blocked, or was made
+    /// offline. A saved plan lists this among the checks.
     #[serde(skip)]
     pub rollback: Option<Rollback>,
     /// The current state of etcd, if it is running.
@@ -345,6 +346,11 @@ impl Draft {
     /// Returns true if the digest matches the basis, or if the plan has no digest.
     pub fn has_its_digest(&self) -> bool {
         self.digest.as_ref().is_none_or(|digest| *digest == Digest::of(&self.basis))
+    }
+
+    /// Whether the run rolls back its pod template if a member cannot start.
+    pub fn promises_rollback(&self) -> bool {
+        self.rollback.is_some_and(Rollback::is_promised)
     }
 
     /// Returns the checks as JSON, Markdown and saved plans list them, which includes the rollback.

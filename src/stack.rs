@@ -24,6 +24,7 @@ mod model;
 mod places;
 pub(crate) mod production;
 mod raising;
+mod rolled_back;
 mod route;
 mod runaway;
 mod schema;
@@ -50,6 +51,7 @@ pub use import::starter::starter;
 pub(crate) use log::USUAL_SNAPSHOT_COUNT;
 pub use model::*;
 pub use places::{Place, Places, Position};
+pub(crate) use rolled_back::with_volumes_of;
 pub use schema::schema;
 pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
 

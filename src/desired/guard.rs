@@ -16,6 +16,7 @@ mod view;
 pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
 pub(super) use deployment::{configure_long_running, long_running_pod};
 pub use mandate::approved;
+pub(crate) use mandate::transfer_approval;
 pub(crate) use role::{Rule, rules_to_repair};
 pub(crate) use view::{VIEW, describe_grant_commands, repairs_needing_cluster_view};
 

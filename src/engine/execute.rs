@@ -12,7 +12,8 @@
 //! act                dispatches the actions, most of which have their own file
 //! wait, awaited      conditions to wait for after a step; `diagnose` explains why a member is not ready
 //! deliver, progress  snapshot transfers and their progress
-//! template_change    notices a member that cannot start, so that the caller can roll back
+//! template_change    watches the restarted members, and notices one that cannot start
+//! roll_back          undoes a run after that
 //! until              polling and retries
 //! held               checks the lock before every write
 //! api_outage         waits out an outage of the API server
@@ -86,6 +87,7 @@ mod remove_member;
 mod replicas;
 mod restart;
 mod restore;
+mod roll_back;
 mod same_data;
 mod save_snapshot;
 mod set_peer_urls;
@@ -98,14 +100,15 @@ mod wait;
 mod way_back;
 mod world;
 
-pub(crate) use diagnose::QUORUM_LABEL;
 pub use failure::Failure;
 use held::Held;
 pub use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
 pub use record_run::{finished, forget_settings_before};
-pub(crate) use template_change::{Rollback, TemplateChange, execute_template_change};
+pub(crate) use roll_back::{RollbackEnd, execute_rollback};
+use template_change::UnableToStart;
+pub(crate) use template_change::{Execution, TemplateChange, execute_template_change};
 pub use world::World;
 
 /// The settings of a run: its timeout, and the details to record in the journal.
@@ -161,6 +164,8 @@ enum Halt {
     LockLost(String),
     /// An action, check or wait failed. `details` holds extra lines for the user, such as diagnostics and advice.
     Stopped { reason: String, details: Vec<String> },
+    /// A member cannot start with the run's pod template, and the plan promises a rollback.
+    UnableToStart { ordinal: usize, reason: String },
 }
 
 impl Halt {
@@ -210,7 +215,7 @@ struct Run<'a, W> {
     /// The pod that `--move-in` started in advance to receive the snapshot. `deliver` consumes this value.
     waiting_pod: Option<deliver::WaitingPod>,
     template_change: TemplateChange,
-    watched: template_change::Watched,
+    first_failures: template_change::FirstFailures,
 }
 
 /// Executes a plan, passing its progress to `events`, and returns a report of how far it got.
@@ -222,7 +227,7 @@ pub async fn execute<W: World>(
     stop: &Stop,
     events: &mut dyn FnMut(Event),
 ) -> Report {
-    Run::new(world, names, options, stop, events).execute_plan(plan).await
+    Run::new(world, names, options, stop, events).execute_plan(plan).await.report
 }
 
 /// Performs a single action without preconditions, waits or events, and without recording a run. Returns true on
@@ -268,22 +273,26 @@ impl<'a, W: World> Run<'a, W> {
             is_repair: false,
             waiting_pod: None,
             template_change: TemplateChange::default(),
-            watched: template_change::Watched::default(),
+            first_failures: BTreeMap::new(),
         }
     }
 
     /// Executes the plan, and reports how far it got.
-    async fn execute_plan(&mut self, plan: &Plan) -> Report {
+    async fn execute_plan(&mut self, plan: &Plan) -> Execution {
         let steps_before = self.options.steps_before;
         self.number = steps_before;
         let began = self.world.now();
         let mut done = 0;
         let result = match self.run_all_steps(plan, &mut done).await {
             Ok(()) => Ok(()),
-            Err(halt) => Err(self.report_early_end(plan, done, halt).await),
+            Err(halt) => {
+                let halt = Box::pin(self.blame_template_if_unable_to_start(halt)).await;
+                Err(self.report_early_end(plan, done, halt).await)
+            }
         };
         let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
         let title = left.first().cloned().unwrap_or_default();
+        let mut unable_to_start = None;
         let outcome = match result {
             Ok(()) => Outcome::Completed,
             Err(Halt::Interrupted) => Outcome::Interrupted,
@@ -293,16 +302,31 @@ impl<'a, W: World> Run<'a, W> {
                 details.extend(self.describe_oom_kills(began).await);
                 Outcome::Stopped { number: steps_before + done + 1, title, reason, details }
             }
+            Err(Halt::UnableToStart { ordinal, reason }) => {
+                unable_to_start =
+                    Some(UnableToStart { ordinal, performed: self.performed_actions(plan, done) });
+                let mut details = self.diagnose_member(ordinal).await;
+                details.extend(self.describe_oom_kills(began).await);
+                Outcome::Stopped { number: steps_before + done + 1, title, reason, details }
+            }
         };
-        Report { outcome, done: steps_before + done, left }
+        Execution { report: Report { outcome, done: steps_before + done, left }, unable_to_start }
+    }
+
+    /// Returns the actions of the `done` completed steps, and those of the current step that have been performed.
+    fn performed_actions(&self, plan: &Plan, done: usize) -> Vec<Action> {
+        let completed = plan.steps[..done].iter().flat_map(|step| &step.actions);
+        let current = self.acted.iter().filter_map(|index| plan.steps.get(done)?.actions.get(*index));
+        completed.chain(current).cloned().collect()
     }
 
     /// Executes the steps in order, and records the start and end of the run. `done` counts the completed steps, so
     /// that the caller knows how far a failed run got.
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
-        self.require_failing_before_rollback().await?;
-        self.record_run_and_template_change(plan).await?;
+        // The journal is about to lose the previous stack file and version, from which the record is derived.
+        self.store_template_record(self.template_change.record_at_start.clone()).await?;
+        self.record_run_start(plan).await?;
         if steps_until_restored_data_is_served(plan, self.names) == Some(0) {
             self.record_choice().await?;
         }
@@ -324,6 +348,7 @@ impl<'a, W: World> Run<'a, W> {
                 self.record_destroy().await?;
             }
             self.execute_step(step, &stops_of_first_step(self.names, &plan.steps[index..])).await?;
+            Box::pin(self.check_new_template_after_step(index + 1)).await?;
             if steps_until_restored_data_is_served(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;
             }

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{Code, Draft, WarningCode};
 use crate::{
-    desired::{Desired, TEMPLATE_RECORD},
+    desired::{Desired, TEMPLATE_RECORD, parse_applied_stack},
     value::{
         canonical::sha256,
         member::Role,
@@ -30,6 +30,9 @@ use crate::{
 
 /// How long a member without errors counts as restarting.
 const RESTART_TIME: SignedDuration = SignedDuration::from_mins(10);
+
+/// The setting that cannot be reverted once a run has begun to grow the volumes, and the reason.
+pub(super) const KEEP_SIZE: &str = "`storage.size`, because a volume can never shrink";
 
 /// Reads the record of changes to the pod template. The record is empty if the peer Service is missing.
 pub(crate) fn read_record(desired: &Desired, live: &Live) -> TemplateRecord {
@@ -59,7 +62,7 @@ impl<'a> FailedStart<'a> {
         let trial = read_record(desired, live).trial?;
         let run = live.journal.found()?.run.as_ref()?;
         let has_failed_since_change = |pod: &Pod| match run.finished_at {
-            None => is_failing(pod) || !pod.was_ready(),
+            None => is_failing(pod, live) || !pod.was_ready(),
             // A retry with nothing left to restart finishes the run, even though the last member is still down.
             Some(finished) => !pod.was_ready() && pod.created.is_some_and(|created| created <= finished),
         };
@@ -73,18 +76,31 @@ impl<'a> FailedStart<'a> {
         (!pods.is_empty()).then_some(FailedStart { desired, live, trial, pods })
     }
 
-    pub fn includes(&self, ordinal: usize) -> bool {
+    fn includes(&self, ordinal: usize) -> bool {
         self.pods.iter().any(|(down, _)| *down == ordinal)
     }
 
     /// Whether any of the members is known to be unable to start. The others may only be slow.
     pub fn has_errors(&self) -> bool {
-        self.pods.iter().any(|(_, pod)| is_failing(pod))
+        self.pods.iter().any(|(_, pod)| is_failing(pod, self.live))
     }
 
     /// Whether the plan gives one of the members a new pod, which means that the stack file has changed again.
     pub fn is_addressed_by(&self, plan: &Draft) -> bool {
-        plan.steps.iter().flat_map(|step| step.rolling_restarts()).any(|ordinal| self.includes(ordinal))
+        let mut restarted = plan.steps.iter().flat_map(|step| step.rolling_restarts());
+        restarted.any(|ordinal| self.includes(ordinal))
+            && (!plan.intended.restart.is_empty() || !self.has_tried_this_file())
+    }
+
+    /// Whether an unfinished run of this stack file has given the members their current pods. A plan may still restart
+    /// them, for example because it has yet to recreate the StatefulSet.
+    fn has_tried_this_file(&self) -> bool {
+        let run = self.live.journal.found().and_then(Journal::unfinished).filter(|run| run.steps.done > 0);
+        let stack = run.and_then(|run| parse_applied_stack(&run.stack));
+        let current = self.live.object(&self.desired.stateful_set.key).and_then(|set| set.update_revision());
+        stack.is_some_and(|stack| json!(stack) == json!(self.desired.stack))
+            && !self.is_file_reverted()
+            && self.pods.iter().all(|(_, pod)| pod.revision.as_deref() == current)
     }
 
     /// Whether the stack file is back to what it was before the change.
@@ -109,28 +125,28 @@ impl<'a> FailedStart<'a> {
     }
 
     /// If the edit must not be reverted as a whole, says which settings have to stay, and why.
-    pub fn settings_to_keep(&self) -> Option<&'static str> {
+    fn settings_to_keep(&self) -> Option<String> {
         let mut pods = self.live.pods.found().into_iter().flatten();
         let has_run = pods.any(|pod| has_new_template(&self.trial, pod) && !has_never_started(pod));
-        if self.trial.changes_version && has_run {
-            Some("`cluster.version`, because the new version of etcd may have opened the data")
-        } else if self.trial.changes_trust {
-            Some("the settings for TLS and authentication, because the run may already have applied them")
-        } else {
-            None
-        }
+        let settings = [
+            (
+                self.trial.changes_version && has_run,
+                "`cluster.version`, because the new version of etcd may have opened the data",
+            ),
+            (
+                self.trial.changes_trust,
+                "the settings for TLS and authentication, because the run may already have applied them",
+            ),
+            (self.trial.grows_volumes, KEEP_SIZE),
+        ];
+        let kept = Vec::from_iter(settings.into_iter().filter_map(|(stays, text)| stays.then_some(text)));
+        (!kept.is_empty()).then(|| kept.join(", and "))
     }
 
     /// Says how to get the members back.
     pub fn describe_fix(&self) -> String {
-        let fix = match (self.settings_to_keep(), &self.trial.helm) {
-            (Some(keep), Some(_)) => format!("correct the Helm values and upgrade again. Keep {keep}"),
-            (Some(keep), None) => {
-                format!("correct the edit in the stack file, and apply that file. Keep {keep}")
-            }
-            (None, None) => "revert or correct the edit in the stack file, and apply that file".to_owned(),
-            (None, Some(helm)) => describe_helm_rollback(self.desired, self.live, helm),
-        };
+        let keep = self.settings_to_keep();
+        let fix = describe_fix(self.desired, self.live, self.trial.helm.as_ref(), keep.as_deref());
         if self.has_errors() {
             fix
         } else {
@@ -142,13 +158,28 @@ impl<'a> FailedStart<'a> {
 /// Returns the members that are down with a fault which no recorded change to the pod template has caused.
 pub(super) fn down_for_other_reasons(desired: &Desired, live: &Live, roster: &Roster<'_>) -> BTreeSet<usize> {
     let failed = FailedStart::find(desired, live, roster);
-    let has_fault = |pod: &Pod| !pod.ready && !pod.terminating && (is_failing(pod) || pod.was_ready());
+    let has_fault = |pod: &Pod| !pod.ready && !pod.terminating && (is_failing(pod, live) || pod.was_ready());
     let down = roster.members().filter(|known| known.pod.is_some_and(has_fault)).map(|known| known.ordinal);
     down.filter(|ordinal| !failed.as_ref().is_some_and(|failed| failed.includes(*ordinal))).collect()
 }
 
-/// Says how to return a Helm release to an earlier revision.
-pub(super) fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &HelmRevision) -> String {
+/// Says how to get rid of a bad edit. `keep` lists the settings that must not be reverted.
+pub(super) fn describe_fix(
+    desired: &Desired,
+    live: &Live,
+    helm: Option<&HelmRevision>,
+    keep: Option<&str>,
+) -> String {
+    match (keep, helm) {
+        (Some(keep), Some(_)) => format!("correct the Helm values and upgrade again. Keep {keep}"),
+        (Some(keep), None) => format!("correct the edit in the stack file, and apply that file. Keep {keep}"),
+        (None, None) => "revert or correct the edit in the stack file, and apply that file".to_owned(),
+        (None, Some(helm)) => describe_helm_rollback(desired, live, helm),
+    }
+}
+
+/// Says how to return a Helm release to its earlier values.
+fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &HelmRevision) -> String {
     if live.journal.found().is_some_and(|journal| journal.expect_required_since.is_some()) {
         let revision =
             helm.number.map_or("the last good revision".to_owned(), |number| format!("revision {number}"));
@@ -157,26 +188,26 @@ pub(super) fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &Helm
              `tool.expect`. `helm rollback` would reuse an old digest, and may be refused"
         );
     }
-    let helm_command = format!("helm -n {}", desired.names.namespace);
-    let release = quoted(&sanitize_untrusted(&helm.release));
     match helm.number {
         Some(number) => {
-            format!("correct the Helm values, or run `{helm_command} rollback {release} {number}`")
+            let namespace = &desired.names.namespace;
+            let release = quoted(&sanitize_untrusted(&helm.release));
+            format!("correct the Helm values, or run `helm -n {namespace} rollback {release} {number}`")
         }
-        None => format!(
-            "correct the Helm values, or roll back to the revision that `{helm_command} history {release}` lists \
-             as deployed"
-        ),
+        None => "correct or revert the Helm values, and upgrade or sync again".to_owned(),
     }
 }
 
 fn has_new_template(trial: &Trial, pod: &Pod) -> bool {
-    pod.revision.as_ref().is_some_and(|revision| *revision != trial.previous_revision)
+    pod.revision.as_ref().is_some_and(|revision| {
+        *revision != trial.previous_revision && !trial.older_revisions.contains(revision)
+    })
 }
 
 /// Whether the pod cannot start. A pod in a crash loop also counts during the moments in which it runs.
-fn is_failing(pod: &Pod) -> bool {
-    StartFailure::of(pod).is_some() || pod.restarts >= 2
+fn is_failing(pod: &Pod, live: &Live) -> bool {
+    let events = live.evidence.get(&pod.name).map_or(&[][..], |evidence| &evidence.events);
+    StartFailure::of(pod, events).is_some() || pod.restarts >= 2
 }
 
 fn is_down_with_sound_volume(known: &Known<'_>) -> bool {
@@ -236,7 +267,11 @@ fn restarting_member<'a>(
         Some(pod) => {
             // A pod's creation time has a resolution of one second.
             let is_new = |at: Timestamp| at.as_second() >= run.changing_since().as_second() && is_recent(at);
-            pod.created.is_some_and(is_new) && pod.trouble.is_none() && pod.restarts == 0 && !pod.was_ready()
+            pod.created.is_some_and(is_new)
+                && pod.trouble.is_none()
+                && !is_failing(pod, live)
+                && pod.restarts == 0
+                && !pod.was_ready()
         }
         None => {
             let replicas = live.object(&desired.names.stateful_set()).and_then(|set| set.replicas());

@@ -48,6 +48,15 @@ pub fn helm_revision(text: &str) -> Option<HelmRevision> {
     Some(HelmRevision { release: name, number: settings.and_then(|settings| settings.revision) })
 }
 
+/// Returns the Helm release that rendered a stack file, with the revision that was applied before it. The number is
+/// `None` if it is unknown, or if the revisions do not count up, as under Argo CD, which has no `helm rollback`.
+pub(crate) fn revision_before(text: &str, live: &Live) -> Option<HelmRevision> {
+    let HelmRevision { release, number: current } = helm_revision(text)?;
+    let earlier =
+        last_release(live).filter(|last| last.name == release).and_then(|last| last.settings?.revision);
+    Some(HelmRevision { release, number: earlier.filter(|earlier| Some(*earlier) < current) })
+}
+
 /// Blocks a Job of the Helm chart if another Job of the same upgrade has already failed with this pod template.
 pub(super) fn block_repeated_attempt(
     plan: &mut Draft,
@@ -142,7 +151,8 @@ fn safeguarded_object_versions(live: &Live) -> Vec<String> {
 pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let resumed = || {
         let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
-        Release::of(&run.stack)?.settings?.granted
+        // An earlier release leaves a rollback unfinished, with the file and the spent token of an earlier run.
+        Release::of(&run.stack)?.settings?.granted.filter(|_| !rollback::is_rollback(run, live))
     };
     required_helm_allowances(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
 }

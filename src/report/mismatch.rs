@@ -238,7 +238,7 @@ fn diff_checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
             shown(now, name),
         )
     });
-    let rollback = |plan: &Plan| if plan.rollback.is_some() { "yes" } else { "no" };
+    let rollback = |plan: &Plan| if plan.promises_rollback() { "yes" } else { "no" };
     dry_runs
         .chain(diff_value("rollback if a member cannot start", rollback(approved), rollback(now)))
         .collect()

@@ -36,7 +36,7 @@ pub struct Release {
     pub has_found: bool,
     /// The header's second line. `None` for the first version of the chart, which did not write it.
     pub settings: Option<Settings>,
-    body: String,
+    pub(super) body: String,
 }
 
 /// The chart values that have no key in the stack file.

@@ -26,7 +26,12 @@ pub(super) fn merge_into(tree: &mut Value, later: Value) {
 
 /// Renders the merged tree as the stack file that journals and saved plans store.
 pub(super) fn render_stack_file(tree: &Value) -> String {
-    let mut text = MERGED_HEADER.to_owned();
+    render_below(MERGED_HEADER, tree)
+}
+
+/// Renders a tree as a stack file that starts with `comment`.
+pub(super) fn render_below(comment: &str, tree: &Value) -> String {
+    let mut text = comment.to_owned();
     write_table(&mut text, ("", ""), tree, &|_, value| to_inline_toml(value));
     text
 }

@@ -54,6 +54,8 @@ pub struct Ailments {
     pub history: i64,
     /// Whether the registry has received the image of version 3.6.99, which it lacks at first.
     pub has_late_image: bool,
+    /// Whether the tool may not read Nodes and other cluster-wide objects, like the Jobs of the Helm chart.
+    pub hides_nodes: bool,
     /// Whether no snapshot can be stored.
     pub bucket_is_down: bool,
     /// Members whose nodes do not answer.

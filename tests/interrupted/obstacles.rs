@@ -88,8 +88,13 @@ impl State {
             evidence.events.push(event);
             evidence.read_at = Some(self.now);
         }
+        evidence.events.extend(self.mount_event(ordinal));
         evidence.is_unpublished = self.is_only_ready(ordinal);
-        evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal))
+        // Without Nodes, only the kubelet's response shows that the pod's status is current.
+        let scheduled = self.pod(ordinal).filter(|pod| self.ailments.hides_nodes && pod.node.is_some());
+        evidence.is_waiting_to_start = scheduled.as_ref().is_some_and(|pod| pod.phase == "Pending");
+        let has_started = scheduled.is_some() && !evidence.is_waiting_to_start;
+        evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal) || has_started)
             .then(|| member_log::lines(&errors.map(line).collect::<String>(), str::to_owned));
         evidence
     }

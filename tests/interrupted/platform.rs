@@ -8,7 +8,10 @@ use etcdctl_stack::{
 use jiff::SignedDuration;
 use serde_json::Value;
 
-use crate::simulator::{Claim, State};
+use crate::{
+    ailments::OUT_OF_MEMORY,
+    simulator::{Claim, State},
+};
 
 /// The provisioner fails to create a larger volume.
 const LARGEST_VOLUME: Quantity = Quantity::mebi(100 * 1024);
@@ -116,8 +119,35 @@ impl State {
         arguments.any(|argument| argument == "--cipher-suites=unknown")
     }
 
+    /// The Event of a pod that mounts the Secret `nope`, which never exists.
+    pub fn mount_event(&self, ordinal: usize) -> Option<Event> {
+        self.platform.as_ref()?;
+        let pod = self.pods.get(&ordinal)?;
+        let (_, template) = self.revisions.iter().find(|(name, _)| *name == pod.revision)?;
+        items(&template["spec"]["volumes"]).find(|volume| volume["secret"]["secretName"] == "nope")?;
+        let message = "MountVolume.SetUp failed for volume \"x\" : secret \"nope\" not found".to_owned();
+        Some(Event { claim: None, reason: "FailedMount".to_owned(), message, at: Some(self.now) })
+    }
+
+    /// Kills each etcd that has run for as many seconds as the variable `CRASH_AFTER` in its template says.
+    pub fn kill_short_lived(&mut self) {
+        for ordinal in Vec::from_iter(self.pods.keys().copied().filter(|_| self.platform.is_some())) {
+            let is_lifetime = |variable: &&Value| variable["name"] == "CRASH_AFTER";
+            let variable = self.container(ordinal).and_then(|etcd| items(&etcd["env"]).find(is_lifetime));
+            let lifetime = variable.and_then(|variable| variable["value"].as_str()?.parse().ok());
+            let end = self.pods[&ordinal].started_at.zip(lifetime);
+            if self.runs(ordinal)
+                && end.is_some_and(|(start, seconds)| start + SignedDuration::from_secs(seconds) <= self.now)
+            {
+                self.excuse();
+                self.die(ordinal, OUT_OF_MEMORY);
+            }
+        }
+    }
+
     pub fn is_held_by_platform(&self, ordinal: usize) -> bool {
         self.platform_trouble(ordinal).is_some()
+            || self.mount_event(ordinal).is_some()
             || self.claims.get(&ordinal).is_some_and(|claim| !claim.is_bound)
     }
 }

@@ -412,6 +412,7 @@ impl State {
         self.restore();
         self.start_containers();
         self.kill_periodically();
+        self.kill_short_lived();
         self.elect();
         self.replicate();
         self.change_format();

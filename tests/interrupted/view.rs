@@ -308,7 +308,7 @@ impl State {
             && self.leader.as_ref().is_some_and(|leader| leader.ordinal == ordinal || !is_cut(leader.ordinal))
     }
 
-    fn pod(&self, ordinal: usize) -> Option<Pod> {
+    pub fn pod(&self, ordinal: usize) -> Option<Pod> {
         let pod = self.pods.get(&ordinal)?;
         let ready =
             self.is_ready(ordinal) || self.is_only_ready(ordinal) || self.serves_foreign_data(ordinal);

@@ -15,6 +15,7 @@ use etcdctl_stack::{
         access::{self, SecretVersion},
         binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
+        field::revert::with_old_template,
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Kind, Object, ObjectKey},
@@ -133,14 +134,20 @@ impl World for Simulator {
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {
-        Lookup::Found(self.read().node(name))
+        let state = self.read();
+        if state.ailments.hides_nodes {
+            Lookup::Failed("forbidden".into())
+        } else {
+            Lookup::Found(state.node(name))
+        }
     }
 
     async fn events(&self, ordinal: usize) -> Vec<Event> {
         let state = self.read();
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
-        held.then_some(Event { at: None, claim: None, reason, message }).into_iter().collect()
+        let unschedulable = held.then_some(Event { at: None, claim: None, reason, message });
+        unschedulable.into_iter().chain(state.mount_event(ordinal)).collect()
     }
 
     async fn evidence(&self, ordinal: usize, _: Option<Id>) -> Evidence {
@@ -205,6 +212,17 @@ impl World for Simulator {
         take: &[Conflict],
     ) -> Result<(), Failure> {
         self.call(&format!("apply {}", object.key), |state| state.apply(object, uid, version, take)).await
+    }
+
+    async fn restore_template(&self, applied: &Object, uid: &str, revision: &str) -> Result<(), Failure> {
+        let restore = |state: &mut State| {
+            let old = state.revisions.iter().find(|(name, _)| name == revision);
+            let (_, old) = old.ok_or(Failure::Refused("no such revision".into()))?;
+            let live = state.objects.get(&applied.key).ok_or(Failure::Stale("gone".into()))?;
+            let reverted = with_old_template(applied, &live.body, old);
+            state.apply(&reverted, Some(uid), None, &[])
+        };
+        self.call("restore the pod template", restore).await
     }
 
     async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure> {

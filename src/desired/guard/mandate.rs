@@ -63,6 +63,16 @@ fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
     }
 }
 
+/// Makes a mandate that approves the stack `from` approve `to` instead. Any other mandate is left alone, because the
+/// guard could have written the file that `from` was read from.
+pub fn transfer_approval(mandate: &mut Object, from: &Stack, to: &Stack) {
+    if let Some((from, to)) = from.guard.as_ref().zip(to.guard.as_ref())
+        && mandate.body["data"][HASH_KEY] == from.stack_sha256
+    {
+        mandate.body["data"][HASH_KEY] = json!(to.stack_sha256);
+    }
+}
+
 /// Parses the stack file in `text`, and checks that the mandate approves it.
 ///
 /// # Errors

@@ -218,7 +218,11 @@ impl<W: World> Run<'_, W> {
                 Lookup::Absent => Probe::Done(None),
                 Lookup::Failed(reason) => {
                     run.report_waiting_for(format!("the API server to answer: {reason}"));
-                    if std::mem::replace(&mut has_failed, true) { Probe::NotYet(reason) } else { Probe::Progress(reason) }
+                    if std::mem::replace(&mut has_failed, true) {
+                        Probe::NotYet(reason)
+                    } else {
+                        Probe::Progress(reason)
+                    }
                 }
             })
         });
@@ -288,7 +292,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// The certificate expiry, the install's ID and the client Service's cluster IP need further reads, so `apply` fills
     /// them in.
-    fn fill_placeholders(
+    pub(super) fn fill_placeholders(
         &self,
         object: &Object,
         fill: &[Fill],

@@ -16,9 +16,9 @@ use crate::{
 /// Whether a run may start the step again after performing some of its actions. Other actions, such as a restore, keep
 /// state within the run, so only a new plan can resume them.
 pub(super) fn can_start_again(step: &Step) -> bool {
-    step.actions.iter().all(|action| {
-        matches!(action, Action::Apply { .. } | Action::Grow { .. } | Action::Restart { .. })
-    })
+    step.actions
+        .iter()
+        .all(|action| matches!(action, Action::Apply { .. } | Action::Grow { .. } | Action::Restart { .. }))
 }
 
 impl<W: World> Run<'_, W> {
@@ -44,7 +44,9 @@ impl<W: World> Run<'_, W> {
         match halt {
             Halt::LockLost(_) => {}
             Halt::Stopped { .. } if self.why_api_server_is_unreachable().await.is_some() => {}
-            Halt::Stopped { .. } | Halt::Interrupted | Halt::BrokenOff => return Err(halt),
+            Halt::Stopped { .. } | Halt::UnableToStart { .. } | Halt::Interrupted | Halt::BrokenOff => {
+                return Err(halt);
+            }
         }
         let began = self.world.now();
         loop {

@@ -20,9 +20,6 @@ use crate::{
     },
 };
 
-/// Starts the line of a diagnosis that counts the voters.
-pub(crate) const QUORUM_LABEL: &str = "cluster:";
-
 impl<W: World> Run<'_, W> {
     /// Returns a summary of a member's pod in parentheses, to append to a progress message.
     pub(super) async fn describe_pod(&mut self, ordinal: usize) -> String {
@@ -81,6 +78,13 @@ impl<W: World> Run<'_, W> {
     /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
     /// pod, node, PVC and finalizers, the likely cause, other clues, and the state of the quorum.
     pub(super) async fn diagnose_timeout(&mut self, ordinal: usize, reason: String) -> Halt {
+        let mut details = self.diagnose_member(ordinal).await;
+        details.extend(self.describe_quorum().await);
+        Halt::Stopped { reason, details }
+    }
+
+    /// Returns the details of `diagnose_timeout` that are about the member itself.
+    pub(super) async fn diagnose_member(&mut self, ordinal: usize) -> Vec<String> {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
         let (pod, evidence) = join(self.world.pod(ordinal), self.world.evidence(ordinal, id)).await;
@@ -115,8 +119,7 @@ impl<W: World> Run<'_, W> {
             .map(|cause| cause.suggest_fix(&name));
         details.extend(cure.map(|cure| format!("before you resume: {cure}")));
         details.extend(Clue::format_new_clues(&evidence.clues(pod.found()), &mut [].into()));
-        details.extend(self.describe_quorum().await);
-        Halt::Stopped { reason, details }
+        details
     }
 
     /// Returns a message for each member that has been OOM-killed since `began`.
@@ -154,14 +157,38 @@ impl<W: World> Run<'_, W> {
         for ordinal in &voters {
             up += usize::from(self.world.status(*ordinal).await.is_ok());
         }
-        let quorum = crate::value::member::quorum(voters.len());
-        let availability = match up {
-            up if up < quorum => "unavailable",
-            up if up == quorum => "available, but cannot lose another voter",
-            _ => "serving",
-        };
-        Some(format!("{QUORUM_LABEL} {up} of {} voters up, quorum {quorum}: {availability}", voters.len()))
+        Some(describe_voter_count(up, voters.len()))
     }
+
+    /// Names each recorded member that is down, and then counts the voters. This needs no quorum, but returns nothing if
+    /// a pod cannot be read.
+    pub(super) async fn describe_recorded_voters(&self) -> Vec<String> {
+        let voters = self.recorded_ordinals();
+        let mut lines = Vec::new();
+        for ordinal in &voters {
+            if let Lookup::Failed(_) = self.world.pod(*ordinal).await {
+                return Vec::new();
+            }
+            if self.world.status(*ordinal).await.is_err() {
+                let name = self.names.member(*ordinal);
+                lines.push(format!("{name} does not respond ({})", self.summarize_pod(*ordinal).await));
+            }
+        }
+        if !voters.is_empty() {
+            lines.push(describe_voter_count(voters.len() - lines.len(), voters.len()));
+        }
+        lines
+    }
+}
+
+fn describe_voter_count(up: usize, voters: usize) -> String {
+    let quorum = crate::value::member::quorum(voters);
+    let availability = match up {
+        up if up < quorum => "unavailable",
+        up if up == quorum => "available, but cannot lose another voter",
+        _ => "serving",
+    };
+    format!("cluster: {up} of {voters} voters up, quorum {quorum}: {availability}")
 }
 
 /// Describes a NotReady node and its effect on the pod. Returns `None` if the node is Ready.

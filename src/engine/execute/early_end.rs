@@ -33,13 +33,14 @@ impl<W: World> Run<'_, W> {
     /// Returns a sentence that takes back the plan's promise of a rollback, and names the member whose restart was
     /// unfinished. Returns `None` if the plan made no such promise, or if no step has begun.
     fn describe_missed_rollback(&self, plan: &Plan, done: usize) -> Option<String> {
-        if plan.rollback.is_none() || done == 0 && !self.has_begun {
+        if !plan.promises_rollback() || done == 0 && !self.has_begun {
             return None;
         }
         let step = plan.steps.get(done).filter(|_| self.has_begun);
         let restarted = step.and_then(|step| step.rolling_restarts().next());
-        let member = restarted
-            .map(|ordinal| format!("had not seen {} return from its restart, and ", self.names.member(ordinal)));
+        let member = restarted.map(|ordinal| {
+            format!("had not seen {} return from its restart, and ", self.names.member(ordinal))
+        });
         Some(format!(". This run {}has not rolled back its edit", member.unwrap_or_default()))
     }
 }

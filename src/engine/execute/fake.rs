@@ -241,6 +241,7 @@ impl World for Fake {
     unsupported_methods! {
         fn create(&Object) -> ();
         fn apply(&Object, Option<&str>, Option<&str>, &[Conflict]) -> ();
+        fn restore_template(&Object, &str, &str) -> ();
         fn adopt(&Object, &str, Option<&str>) -> ();
         fn remove_at(&ObjectKey, &str, &str, &str) -> ();
         fn take_out(&str, &str, &BTreeSet<String>) -> ();

@@ -80,6 +80,7 @@ impl<'a, W: World> Held<'a, W> {
     under_the_lock! {
         fn create(object: &Object) -> ();
         fn apply(object: &Object, uid: Option<&str>, version: Option<&str>, take: &[Conflict]) -> ();
+        fn restore_template(applied: &Object, uid: &str, revision: &str) -> ();
         fn adopt(object: &Object, uid: &str, version: Option<&str>) -> ();
         fn remove_at(key: &ObjectKey, uid: &str, version: &str, pointer: &str) -> ();
         fn delete(key: &ObjectKey, uid: &str) -> ();

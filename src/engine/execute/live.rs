@@ -122,7 +122,12 @@ impl LiveWorld {
             writer,
             names,
             clock,
-            lock: Mutex::new(HeldLock { lock, identity: identity.to_owned(), acquired_at: now, renewed_at: now }),
+            lock: Mutex::new(HeldLock {
+                lock,
+                identity: identity.to_owned(),
+                acquired_at: now,
+                renewed_at: now,
+            }),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
@@ -315,6 +320,10 @@ impl World for LiveWorld {
             take => self.writer.apply_taking(object, &expect, take).await,
         };
         applied.map(drop).map_err(Failure::from)
+    }
+
+    async fn restore_template(&self, applied: &Object, uid: &str, revision: &str) -> Result<(), Failure> {
+        self.writer.restore_template(applied, uid, revision).await.map_err(Failure::from)
     }
 
     async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure> {

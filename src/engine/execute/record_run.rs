@@ -13,11 +13,12 @@ use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, unt
 use crate::{
     desired::{CLUSTER_ID, FOLDER},
     plan::{
-        Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, settings_after_success, settings_before,
+        Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, rollback::RollbackPlan,
+        settings_after_success, settings_before,
     },
     value::{
         field::{self, Path},
-        object::Object,
+        object::{Named, Object},
     },
     world::observed::{
         Conflict,
@@ -65,11 +66,7 @@ impl<W: World> Run<'_, W> {
         }
         self.record_live_cluster(plan).await?;
         let Options { approved, made_namespace, who, tool_version, stack, .. } = self.options;
-        let summary = if self.template_change.rollback.is_some() {
-            "rollback of the pod template, because a member could not start".to_owned()
-        } else {
-            crate::report::run_summary(plan, *made_namespace, self.journal.version.as_deref())
-        };
+        let summary = crate::report::run_summary(plan, *made_namespace, self.journal.version.as_deref());
         let run = journal::Run {
             digest: approved.clone(),
             actions: action_hashes(&plan.steps),
@@ -95,6 +92,37 @@ impl<W: World> Run<'_, W> {
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await
+    }
+
+    /// Records a rollback as a finished run, and returns to the settings that the journal had before the failed run.
+    pub(super) async fn record_rollback(&mut self, plan: &RollbackPlan) -> Result<(), Halt> {
+        let before = &plan.journal;
+        let restored = plan.objects.iter().chain(&plan.bootstrap).chain([&plan.stateful_set]);
+        let objects = restored.map(|undo| &undo.old.key).chain(&plan.created);
+        let changed = ChangedNames {
+            settings: plan.reverted_settings.iter().cloned().collect(),
+            objects: objects.map(|key| Named::from(key).to_string()).collect(),
+            ..ChangedNames::default()
+        };
+        let kubernetes_user = self.world.kubernetes_user().await;
+        let now = self.world.now();
+        let run = journal::Run {
+            digest: plan.digest.clone(),
+            who: self.options.who.clone(),
+            tool_version: self.options.tool_version.clone(),
+            finished_at: Some(now),
+            summary: "rollback of the pod template, because a member could not start".to_owned(),
+            audit: Some(Audit { kubernetes_user, commit: None, changed }),
+            steps: StepCount { all: 1, done: 1 },
+            stack: plan.stack.clone(),
+            settings_before: before.run.as_ref().and_then(|run| run.settings_before.clone()),
+            ..journal::Run::started(plan.record.failure.as_ref().map_or(now, |failure| failure.at))
+        };
+        set_current_run(&mut self.journal, run);
+        self.journal.guard.clone_from(&before.guard);
+        self.journal.version.clone_from(&before.version);
+        self.journal.from_version.clone_from(&before.from_version);
+        self.repeat_after_outages(async |run| run.write_journal().await).await
     }
 
     /// Returns this run's audit record. Returns `None`, and sends no request, if the run changes nothing.

@@ -87,11 +87,15 @@ impl<W: World> Run<'_, W> {
             self.preconditions.iter().find(is_for_member).cloned().or(needs_health_check.then_some(usual))
         {
             self.wait_until_healthy_enough(&precondition).await?;
+            // A member that keeps crashing can look healthy between two crashes.
+            let timeout = self.options.step_timeout;
+            if pod.ready && Box::pin(self.wait_for_steady_members(Some(ordinal), timeout)).await? {
+                self.wait_until_healthy_enough(&precondition).await?;
+            }
         }
         if why != RestartReason::NoVolume {
             self.require_data_survives(ordinal).await?;
         }
-        self.require_failing_before_deletion().await?;
         self.disarm_pre_stop_hook(ordinal).await?;
         self.delete(&self.names.pod(ordinal), &pod_uid).await
     }
@@ -122,7 +126,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if deleting the pod could lose the member's data: the data is in the pod, or the PVC is missing, unknown
     /// or terminating. A terminating PVC is deleted as soon as its pod is gone.
-    async fn require_data_survives(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn require_data_survives(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         let holds_data = if self.names.data_in_pods {
             self.journal.members.contains_key(&name)

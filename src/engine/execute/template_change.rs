@@ -1,26 +1,27 @@
-//! The parts of a run that support the rollback of a pod template: keeping the record on the peer Service, and noticing
-//! that a restarted member cannot start. `rules::starting` decides what counts as a failure.
+//! Watches the members that a run has restarted, and notices if one cannot start. `rules::starting` decides what counts
+//! as a failure.
+//!
+//! For example, `orders-2` becomes Ready, and is then OOM-killed twice. The run does not stop `orders-1` while
+//! `orders-2` is unsteady. If the plan promises a rollback, the run ends with [`UnableToStart`].
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
+use futures::future::join_all;
 use jiff::Timestamp;
 
 use super::{
     Halt, Options, Run, Stop, World,
-    until::{Deadline, PollOutcome, Probe, SECOND},
+    until::{Deadline, HALF_A_SECOND, PollOutcome, Probe},
 };
 use crate::{
     desired::{Names, TEMPLATE_RECORD},
     plan::{Action, Plan},
     report::{Event, Report},
     world::{
-        observed::template_record::TemplateRecord,
-        rules::starting::{Patience, StartFailure, has_never_started},
+        observed::{Lookup, Pod, template_record::TemplateRecord},
+        rules::starting::{RollbackTerms, STEADY_TIME, Start, StartFailure, has_never_started},
     },
 };
-
-/// How long a rollback waits for a crash-looping container that is running at that moment to exit again.
-const NEXT_CRASH_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// What a run does about its change to the pod template, besides the plan's steps.
 #[derive(Default)]
@@ -29,33 +30,35 @@ pub(crate) struct TemplateChange {
     pub record_at_start: Option<TemplateRecord>,
     /// The record to store after the last step.
     pub record_at_end: Option<TemplateRecord>,
-    /// When to give up on a member that cannot start. With `None`, only the step's timeout applies.
-    pub patience: Option<Patience>,
-    /// Set if this run is the rollback itself.
-    pub rollback: Option<Rollback>,
+    /// The terms of the rollback, for as long as one is possible.
+    pub terms: Option<RollbackTerms>,
 }
 
-/// What a rollback needs to know about the run that failed.
-#[derive(Clone)]
-pub(crate) struct Rollback {
-    /// The member that could not start.
+/// How a plan's execution has ended.
+pub(crate) struct Execution {
+    pub report: Report,
+    /// Set if the run has stopped for a reason that a rollback can fix.
+    pub unable_to_start: Option<UnableToStart>,
+}
+
+/// A member cannot start with the run's pod template.
+pub(crate) struct UnableToStart {
     pub ordinal: usize,
-    /// The actions that put the failed run's template back, in case that member starts at the last moment.
-    pub undo: Vec<Action>,
+    /// The actions that the run has performed, in order.
+    pub performed: Vec<Action>,
 }
 
-/// What a run has seen of the member that it waits for.
-#[derive(Default)]
-pub(super) struct Watched {
-    /// The pod's latest failure, and when the pod first failed in that way.
-    first_failure: Option<(StartFailure, Timestamp)>,
-    /// Whether the pod was failing at the last check, or was between two crashes.
-    is_failing: bool,
-    /// The member that the run has given up on.
-    given_up: Option<usize>,
+/// Each member's latest failure, and when the member first failed in that way. A crash-looping container runs now and
+/// then, which does not reset the time.
+pub(super) type FirstFailures = BTreeMap<usize, (StartFailure, Timestamp)>;
+
+/// A member with its pod, if it has one.
+pub(super) struct Member {
+    pub ordinal: usize,
+    pub pod: Option<Pod>,
 }
 
-/// Like `execute`, but also returns the ordinal of the member that could not start, if that is why the run stopped.
+/// Like `execute`, but keeps the record of the change, and gives up on a member that cannot start.
 pub(crate) async fn execute_template_change<W: World>(
     plan: &Plan,
     names: &Names,
@@ -64,118 +67,176 @@ pub(crate) async fn execute_template_change<W: World>(
     stop: &Stop,
     change: TemplateChange,
     events: &mut dyn FnMut(Event),
-) -> (Report, Option<usize>) {
-    let mut run = Run { template_change: change, ..Run::new(world, names, options, stop, events) };
-    let report = run.execute_plan(plan).await;
-    (report, run.watched.given_up)
+) -> Execution {
+    Run { template_change: change, ..Run::new(world, names, options, stop, events) }.execute_plan(plan).await
 }
 
 impl<W: World> Run<'_, W> {
-    /// Records the run in the journal and its change on the peer Service, in an order that survives a kill between the
-    /// two writes.
-    pub(super) async fn record_run_and_template_change(&mut self, plan: &Plan) -> Result<(), Halt> {
-        let record = self.template_change.record_at_start.clone();
-        if self.template_change.rollback.is_some() {
-            // This record says that the journal has a rollback, so it must not come first.
-            self.record_run_start(plan).await?;
-            self.store_template_record(record).await
-        } else {
-            // The journal is about to lose the previous stack file and version, from which the record is derived.
-            self.store_template_record(record).await?;
-            self.record_run_start(plan).await
-        }
-    }
-
     /// Stores the record on the peer Service. Does nothing if `record` is `None`.
     pub(super) async fn store_template_record(&mut self, record: Option<TemplateRecord>) -> Result<(), Halt> {
         let Some(record) = record else { return Ok(()) };
         self.annotate_peer_service(TEMPLATE_RECORD, record.to_annotation().as_deref()).await
     }
 
-    /// Checks the new pod of a restarted member, and fails if the pod has been unable to start for too long. After
-    /// Ctrl-C there will be no rollback, so the run then keeps waiting.
-    pub(super) async fn fail_if_unable_to_start(
-        &mut self,
-        ordinal: usize,
-        old_uid: &str,
-    ) -> Result<(), Halt> {
-        let Some(patience) = self.template_change.patience.clone() else { return Ok(()) };
-        let pod = self.pod(ordinal).await?.filter(|pod| pod.uid != old_uid);
-        if self.stop.is_stop_requested() {
-            self.watched = Watched::default();
+    /// If a rollback is still possible, waits until the members with the new template are steady. `done` is the number
+    /// of completed steps.
+    pub(super) async fn check_new_template_after_step(&mut self, done: usize) -> Result<(), Halt> {
+        let Some(covered_steps) = self.template_change.terms.as_ref().map(|terms| terms.steps) else {
             return Ok(());
+        };
+        let timeout = self.options.step_timeout;
+        self.repeat_after_outages(async |run| run.wait_for_steady_members(None, timeout).await.map(drop))
+            .await?;
+        if done >= covered_steps {
+            self.template_change.terms = None;
         }
-        let Some(pod) = pod else {
-            self.watched = Watched::default();
-            return Ok(());
-        };
-        let has_error = patience.failure(ordinal, &pod).is_some();
-        self.watched.is_failing = has_error || patience.may_crash_again(ordinal, &pod);
-        // A crash-looping container runs now and then, which must not reset the time.
-        let Some(failure) = StartFailure::of(&pod) else { return Ok(()) };
-        let since = match self.watched.first_failure {
-            Some((earlier, since)) if earlier == failure => since,
-            _ => self.world.now(),
-        };
-        self.watched.first_failure = Some((failure, since));
-        match patience.limit(failure) {
-            Some(limit) if has_error && self.has_elapsed(since, limit) => {
-                self.give_up_if_failing(ordinal);
-                let reason = format!("{} has been unable to start for {} s", pod.name, limit.as_secs());
+        Ok(())
+    }
+
+    /// Fails if a rollback is possible, and a member has been unable to start for too long.
+    pub(super) async fn fail_if_unable_to_start(&mut self) -> Result<(), Halt> {
+        if self.template_change.terms.is_some() {
+            self.judge_new_pods().await?;
+        }
+        Ok(())
+    }
+
+    /// Turns any other failure of the run into `Halt::UnableToStart` if a member cannot start. A health check, for
+    /// example, gives up sooner than the limit for failing pods.
+    pub(super) async fn blame_template_if_unable_to_start(&mut self, halt: Halt) -> Halt {
+        let Halt::Stopped { reason, .. } = &halt else { return halt };
+        if !self.may_roll_back() {
+            return halt;
+        }
+        match self.wait_for_steady_members(None, Duration::ZERO).await {
+            Err(Halt::UnableToStart { ordinal, .. }) => {
+                Halt::UnableToStart { ordinal, reason: reason.clone() }
+            }
+            Err(lost @ Halt::LockLost(_)) => lost,
+            _ => halt,
+        }
+    }
+
+    /// Waits until no member that the run has restarted is failing or unsteady. The member `except` is ignored. Returns
+    /// `true` if it had to wait.
+    ///
+    /// After `timeout`, gives up on a member as soon as it is failing. An unsteady member gets the time that it needs
+    /// to become steady.
+    pub(super) async fn wait_for_steady_members(
+        &mut self,
+        except: Option<usize>,
+        timeout: Duration,
+    ) -> Result<bool, Halt> {
+        let began = self.world.now();
+        let mut has_waited = false;
+        let deadline = Deadline::After(timeout.saturating_add(STEADY_TIME * 2));
+        let outcome = self.poll_until_done(deadline, HALF_A_SECOND, async |run| {
+            let mut suspects = run.judge_new_pods().await?;
+            suspects.retain(|(ordinal, _)| Some(*ordinal) != except);
+            let Some(&(ordinal, start)) = suspects.first() else { return Ok(Probe::Done(None)) };
+            if run.stop.is_stop_requested() {
+                return Err(Halt::Interrupted);
+            }
+            if start != Start::Unsteady && run.has_elapsed(began, timeout) {
+                return Ok(Probe::Done(Some(ordinal)));
+            }
+            has_waited = true;
+            let pod = run.describe_pod(ordinal).await;
+            run.report_waiting_for(format!("{} to keep running{pod}", run.names.member(ordinal)));
+            Ok(Probe::NotYet(ordinal))
+        });
+        let outcome = outcome.await?;
+        let describe =
+            |ordinal| format!("{} does not keep running with its new pod", self.names.member(ordinal));
+        match outcome {
+            PollOutcome::Done(None) => Ok(has_waited),
+            PollOutcome::Done(Some(ordinal)) if self.may_roll_back() => {
+                Err(Halt::UnableToStart { ordinal, reason: describe(ordinal) })
+            }
+            PollOutcome::Done(Some(ordinal)) | PollOutcome::TimedOut(ordinal) => {
+                let reason = describe(ordinal);
                 Err(self.diagnose_timeout(ordinal, reason).await)
             }
-            _ => Ok(()),
         }
     }
 
-    /// Notes that the run ends because of this member, if the member's pod was failing at the last check.
-    pub(super) fn give_up_if_failing(&mut self, ordinal: usize) {
-        self.watched.given_up = self.watched.is_failing.then_some(ordinal);
+    /// After Ctrl-C there is no rollback.
+    fn may_roll_back(&self) -> bool {
+        self.template_change.terms.is_some() && !self.stop.is_stop_requested()
     }
 
-    /// Before a rollback changes anything, fails unless the member still cannot start.
-    pub(super) async fn require_failing_before_rollback(&mut self) -> Result<(), Halt> {
-        match self.template_change.rollback.clone() {
-            Some(Rollback { ordinal, .. }) if !self.is_still_failing(ordinal).await? => {
-                Err(self.started_after_all(ordinal))
+    /// Returns the failing members, followed by the unsteady ones. Only pods that the run has restarted, or that have its
+    /// template, are judged. Fails if a rollback is possible, and a failure has lasted too long.
+    async fn judge_new_pods(&mut self) -> Result<Vec<(usize, Start)>, Halt> {
+        if self.template_change.terms.is_none() && self.replaced.is_empty() {
+            return Ok(Vec::new());
+        }
+        let members = self.read_members().await?;
+        let pods = || members.iter().filter_map(|member| member.pod.as_ref());
+        self.template_change.terms.take_if(|terms| pods().any(|pod| terms.has_run_new_version(pod)));
+        let mut suspects = Vec::new();
+        for member in &members {
+            let terms = self.template_change.terms.as_ref();
+            let is_new = member.pod.as_ref().map_or(terms.is_some(), |pod| {
+                self.replaced.values().any(|uid| *uid == pod.uid)
+                    || terms.is_some_and(|terms| terms.has_new_template(pod))
+            });
+            let start = if is_new { self.judge_start(member).await } else { Start::Steady };
+            self.track_failure(member, start)?;
+            suspects.extend((start != Start::Steady).then_some((member.ordinal, start)));
+        }
+        suspects.sort_by_key(|(_, start)| *start == Start::Unsteady);
+        Ok(suspects)
+    }
+
+    /// Notes since when a member has been failing. Fails if that is too long, and a rollback is possible.
+    fn track_failure(&mut self, Member { ordinal, pod }: &Member, start: Start) -> Result<(), Halt> {
+        let Start::Failing(failure) = start else {
+            if start == Start::Steady && pod.as_ref().is_some_and(|pod| pod.ready) {
+                self.first_failures.remove(ordinal);
+            }
+            return Ok(());
+        };
+        let since = match self.first_failures.get(ordinal) {
+            Some((earlier, since)) if *earlier == failure => *since,
+            _ => self.world.now(),
+        };
+        self.first_failures.insert(*ordinal, (failure, since));
+        match self.template_change.terms.as_ref().and_then(|terms| terms.limit(failure)) {
+            Some(limit) if self.may_roll_back() && self.has_elapsed(since, limit) => {
+                let name = self.names.member(*ordinal);
+                let reason = format!("{name} has been unable to start for {} s", limit.as_secs());
+                Err(Halt::UnableToStart { ordinal: *ordinal, reason })
             }
             _ => Ok(()),
         }
     }
 
-    /// Repeats that check just before a rollback deletes the pod. If the member has started in the meantime, puts the
-    /// new template back, so that its next pod does not get an older etcd.
-    pub(super) async fn require_failing_before_deletion(&mut self) -> Result<(), Halt> {
-        let Some(Rollback { ordinal, undo }) = self.template_change.rollback.clone() else { return Ok(()) };
-        if self.is_still_failing(ordinal).await? {
-            return Ok(());
-        }
-        for action in &undo {
-            Box::pin(self.perform_action(action)).await?;
-        }
-        Err(self.started_after_all(ordinal))
+    /// Judges a member's pod. Events are only read if the pod's status leaves open why it has not started.
+    pub(super) async fn judge_start(&self, Member { ordinal, pod }: &Member) -> Start {
+        let is_unexplained = pod.as_ref().is_none_or(|pod| has_never_started(pod) && pod.trouble.is_none());
+        let events = if is_unexplained { self.world.events(*ordinal).await } else { Vec::new() };
+        Start::of(pod.as_ref(), &events, self.world.now())
     }
 
-    async fn is_still_failing(&mut self, ordinal: usize) -> Result<bool, Halt> {
-        let Some(patience) = self.template_change.patience.clone() else { return Ok(false) };
-        let failing = self.poll_until_done(Deadline::After(NEXT_CRASH_TIMEOUT), SECOND, async |run| {
-            let pod = run.pod(ordinal).await?.filter(|pod| !pod.terminating);
-            Ok(match pod {
-                None => Probe::Done(true),
-                Some(pod) if patience.failure(ordinal, &pod).is_some() => Probe::Done(true),
-                Some(pod) if patience.may_crash_again(ordinal, &pod) => Probe::NotYet(()),
-                // Kubernetes retries a pull or a mount without reporting an error.
-                Some(pod) if has_never_started(&pod) => Probe::NotYet(()),
-                Some(_) => Probe::Done(false),
-            })
-        });
-        Ok(matches!(failing.await?, PollOutcome::Done(true)))
+    /// Returns the ordinals of the members that the journal records.
+    pub(super) fn recorded_ordinals(&self) -> Vec<usize> {
+        self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name)).collect()
     }
 
-    fn started_after_all(&self, ordinal: usize) -> Halt {
-        Halt::because(format!(
-            "{} no longer shows an error, so it keeps the new pod template",
-            self.names.member(ordinal)
-        ))
+    /// Reads the pods of all recorded members concurrently, and retries the reads that fail.
+    pub(super) async fn read_members(&mut self) -> Result<Vec<Member>, Halt> {
+        let ordinals = self.recorded_ordinals();
+        let lookups = join_all(ordinals.iter().map(|ordinal| self.world.pod(*ordinal))).await;
+        let mut members = Vec::new();
+        for (ordinal, lookup) in ordinals.into_iter().zip(lookups) {
+            let pod = match lookup {
+                Lookup::Found(pod) => Some(pod),
+                Lookup::Absent => None,
+                Lookup::Failed(_) => self.pod(ordinal).await?,
+            };
+            members.push(Member { ordinal, pod });
+        }
+        Ok(members)
     }
 }

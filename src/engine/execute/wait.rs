@@ -2,7 +2,6 @@
 
 use super::{
     Halt, Run, World,
-    template_change::Watched,
     until::{Deadline, HALF_A_SECOND, PollOutcome, Probe},
 };
 use crate::plan::Wait;
@@ -16,7 +15,6 @@ impl<W: World> Run<'_, W> {
     /// Raft entry to unblock a starting member.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut last_nudge_check = self.world.now();
-        self.watched = Watched::default();
         let holds = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             if let Wait::Founded { .. } = wait {
                 run.record_bootstrap_pvc().await?;
@@ -38,15 +36,12 @@ impl<W: World> Run<'_, W> {
             {
                 run.unblock_starting_member(ordinal, &mut last_nudge_check).await?;
             }
-            if let Wait::Restarted { pod_uid, .. } = wait {
-                run.fail_if_unable_to_start(ordinal, pod_uid).await?;
-            }
+            run.fail_if_unable_to_start().await?;
             let pod = run.describe_pod(ordinal).await;
             run.report_waiting_for(format!("{missing}{pod}"));
             Ok(Probe::NotYet((ordinal, missing)))
         });
         let PollOutcome::TimedOut((ordinal, missing)) = holds.await? else { return Ok(()) };
-        self.give_up_if_failing(ordinal);
         let name = self.names.member(ordinal);
         let seconds = self.options.step_timeout.as_secs();
         Err(self

@@ -76,6 +76,9 @@ pub trait World {
         version: Option<&str>,
         take: &[Conflict],
     ) -> Result<(), Failure>;
+    /// Applies the StatefulSet with this UID, but with the pod template of the ControllerRevision `revision`. `applied`
+    /// is the body that replaced that template. Foreign fields are left alone.
+    async fn restore_template(&self, applied: &Object, uid: &str, revision: &str) -> Result<(), Failure>;
     /// Takes ownership of an object's fields from its previous managers, provided that it has this UID and resource
     /// version. Does nothing if the object is already adopted.
     async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure>;

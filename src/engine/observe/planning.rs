@@ -127,8 +127,8 @@ pub(crate) async fn gather_with_kept_defaults(
     gather_for_stack(&mut survey, reader, stack).await
 }
 
-/// Observes the stack and plans for a desired state that has already been adjusted to the cluster. A rollback uses this
-/// to return to the defaults and the etcd version from before the run.
+/// Observes the stack and plans for a desired state that has already been adjusted to the cluster. A run that has stopped
+/// uses this to see what its edit has done to the members.
 pub(crate) async fn observe_settled(
     reader: &Reader,
     desired: &Desired,

@@ -220,7 +220,8 @@ fn cluster_identity(observed: &Observed) -> Value {
 /// Returns the results of the pod and PVC dry runs, as the plan shows them, and any announcement of a rollback. The
 /// response bodies are left out, because the reviewer never sees them and webhooks can make arbitrary changes to pods.
 fn approved_checks(plan: &Draft, dry_runs: &[Check]) -> Vec<Value> {
-    let shown = dry_runs.iter().cloned().chain(plan.rollback.map(Rollback::to_check));
+    let promise = plan.rollback.filter(|rollback| rollback.is_promised());
+    let shown = dry_runs.iter().cloned().chain(promise.map(Rollback::to_check));
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
 }
 

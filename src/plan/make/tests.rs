@@ -10,6 +10,7 @@ use crate::{
         removed, settle,
     },
     quickstart,
+    value::canonical::sha256,
     world::observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
 };
 
@@ -140,6 +141,34 @@ fn helm_token_for_a_shorter_history_says_so_and_works_only_once() {
     let Some(Lookup::Found(cron_job)) = cron_job else { panic!("the stack has a CronJob") };
     cron_job.body["metadata"]["generation"] = json!(3);
     assert_ne!(allow(&scene).once, first.once);
+}
+
+#[test]
+fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
+    let mut scene = Scene::new("");
+    let Lookup::Found(journal) = &mut scene.observed.live.journal else {
+        panic!("the recording has a journal")
+    };
+    let run = journal.run.as_mut().unwrap();
+    let header = r#"{"granted":{"downtime":true,"once":"downtime-1"}}"#;
+    run.stack = format!("# Applied by the Helm release shop.\n# {header}\n{}", quickstart::stack_file(""));
+    run.finished_at = None;
+    run.digest = sha256(&json!(["rollback", "failed"]));
+    let is_granted = |scene: &Scene| {
+        let live = &scene.observed.live;
+        helm::allowances_granted_by_token("downtime-1", &scene.desired.stack, &scene.plan(), live).is_some()
+    };
+    assert!(is_granted(&scene), "an interrupted run keeps its token");
+
+    let failed = json!({
+        "digest": "failed", "who": "job", "tool_version": "0.1.0", "started_at": Timestamp::UNIX_EPOCH,
+        "summary": "", "steps": { "all": 4, "done": 1 },
+    });
+    let Lookup::Found(journal) = &mut scene.observed.live.journal else {
+        panic!("the recording has a journal")
+    };
+    journal.history.insert(0, serde_json::from_value(failed).unwrap());
+    assert!(!is_granted(&scene));
 }
 
 fn unchecked<'a>(plan: &'a Plan, name: &str) -> Option<&'a str> {

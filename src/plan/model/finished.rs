@@ -41,6 +41,7 @@ impl<'de> Deserialize<'de> for Plan {
 
 impl Plan {
     /// Returns the plan's contents for editing. Only the planner can turn them into a plan again.
+    #[allow(dead_code, reason = "tests edit finished plans")]
     pub fn into_draft(self) -> Draft {
         self.0
     }

@@ -96,8 +96,9 @@ pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
 
 /// Advises removing the foreign fields that keep a member's pod from being scheduled, whenever they were added.
 pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let is_unschedulable =
-        |known: &&Known<'_>| known.pod.and_then(StartFailure::of) == Some(StartFailure::Unschedulable);
+    let is_unschedulable = |known: &&Known<'_>| {
+        known.pod.and_then(|pod| StartFailure::of(pod, &[])) == Some(StartFailure::Unschedulable)
+    };
     let mut stuck = given.roster.members().filter(is_unschedulable);
     let known = stuck.find(|known| scheduling::is_excluded_by_foreign_fields(given, known.ordinal))?;
     let fields = scheduling::removable_fields(&plain_plan.foreign);

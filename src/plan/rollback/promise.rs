@@ -1,63 +1,136 @@
-//! Decides whether a plan can promise a rollback, and for which members that promise holds.
+//! Decides whether a plan can promise a rollback, and on which terms.
 
 use super::{
-    are_all_members_healthy, baseline_run, changes_trust, keeps_old_template_usable, may_change_version,
-    steps_of_rollout, template,
+    Previous, actions, are_all_members_healthy, changes_trust, etcd_image, is_other_operation,
+    may_change_version, steps_of_rollout, template, update_revision,
 };
 use crate::{
-    desired::{Desired, desired},
-    plan::{Draft, Plan, Rollback, Step, check::placement::has_autoscaler, settle},
-    stack::parse_stored,
-    world::{observed::Live, rules::starting::Patience},
+    desired::{Desired, revocation::STAMP},
+    plan::{
+        Action, Draft, NoRollback, Plan, RestartReason, Rollback, Step, check::placement::has_autoscaler,
+    },
+    value::{object::Object, version::Version},
+    world::{observed::Live, rules::starting::RollbackTerms},
 };
 
-/// The stack file of the last finished run.
-pub(crate) struct Previous {
-    pub text: String,
-    /// The desired state, adjusted to the cluster as it was before this run.
-    pub desired: Desired,
-}
-
-impl Previous {
-    /// Reads the file from the journal. Returns `None` if there is none, or if the plan restarts no member.
-    pub fn of(plan: &Draft, current: &Desired, live: &Live) -> Option<Self> {
-        if plan.restarts().is_empty() {
-            return None;
-        }
-        let text = baseline_run(current, live)?.stack.clone();
-        let stack = parse_stored("applied", &text).ok()?.stack;
-        Some(Previous { desired: settle(&desired(&stack), live), text })
-    }
-}
-
-/// Returns the rollback that the plan can promise, or `None` if the previous pod template may not work any more.
+/// Returns what the run does if a member cannot start, or `None` if the plan is blocked or restarts no member.
 pub(in crate::plan) fn promise(plan: &Draft, desired: &Desired, live: &Live) -> Option<Rollback> {
-    let steps = steps_of_rollout(plan, desired)?;
-    let previous = &Previous::of(plan, desired, live)?.desired;
-    let is_possible = plan.is_applicable()
-        && are_all_members_healthy(plan)
-        && !desired.names.data_in_pods
-        && desired.onward.is_empty()
-        && template(previous) != template(desired)
-        && steps.iter().flat_map(|step| &step.actions).all(keeps_old_template_usable)
-        && !changes_trust(steps, desired, Some(previous));
-    // A single member migrates its data as soon as a new minor version starts, and that could happen just before its
-    // pod is deleted. The members of a larger cluster wait for each other.
-    let may_migrate = plan.voters.before == 1 && previous.stack.version.minor != desired.stack.version.minor;
-    if !is_possible || may_migrate {
+    if !plan.is_applicable() || plan.restarts().is_empty() {
         return None;
     }
-    Some(if may_change_version(previous, desired) { Rollback::UnlessNewVersionRan } else { Rollback::Always })
+    Some(match require_possible(plan, desired, live) {
+        Err(reason) => Rollback::Never(reason),
+        Ok(()) if may_change_version(plan, desired, live) => Rollback::UnlessNewVersionRan,
+        Ok(()) if actions(&plan.steps).any(|action| matches!(action, Action::AddLearner { .. })) => {
+            Rollback::UntilMembersJoin
+        }
+        Ok(()) => Rollback::Always,
+    })
 }
 
-/// Returns when the run should give up on a member and roll back, or `None` if the plan promises no rollback.
-pub(crate) fn patience(plan: &Plan, desired: &Desired, live: &Live) -> Option<Patience> {
-    let changes_version = plan.rollback? == Rollback::UnlessNewVersionRan;
-    let restarted = steps_of_rollout(plan, desired)?.iter().flat_map(Step::rolling_restarts);
-    Some(Patience {
-        // Once the first member is back, the new version has opened its data.
-        ordinals: if changes_version { restarted.take(1).collect() } else { restarted.collect() },
-        changes_version,
+/// Returns the terms of the rollback, or `None` if the plan promises none.
+pub(crate) fn terms(plan: &Plan, desired: &Desired, live: &Live) -> Option<RollbackTerms> {
+    let promise = plan.rollback.filter(|rollback| rollback.is_promised())?;
+    let rollout = steps_of_rollout(plan, desired)?.len();
+    // Later steps may apply the StatefulSet or the bootstrap list in order to change the membership.
+    let is_harmless = |step: &&Step| {
+        let affects_members = |action: &Action| {
+            obstacle(action).is_some()
+                || applies(action, &desired.stateful_set)
+                || applies(action, &desired.bootstrap)
+        };
+        !step.actions.iter().any(affects_members)
+    };
+    Some(RollbackTerms {
+        previous_revision: update_revision(desired, live)?.to_owned(),
+        previous_pods: live.pods.found()?.iter().map(|pod| pod.uid.clone()).collect(),
+        steps: rollout + plan.steps[rollout..].iter().take_while(is_harmless).count(),
+        changes_version: promise == Rollback::UnlessNewVersionRan,
         has_autoscaler: has_autoscaler(desired, live),
     })
+}
+
+/// Fails if the StatefulSet's current template is unknown, or may not work any more once the run has begun.
+fn require_possible(plan: &Draft, desired: &Desired, live: &Live) -> Result<(), NoRollback> {
+    let require = |holds: bool, reason: NoRollback| if holds { Ok(()) } else { Err(reason) };
+    require(!is_other_operation(plan), NoRollback::OtherOperation)?;
+    require(!desired.names.data_in_pods, NoRollback::NoVolumes)?;
+    let steps = steps_of_rollout(plan, desired).ok_or(NoRollback::SameTemplate)?;
+    require(actions(steps).any(|action| applies(action, &desired.stateful_set)), NoRollback::SameTemplate)?;
+    let stateful_set = live.object(&desired.stateful_set.key).ok_or(NoRollback::NoRevision)?;
+    require(!enforces_other_revocations(stateful_set, desired), NoRollback::Revocation)?;
+    require(are_all_members_healthy(plan), NoRollback::Unhealthy)?;
+    require(desired.onward.is_empty(), NoRollback::Version)?;
+    if let Some(reason) = actions(steps).find_map(obstacle) {
+        return Err(reason);
+    }
+    let previous = Previous::of(desired, live).ok_or(NoRollback::NoFinishedRun)?;
+    require(!changes_trust(steps, desired, Some(&previous)), NoRollback::Trust)?;
+    // A single member migrates its data as soon as a new minor version starts, and that could happen just before its
+    // pod is deleted. The members of a larger cluster wait for each other.
+    let may_migrate =
+        plan.voters.before == 1 && previous.desired.stack.version.minor != desired.stack.version.minor;
+    require(!may_migrate && !runs_other_version_than(stateful_set, live), NoRollback::Version)?;
+    require(is_revision_known(stateful_set, live), NoRollback::NoRevision)
+}
+
+fn applies(action: &Action, wanted: &Object) -> bool {
+    matches!(action, Action::Apply { object, .. } if object.key == wanted.key)
+}
+
+/// Returns why the old template may not work after this action. An action that is not listed rules out a rollback.
+fn obstacle(action: &Action) -> Option<NoRollback> {
+    match action {
+        Action::Apply { .. }
+        | Action::Bind { .. }
+        | Action::Delete { .. }
+        | Action::FlushLogs
+        | Action::Grow { .. }
+        | Action::LabelClaim { .. }
+        | Action::Orphan { .. }
+        | Action::ProtectClaim { .. }
+        | Action::RecordMember { .. }
+        | Action::RecordVersion { .. }
+        | Action::RemoveField { .. }
+        | Action::RequireExpect
+        | Action::Restart {
+            why: RestartReason::Outdated | RestartReason::Asked | RestartReason::Volume,
+            ..
+        }
+        | Action::Snapshot
+        | Action::StopRequiringExpect { .. } => None,
+        Action::RevokeCertificates { .. } => Some(NoRollback::Revocation),
+        Action::ChangeAuth { .. }
+        | Action::Issue { .. }
+        | Action::Restart { why: RestartReason::Authority | RestartReason::Refusing, .. }
+        | Action::RestartTogether { .. }
+        | Action::SetPeerUrls { .. } => Some(NoRollback::Trust),
+        Action::Downgrade { .. } | Action::Restart { why: RestartReason::NextVersion, .. } => {
+            Some(NoRollback::Version)
+        }
+        _ => Some(NoRollback::Membership),
+    }
+}
+
+/// Whether the new template enforces another revocation list. An earlier run may have recorded the revocation, and left
+/// the restarts to this one.
+fn enforces_other_revocations(stateful_set: &Object, desired: &Desired) -> bool {
+    let stamp = |set| template(set)["metadata"]["annotations"].get(STAMP);
+    stamp(stateful_set) != stamp(&desired.stateful_set)
+}
+
+/// Whether a member runs another version of etcd than the StatefulSet names, for example after `kubectl set image`.
+fn runs_other_version_than(stateful_set: &Object, live: &Live) -> bool {
+    let Some(version) = etcd_image(stateful_set).and_then(Version::of_image) else { return false };
+    let pods = live.pods.found().into_iter().flatten();
+    pods.filter_map(|pod| Version::of_image(pod.image.as_deref()?)).any(|running| running != version)
+}
+
+/// Whether the controller has stored the current template in a ControllerRevision that the run can read.
+fn is_revision_known(stateful_set: &Object, live: &Live) -> bool {
+    let body = &stateful_set.body;
+    let is_observed =
+        body["status"]["observedGeneration"].as_u64() >= body["metadata"]["generation"].as_u64();
+    let mut revisions = live.revisions.found().into_iter().flatten();
+    is_observed && revisions.any(|revision| Some(revision.name.as_str()) == stateful_set.update_revision())
 }

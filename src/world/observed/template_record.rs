@@ -8,8 +8,12 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// The version of the record's format. A record with another version is ignored.
-const FORMAT: u32 = 1;
+/// The version of the record's format. A record with a later version is ignored.
+const FORMAT: u32 = 2;
+
+/// The last format without [`Trial::older_revisions`] and [`Trial::grows_volumes`]. It is written whenever it fits, so
+/// that earlier releases can read the record.
+const FIRST_FORMAT: u32 = 1;
 
 /// What runs have recorded about changes to the pod template.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,12 +31,18 @@ pub(crate) struct TemplateRecord {
 pub(crate) struct Trial {
     /// The ControllerRevision of the template before the change.
     pub previous_revision: String,
+    /// The other revisions that pods had before the change, for example because nothing restarted them after a hand edit.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub older_revisions: BTreeSet<String>,
     /// The hash of the stack file before the change, or `None` if that file is unknown.
     pub previous_stack: Option<String>,
     /// Whether the change includes another version of etcd.
     pub changes_version: bool,
     /// Whether the change includes certificates, peer URLs or authentication.
     pub changes_trust: bool,
+    /// Whether the change includes larger volumes, which cannot shrink again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub grows_volumes: bool,
     /// The members that were down before the change. Reverting the change would not bring them back.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub already_down: BTreeSet<usize>,
@@ -45,7 +55,7 @@ pub(crate) struct Trial {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct HelmRevision {
     pub release: String,
-    /// `None` if the revision is from a chart that did not pass its number to the tool.
+    /// `None` if the number is unknown.
     pub number: Option<u64>,
 }
 
@@ -75,7 +85,8 @@ struct Stored {
 impl TemplateRecord {
     /// Parses the annotation. Returns an empty record if the text is invalid or has an unknown format.
     pub fn parse(text: &str) -> Self {
-        let stored = serde_json::from_str::<Stored>(text).ok().filter(|stored| stored.format == FORMAT);
+        let is_known = |stored: &Stored| (FIRST_FORMAT..=FORMAT).contains(&stored.format);
+        let stored = serde_json::from_str::<Stored>(text).ok().filter(is_known);
         stored.map(|stored| stored.record).unwrap_or_default()
     }
 
@@ -84,7 +95,9 @@ impl TemplateRecord {
         if *self == TemplateRecord::default() {
             return None;
         }
-        serde_json::to_string(&Stored { format: FORMAT, record: self.clone() }).ok()
+        let has_new_fields = |trial: &Trial| trial.grows_volumes || !trial.older_revisions.is_empty();
+        let format = if self.trial.as_ref().is_some_and(has_new_fields) { FORMAT } else { FIRST_FORMAT };
+        serde_json::to_string(&Stored { format, record: self.clone() }).ok()
     }
 }
 
@@ -92,17 +105,19 @@ impl TemplateRecord {
 mod tests {
     use super::*;
 
-    const FIRST_FORMAT: &str = include_str!("../../../tests/fixtures/template_records/1.json");
+    const FIRST: &str = include_str!("../../../tests/fixtures/template_records/1.json");
+    const SECOND: &str = include_str!("../../../tests/fixtures/template_records/2.json");
 
     #[test]
-    fn record_in_the_first_format_is_read_whole() {
-        let record = TemplateRecord::parse(FIRST_FORMAT);
-        assert_eq!(record.to_annotation().as_deref(), Some(FIRST_FORMAT.trim()));
+    fn record_in_each_format_is_read_whole() {
+        for text in [FIRST, SECOND] {
+            assert_eq!(TemplateRecord::parse(text).to_annotation().as_deref(), Some(text.trim()));
+        }
     }
 
     #[test]
     fn record_in_an_unknown_format_is_ignored() {
-        let newer = FIRST_FORMAT.replace("\"format\":1", "\"format\":2");
+        let newer = FIRST.replace("\"format\":1", "\"format\":3");
         assert_eq!(TemplateRecord::parse(&newer), TemplateRecord::default());
     }
 }

@@ -169,10 +169,13 @@ fn new_stack(lines: &str) -> World {
     World { live: empty(&desired).live, desired, ..World::with_namespace() }
 }
 
-/// A stack file that has gained these lines. The journal has the previous file, so a rollback is possible.
+/// A stack file that has gained these lines. The previous file and template are known, so a rollback is possible.
 fn edited(lines: &str) -> World {
     let previous = Run { finished_at: Some(NOW), stack: stack_file(""), ..run(Intended::default(), None) };
-    with(World::wanting(lines), |world| world.journal().run = Some(previous))
+    with(World::wanting(lines), |world| {
+        world.journal().run = Some(previous);
+        world.takes_template_up("orders-before");
+    })
 }
 
 fn out_of_space() -> World {

@@ -292,7 +292,7 @@ fn cost_section(plan: &Plan, style: AlertStyle) -> String {
     } else {
         alert
     };
-    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(rollback.describe()))).unwrap_or_default()
+    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(&rollback.describe()))).unwrap_or_default()
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {
