@@ -138,7 +138,8 @@ fn api_server_outage_stops_apply_and_the_next_apply_resumes() {
     let place = Place::new("dies", "[cluster]\nmembers = 1\n");
     let (passage, path) = through_passage(&place, usize::MAX);
     let mut command = place.apply_command();
-    let mut child = command.args(["--step-timeout", "20s"]).env("KUBECONFIG", &path).spawn().expect("the tool starts");
+    let mut child =
+        command.args(["--step-timeout", "20s"]).env("KUBECONFIG", &path).spawn().expect("the tool starts");
     let mut progress = BufReader::new(child.stderr.take().expect("piped"));
     let mut stderr = String::new();
     // The step after it makes the StatefulSet and waits for its pod to become the leader.

@@ -1,9 +1,25 @@
 //! Tests edits with which a member cannot start, while a client writes.
 
-use crate::harness::{
-    changing::{founded, members},
-    kubernetes::{Ended, Place, says, wait_until},
-    load::Load,
+use std::{
+    io::{BufRead, BufReader},
+    process::Child,
+    thread,
+    time::Duration,
+};
+
+use serde_json::Value;
+
+use super::earlier::binary;
+use crate::{
+    data::scheduled::job,
+    harness::{
+        changing::{founded, members},
+        killing::kill,
+        kubernetes::{Ended, Place, run, says, skip_unless_may_break, try_fault, wait_until},
+        load::Load,
+        s3::{IMAGE, KEYS, place_with_keys, server, with_keys},
+        typing::quoted,
+    },
 };
 
 const ANNOUNCEMENT: &str = "If a member cannot start, the pod template is rolled back.";
@@ -19,16 +35,39 @@ fn apply_failing(place: &Place, flags: &[&str]) -> Ended {
     stopped
 }
 
+fn spawn_failing(place: &Place) -> Child {
+    place.apply_command().args(["--step-timeout", "45s"]).envs(KEYS).spawn().expect("the tool starts")
+}
+
+fn wait_for_failure(run: Child) -> Ended {
+    let stopped = Ended::of(run.wait_with_output().expect("our own child")).expect(5);
+    println!("{}{}", stopped.stdout, stopped.stderr);
+    stopped
+}
+
+fn template(place: &Place) -> Value {
+    place.get("statefulset", &place.name)["spec"]["template"].take()
+}
+
+fn wait_for_pending_pod(place: &Place) {
+    let is_pending = || place.kubectl(&["get", "pods"]).stdout.contains("Pending");
+    wait_until("the new pod is Pending", 120, is_pending);
+}
+
+fn require_no_lost_write(mut load: Load) {
+    load.stop();
+    assert_eq!(load.verify(), [""; 0]);
+}
+
 /// Applies `edited`, and checks that the run rolls back and that a deleted pod comes back afterwards.
 fn is_rolled_back(place: &Place, count: usize, edited: &str, cause: &str) {
-    let template = || place.get("statefulset", &place.name)["spec"]["template"].take();
-    let before = template();
-    let mut load = Load::start(place);
+    let before = template(place);
+    let load = Load::start(place);
     place.write(edited);
     let flags: &[&str] = if count == 1 { &["--allow-downtime"] } else { &[] };
     let stopped = apply_failing(place, flags);
     says(&stopped, &[ANNOUNCEMENT, cause, "the change was rolled back. The stack file still has the edit"]);
-    assert_eq!(template(), before);
+    assert_eq!(template(place), before);
     place.sees(&["· healthy", "Next: correct or revert the edit"]);
     says(&place.tool("plan", flags), &["could not start with this pod template"]);
 
@@ -39,8 +78,7 @@ fn is_rolled_back(place: &Place, count: usize, edited: &str, cause: &str) {
     wait_until("the reverted file can be applied", 60, || place.tool("plan", &[]).code == 0);
     says(&place.apply(&[]), &["No changes"]);
     place.is_settled(count);
-    load.stop();
-    assert_eq!(load.verify().len(), 0);
+    require_no_lost_write(load);
 }
 
 #[test]
@@ -84,8 +122,7 @@ fn soak_status_advises_reverting_after_a_run_was_killed() {
     let place = founded("killed", 3);
     place.write(&with_too_much_cpu(3));
     let mut run = place.spawn_apply();
-    let is_pending = || place.kubectl(&["get", "pods"]).stdout.contains("Pending");
-    wait_until("the new pod is Pending", 120, is_pending);
+    wait_for_pending_pod(&place);
     run.kill().and_then(|()| run.wait()).expect("it was running");
     let status = place.sees(&["Next: revert or correct the edit", "may fail in the same way"]);
     let plan = place.tool("plan", &[]).expect(3);
@@ -96,4 +133,210 @@ fn soak_status_advises_reverting_after_a_run_was_killed() {
     place.sees(&["Next: etcdctl-stack apply"]);
     place.apply(&[]);
     place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_mistyped_secret_is_rolled_back() {
+    missing_volume_source_is_rolled_back("secret", "secret = { secretName = 'nope' }");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_mistyped_config_map_is_rolled_back() {
+    missing_volume_source_is_rolled_back("configmap", "configMap = { name = 'nope' }");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_mistyped_pvc_is_rolled_back() {
+    missing_volume_source_is_rolled_back(
+        "persistentvolumeclaim",
+        "persistentVolumeClaim = { claimName = 'nope' }",
+    );
+}
+
+fn missing_volume_source_is_rolled_back(kind: &str, source: &str) {
+    let edited = format!(
+        "{}[pod]\nextra_volumes = [{{ name = 'x', {source} }}]\n\
+         extra_volume_mounts = [{{ name = 'x', mountPath = '/x' }}]\n",
+        members(3)
+    );
+    is_rolled_back(&founded(&format!("no-{kind}"), 3), 3, &edited, &format!("{kind} \"nope\" not found"));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_rollback_keeps_hand_edits_and_their_owners() {
+    let with_limit = |file: String, limit: &str| {
+        file.replace("[resources]\n", &format!("[resources]\nlimits.memory = '{limit}'\n"))
+    };
+    let place = Place::applied("edited", &with_limit(members(3), "512Mi"));
+    place.kubectl(&["set", "resources", "sts/edited", "--limits=memory=1Gi"]).expect(0);
+    place.kubectl(&["set", "env", "sts/edited", "TOKEN=hunter2"]).expect(0);
+    let before = template(&place);
+    let load = Load::start(&place);
+
+    place.write(&with_limit(with_too_much_cpu(3), "1Gi"));
+    says(&apply_failing(&place, &[]), &[ANNOUNCEMENT, "is healthy again"]);
+    assert_eq!(template(&place), before);
+
+    place.write(&with_limit(with_too_much_cpu(3), "2Gi"));
+    let blocked = place.tool("plan", &["--json"]).expect(3).stdout;
+    let take =
+        "StatefulSet/edited:spec.template.spec.containers[name=\"etcd\"].resources.limits.memory@kubectl-set";
+    assert!(blocked.contains("kubectl-set"), "{blocked}");
+    let stopped = apply_failing(&place, &["--take", take]);
+    says(&stopped, &[ANNOUNCEMENT, "is healthy again"]);
+    assert!(!format!("{stopped:?}").contains("hunter2"));
+    assert_eq!(template(&place), before);
+
+    // The old file must not lower the limit without `--take`.
+    place.write(&with_limit(members(3), "512Mi"));
+    says(&place.tool("plan", &[]).expect(3), &["was set by kubectl-set"]);
+    require_no_lost_write(load);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_that_crash_once_they_are_ready_are_rolled_back() {
+    skip_unless_may_break!("killed processes");
+    let place = founded("flapping", 3);
+    let before = template(&place);
+    let old_revision = place.get("statefulset", &place.name)["status"]["updateRevision"].take();
+    let load = Load::start(&place);
+    place.write(&format!("{}[etcd]\nlog_level = 'warn'\n", members(3)));
+    let mut run = spawn_failing(&place);
+    while run.try_wait().expect("our own child").is_none() {
+        for pod in place.kubectl(&["get", "pods", "-o", "json"]).json()["items"].as_array().expect("a list") {
+            let is_new = pod["metadata"]["labels"]["controller-revision-hash"] != old_revision;
+            if is_new && pod["status"]["containerStatuses"][0]["ready"] == true {
+                try_fault(&["kill", &place.namespace, pod["metadata"]["name"].as_str().expect("a name")]);
+            }
+        }
+        thread::sleep(Duration::from_millis(500));
+    }
+    says(&wait_for_failure(run), &["healthy again", "3 of 3 voters up"]);
+    assert_eq!(template(&place), before);
+    require_no_lost_write(load);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_rollback_recreates_a_second_pod_that_was_lost() {
+    let place = founded("preempted", 3);
+    let load = Load::start(&place);
+    place.write(&with_too_much_cpu(3));
+    let run = spawn_failing(&place);
+    wait_for_pending_pod(&place);
+    place.delete_pods(&["preempted-0"]);
+    says(&wait_for_failure(run), &["preempted-0 and preempted-", "are healthy again", "3 of 3 voters up"]);
+    require_no_lost_write(load);
+}
+
+/// The volumes have 10Gi and have to grow, so the journal gets a stack file that no run has applied.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_grown_volumes() {
+    skip_unless_may_break!("scheduled backups");
+    backups_and_the_guard_work_afterwards(
+        "grows",
+        "12Gi",
+        &["still applied: `storage.size` is 12Gi", "Keep `storage.size`"],
+    );
+}
+
+/// The volumes of this class are large enough already, so only the volume claim template changes.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_a_new_claim_template() {
+    skip_unless_may_break!("scheduled backups");
+    backups_and_the_guard_work_afterwards("local", "2Gi", &["still applied: StatefulSet/kept was recreated"]);
+}
+
+/// Applies an edit that also changes the backups' prefix and `storage.size`. The run has to print `remains`.
+fn backups_and_the_guard_work_afterwards(class: &str, size: &str, remains: &[&str]) {
+    let server = server();
+    let file = |members: String, prefix: &str, size: &str| {
+        format!(
+            "{members}[storage]\nclass = '{class}'\nsize = '{size}'\n\
+             [backup]\nbucket = 's3://backups/{prefix}'\n\
+             endpoint = 'http://{}'\nschedule = '@yearly'\nimage = '{IMAGE}'\nsecret = 'bucket'\n\
+             [guard]\nimage = '{IMAGE}'\nrepairs = ['replicas']\nwait = '3s'\n",
+            server.address
+        )
+    };
+    let place = place_with_keys("kept", &file(members(3), "old", "1Gi"));
+    run(place.apply_command().envs(KEYS)).expect(0);
+    let before = template(&place);
+    let load = Load::start(&place);
+    place.write(&file(with_too_much_cpu(3), "new", size));
+    let stopped = wait_for_failure(spawn_failing(&place));
+    says(&stopped, &[&[ANNOUNCEMENT], remains].concat());
+    assert_eq!(template(&place), before);
+
+    let (has_succeeded, logs) = job(&place, "afterwards");
+    assert!(has_succeeded && logs.contains("s3://backups/old/"), "{logs}");
+    let by_name =
+        ["-n", &place.namespace, "kept", "--restore", "latest", "--allow-downtime", "--allow-rollback"];
+    let restore = run(std::process::Command::new(&place.program).arg("plan").args(by_name).envs(KEYS));
+    says(&restore.expect(0), &["s3://backups/old/"]);
+
+    place.kubectl(&["scale", "sts/kept", "--replicas=2"]).expect(0);
+    wait_until("the guard undoes the scale", 120, || {
+        place.get("statefulset", "kept")["spec"]["replicas"] == 3
+    });
+    wait_until("the member is back", 120, || place.is_ready("kept-2"));
+    says(&with_keys(&place, "status", &[]), &["The last run was rolled back"]);
+    require_no_lost_write(load);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_rollback_names_a_backup_job_that_is_stuck_with_the_edit() {
+    skip_unless_may_break!("scheduled backups");
+    let server = server();
+    let file = |members: String| {
+        format!(
+            "{members}[backup]\nbucket = 's3://backups/stuck'\nendpoint = 'http://{}'\n\
+             schedule = '* * * * *'\nimage = '{IMAGE}'\nsecret = 'bucket'\n",
+            server.address
+        )
+    };
+    let place = place_with_keys("stuck", &file(members(3)));
+    run(place.apply_command().envs(KEYS)).expect(0);
+    let load = Load::start(&place);
+    place.write(&file(with_too_much_cpu(3)));
+    let stopped = run(place.apply_command().args(["--step-timeout", "90s"]).envs(KEYS)).expect(5);
+    println!("{}", stopped.stderr);
+
+    let last_success = || place.get("cronjob", "stuck-backup")["status"]["lastSuccessfulTime"].take();
+    let before = last_success();
+    let [delete_job] = &quoted(&stopped.stderr, "kubectl ")[..] else { panic!("{}", stopped.stderr) };
+    place.types(delete_job).expect(0);
+    wait_until("a scheduled backup succeeds", 180, || last_success() != before);
+    require_no_lost_write(load);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
+fn soak_rollback_of_an_earlier_release_that_was_killed_is_finished() {
+    let mut place = Place::new("halfway", &members(3));
+    let current = std::mem::replace(&mut place.program, binary("d0c24ed"));
+    place.apply(&[]);
+    let before = template(&place);
+    let load = Load::start(&place);
+    place.write(&with_too_much_cpu(3));
+    let mut run = spawn_failing(&place);
+    let mut progress = BufReader::new(run.stderr.take().expect("piped")).lines().map_while(Result::ok);
+    assert!(progress.any(|line| line.contains("Rolling back")));
+    kill(&mut run);
+
+    place.program = current;
+    place.sees(&["Next:"]);
+    place.write(&members(3));
+    place.apply(&[]);
+    place.is_settled(3);
+    assert_eq!(template(&place), before);
+    require_no_lost_write(load);
 }
