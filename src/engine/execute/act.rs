@@ -295,7 +295,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// The certificate expiry, the install's ID and the client Service's cluster IP need further reads, so `apply` fills
     /// them in.
-    fn fill_placeholders(
+    pub(super) fn fill_placeholders(
         &self,
         object: &Object,
         fill: &[Fill],

@@ -44,7 +44,9 @@ impl<W: World> Run<'_, W> {
         match halt {
             Halt::LockLost(_) => {}
             Halt::Stopped { .. } if self.why_api_server_is_unreachable().await.is_some() => {}
-            Halt::Stopped { .. } | Halt::Interrupted | Halt::BrokenOff => return Err(halt),
+            Halt::Stopped { .. } | Halt::UnableToStart { .. } | Halt::Interrupted | Halt::BrokenOff => {
+                return Err(halt);
+            }
         }
         let began = self.world.now();
         loop {

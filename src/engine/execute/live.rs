@@ -322,6 +322,10 @@ impl World for LiveWorld {
         applied.map(drop).map_err(Failure::from)
     }
 
+    async fn restore_template(&self, applied: &Object, uid: &str, revision: &str) -> Result<(), Failure> {
+        self.writer.restore_template(applied, uid, revision).await.map_err(Failure::from)
+    }
+
     async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure> {
         self.writer.adopt(object, uid, version).await.map_err(Failure::from)
     }
