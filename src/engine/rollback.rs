@@ -38,8 +38,10 @@ pub async fn execute<W: World>(
     let terms = rollback::terms(plan, desired, live);
     let record = rollback::record_at_start(plan, desired, observed, revision_before(&options.stack, live));
     let at_end = rollback::record_at_end(plan, desired, &record);
+    let stored = read_record(desired, live);
     let change = TemplateChange {
-        record_at_start: (record != read_record(desired, live)).then(|| record.clone()),
+        record_at_start: (record != stored).then(|| record.clone()),
+        resumed_from: stored.trial.filter(|_| terms.is_none()).map(|trial| trial.previous_revision),
         record_at_end: (at_end != record && plan.intended.end.is_none()).then_some(at_end),
         terms: terms.clone(),
     };

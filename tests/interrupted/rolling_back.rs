@@ -696,3 +696,27 @@ fn advice_finishes_a_rollback_that_is_killed_at_any_call() {
         );
     }
 }
+
+#[test]
+fn resumed_run_stops_no_member_while_one_that_the_first_run_restarted_keeps_crashing() {
+    let mut user = User::with_cluster(5, Executor::RollsBack);
+    user.world.let_lead(0);
+    user.edit(OLD_VERSION, CRASHES_ONCE_READY);
+    let mut whole = user.clone();
+    whole.apply();
+    let first_deletion = whole.world.history().iter().position(|call| call.starts_with("delete Pod"));
+    user.world.fault(first_deletion.expect("a deletion"), Fault::CrashAfter);
+    assert!(user.apply().is_none());
+
+    let is_between_crashes =
+        |user: &User| user.are_all_ready() && user.world.read().pods.values().any(|pod| pod.restarts > 0);
+    for _ in 0..120 {
+        if !is_between_crashes(&user) {
+            user.world.let_time_pass(1);
+        }
+    }
+    assert!(is_between_crashes(&user));
+    let report = user.apply().expect("a report");
+    assert!(matches!(report.outcome, Outcome::Stopped { .. }), "{report:?}");
+    assert_eq!(user.deleted_pods(), ["orders-4"]);
+}

@@ -32,6 +32,8 @@ pub(crate) struct TemplateChange {
     pub record_at_end: Option<TemplateRecord>,
     /// The terms of the rollback, for as long as one is possible.
     pub terms: Option<RollbackTerms>,
+    /// If an earlier run left the change unfinished, the ControllerRevision from before that change.
+    pub resumed_from: Option<String>,
 }
 
 /// How a plan's execution has ended.
@@ -168,7 +170,8 @@ impl<W: World> Run<'_, W> {
     /// Returns the failing members, followed by the unsteady ones. Only pods that the run has restarted, or that have its
     /// template, are judged. Fails if a rollback is possible, and a failure has lasted too long.
     async fn judge_new_pods(&mut self) -> Result<Vec<(usize, Start)>, Halt> {
-        if self.template_change.terms.is_none() && self.replaced.is_empty() {
+        let resumed = self.read_resumed_revision().await?;
+        if self.template_change.terms.is_none() && self.replaced.is_empty() && resumed.is_none() {
             return Ok(Vec::new());
         }
         let members = self.read_members().await?;
@@ -180,6 +183,7 @@ impl<W: World> Run<'_, W> {
             let is_new = member.pod.as_ref().map_or(terms.is_some(), |pod| {
                 self.replaced.values().any(|uid| *uid == pod.uid)
                     || terms.is_some_and(|terms| terms.has_new_template(pod))
+                    || resumed.is_some() && pod.revision == resumed
             });
             let start = if is_new { self.judge_start(member).await } else { Start::Steady };
             self.track_failure(member, start)?;
@@ -187,6 +191,13 @@ impl<W: World> Run<'_, W> {
         }
         suspects.sort_by_key(|(_, start)| *start == Start::Unsteady);
         Ok(suspects)
+    }
+
+    /// Returns the StatefulSet's revision, if this run continues an earlier run's change. That run may already have
+    /// restarted members with it. Returns `None` once the change is reverted.
+    async fn read_resumed_revision(&mut self) -> Result<Option<String>, Halt> {
+        let Some(previous) = self.template_change.resumed_from.clone() else { return Ok(None) };
+        Ok(self.read_template_status().await?.revision.filter(|current| *current != previous))
     }
 
     /// Notes since when a member has been failing. Fails if that is too long, and a rollback is possible.
