@@ -82,7 +82,17 @@ pub async fn execute<W: World>(
                     details.push(describe_restored(&recreated, unhealthy.as_deref()));
                     details.extend(remains.iter().map(|remaining| format!("still applied: {remaining}")));
                     details.extend(voters);
-                    events(rolled_back_warning(failed, &undo, !remains.is_empty()));
+                    if unhealthy.is_none() {
+                        events(rolled_back_warning(failed, &undo, !remains.is_empty()));
+                        return report;
+                    }
+                    events(incomplete_rollback_warning());
+                    let has_quorum = |now: Planned| Roster::of(names, &now.observed).has_quorum();
+                    if let Some(way_back) = outage
+                        && !Box::pin(replan(desired)).await.is_ok_and(has_quorum)
+                    {
+                        events(Event::ClusterDown { way_back });
+                    }
                     return report;
                 }
                 RollbackEnd::Stopped { reason, voters } => {
@@ -129,6 +139,12 @@ fn describe_restored(recreated: &[String], unhealthy: Option<&str>) -> String {
         (None, 1) => format!("rolled back: {members} is healthy again, with the previous pod template"),
         (None, _) => format!("rolled back: {members} are healthy again, with the previous pod template"),
     }
+}
+
+fn incomplete_rollback_warning() -> Event {
+    let text = "the pod template was rolled back, but not every member is back, so the edit may not be the cause. \
+                Run `etcdctl-stack status FILE` to see what to do next";
+    Event::Warning { code: ROLLED_BACK.to_owned(), text: text.to_owned() }
 }
 
 fn rolled_back_warning(failed: &FailedRun<'_>, undo: &RollbackPlan, has_remains: bool) -> Event {

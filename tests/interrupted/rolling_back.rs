@@ -720,3 +720,18 @@ fn resumed_run_stops_no_member_while_one_that_the_first_run_restarted_keeps_cras
     assert!(matches!(report.outcome, Outcome::Stopped { .. }), "{report:?}");
     assert_eq!(user.deleted_pods(), ["orders-4"]);
 }
+
+#[test]
+fn rollback_keeps_the_pod_whose_pvc_is_terminating_and_recreates_the_other() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.world.let_lead(1);
+    user.eviction = Some((2, 0));
+    user.at_rollback = |world| world.state.borrow_mut().claims.get_mut(&0).expect("a PVC").terminating = true;
+    user.edit(OLD_VERSION, TOO_MUCH_CPU);
+    let report = format!("{:?}", user.apply().expect("a report"));
+
+    assert!(report.contains("restarting `orders-0` could lose its data"), "{report}");
+    assert!(user.world.read().is_ready(2), "{report}");
+    assert_eq!(user.deleted_pods(), ["orders-2", "orders-2"]);
+    assert!(format!("{:?}", user.events.last()).contains("the edit may not be the cause"));
+}

@@ -4,6 +4,8 @@
 //! unfinished, and applying the reverted stack file does the rest. Each part reads the live state first, so it can be
 //! repeated after an outage of the API server.
 
+use std::collections::BTreeSet;
+
 use super::{
     Halt, Options, Run, Stop, World,
     template_change::Member,
@@ -142,6 +144,7 @@ impl<W: World> Run<'_, W> {
         let restored = self.wait_for_observed_template().await?.revision;
         let all_back = Wait::Back { ordinals: self.recorded_ordinals() };
         let mut last_nudge_check = self.world.now();
+        let mut refusals = BTreeSet::new();
         let outcome = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             let mut members = run.read_members().await?;
             // The restored template gets another revision if someone has edited the StatefulSet during the run.
@@ -153,7 +156,7 @@ impl<W: World> Run<'_, W> {
             });
             Box::pin(run.reapply_if_new_version_has_run(plan, &members)).await?;
             let count_before = recreated.len();
-            let unsteady = run.delete_pods_that_are_down(&members, recreated).await?;
+            let unsteady = run.delete_pods_that_are_down(&members, recreated, &mut refusals).await?;
             let missing = match unsteady {
                 Some(ordinal) => Some((ordinal, format!("{} to keep running", run.names.member(ordinal)))),
                 None => run.check_wait_condition(&all_back).await?,
@@ -167,22 +170,33 @@ impl<W: World> Run<'_, W> {
         let PollOutcome::TimedOut(missing) = outcome.await? else { return Ok(None) };
         // A member that serves is not down, however recently it crashed.
         let is_anyone_down = self.check_wait_condition(&all_back).await?.is_some();
-        Ok(is_anyone_down.then(|| format!("waited {} s for {missing}", self.options.step_timeout.as_secs())))
+        let mut reasons = vec![format!("waited {} s for {missing}", self.options.step_timeout.as_secs())];
+        reasons.extend(refusals);
+        Ok(is_anyone_down.then(|| reasons.join("; ")))
     }
 
     /// Deletes the pods in which etcd has crashed or never started, and adds their names to `recreated`. Returns a member
     /// that is running but may crash again.
+    ///
+    /// A pod stays if deleting it could lose data. The reason is added to `refusals`.
     async fn delete_pods_that_are_down(
         &mut self,
         members: &[Member],
         recreated: &mut Vec<String>,
+        refusals: &mut BTreeSet<String>,
     ) -> Result<Option<usize>, Halt> {
         let mut unsteady = None;
         for member in members {
             let Some(pod) = member.pod.as_ref().filter(|pod| !pod.terminating) else { continue };
             let start = self.judge_start(member).await;
             if has_never_started(pod) || start != Start::Steady && !pod.ready && pod.trouble.is_some() {
-                self.require_data_survives(member.ordinal).await?;
+                match self.require_data_survives(member.ordinal).await {
+                    Err(Halt::Stopped { reason, .. }) => {
+                        refusals.insert(reason);
+                        continue;
+                    }
+                    result => result?,
+                }
                 self.delete(&self.names.pod(member.ordinal), &pod.uid).await?;
                 if !recreated.contains(&pod.name) {
                     recreated.push(pod.name.clone());
