@@ -23,7 +23,13 @@ pub(crate) fn with_volumes_of(edited: &str, text: &str, stack: &Stack) -> String
     merged::merge_into(&mut tree, json!({ "etcd": { "quota": Quantity::from_bytes(stack.etcd.quota) } }));
     let body = merged::render_below(HEADER, &tree);
     match Release::of(text) {
-        Some(release) => Release { body, ..release }.text(),
+        Some(mut release) => {
+            // That revision has the old volumes, so `helm rollback` cannot return to it any more.
+            if let Some(settings) = &mut release.settings {
+                settings.revision = None;
+            }
+            Release { body, ..release }.text()
+        }
         None => body,
     }
 }

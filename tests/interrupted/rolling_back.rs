@@ -618,6 +618,7 @@ fn volumes_stay_grown_and_the_journal_records_their_size() {
     let remains = "still applied: `storage.size` is 16Gi, because a volume can never shrink".to_owned();
     assert!(details.contains(&remains), "{details:?}");
     assert!(format!("{:?}", user.status().remedy).contains("Keep `storage.size`"));
+    assert!(format!("{:?}", user.without_file().status().remedy).contains("Keep `storage.size`"));
     let plan = user.without_file().plan().plan;
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(user.why_guard_stands_down(), None);
@@ -654,7 +655,10 @@ fn promise_covers_the_restarts_but_not_the_members_that_join_afterwards() {
     user.file = stack_file(5, OLD_VERSION, TOO_MUCH_CPU);
     user.world.desired = desired_of(&user.file);
     let sentence = user.plan().plan.rollback.expect("a sentence").describe();
-    assert!(sentence.ends_with("rolled back, unless the run has begun to add members"), "{sentence}");
+    assert!(
+        sentence.ends_with("rolled back, unless the run has begun to add or remove members"),
+        "{sentence}"
+    );
     user.apply();
     assert!(user.are_all_ready());
     assert_eq!(user.template(), template);

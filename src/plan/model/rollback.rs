@@ -12,8 +12,8 @@ pub enum Rollback {
     Always,
     /// The plan may change the version of etcd, so the promise ends once the new version has run.
     UnlessNewVersionRan,
-    /// The plan adds members after its last restart, and the promise does not cover them.
-    UntilMembersJoin,
+    /// The plan adds or removes members after its last restart, and the promise ends there.
+    UntilMembershipChanges,
     /// The run does not roll back.
     Never(NoRollback),
 }
@@ -57,8 +57,8 @@ impl Rollback {
             Rollback::UnlessNewVersionRan => {
                 "the pod template is rolled back, unless the new version of etcd has run"
             }
-            Rollback::UntilMembersJoin => {
-                "the pod template is rolled back, unless the run has begun to add members"
+            Rollback::UntilMembershipChanges => {
+                "the pod template is rolled back, unless the run has begun to add or remove members"
             }
             Rollback::Never(reason) => {
                 &format!("the pod template is not rolled back, because {}", reason.describe())
@@ -79,7 +79,7 @@ impl Rollback {
             return None;
         }
         let promises =
-            [Rollback::Always, Rollback::UnlessNewVersionRan, Rollback::UntilMembersJoin].into_iter();
+            [Rollback::Always, Rollback::UnlessNewVersionRan, Rollback::UntilMembershipChanges].into_iter();
         promises.chain(NoRollback::ALL.map(Rollback::Never)).find(|rollback| rollback.to_check() == *check)
     }
 }

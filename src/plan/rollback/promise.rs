@@ -21,9 +21,7 @@ pub(in crate::plan) fn promise(plan: &Draft, desired: &Desired, live: &Live) -> 
     Some(match require_possible(plan, desired, live) {
         Err(reason) => Rollback::Never(reason),
         Ok(()) if may_change_version(plan, desired, live) => Rollback::UnlessNewVersionRan,
-        Ok(()) if actions(&plan.steps).any(|action| matches!(action, Action::AddLearner { .. })) => {
-            Rollback::UntilMembersJoin
-        }
+        Ok(()) if actions(&plan.steps).any(changes_membership) => Rollback::UntilMembershipChanges,
         Ok(()) => Rollback::Always,
     })
 }
@@ -72,6 +70,10 @@ fn require_possible(plan: &Draft, desired: &Desired, live: &Live) -> Result<(), 
         plan.voters.before == 1 && previous.desired.stack.version.minor != desired.stack.version.minor;
     require(!may_migrate && !runs_other_version_than(stateful_set, live), NoRollback::Version)?;
     require(is_revision_known(stateful_set, live), NoRollback::NoRevision)
+}
+
+fn changes_membership(action: &Action) -> bool {
+    matches!(action, Action::AddLearner { .. } | Action::RemoveMember { .. })
 }
 
 fn applies(action: &Action, wanted: &Object) -> bool {

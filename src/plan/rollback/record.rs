@@ -176,7 +176,8 @@ pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live)
         return None;
     }
     // With `--namespace`, the file comes from the journal, so it looks reverted even if the user's file is not.
-    let step = if is_reverted && failure.helm.is_none() {
+    let has_grown = record.trial.as_ref().is_some_and(|trial| trial.grows_volumes);
+    let step = if is_reverted && failure.helm.is_none() && !has_grown {
         "apply the stack file once its edit is corrected or reverted"
     } else {
         &step
