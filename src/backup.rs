@@ -42,7 +42,6 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-pub use self::log::recipe::Recipe;
 use crate::{
     backup::snapshot::{Confirmed, Place, Saved},
     clients::{
@@ -68,6 +67,7 @@ pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;
 pub(crate) use failure::Failure;
 pub(crate) use follow::{transfer_in, with_schedulable_disk_request};
+pub use log::recipe::Recipe;
 pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
 pub(crate) use scheduled::read_certificate;
