@@ -41,7 +41,7 @@ pub async fn execute<W: World>(
     let stored = read_record(desired, live);
     let change = TemplateChange {
         record_at_start: (record != stored).then(|| record.clone()),
-        resumed_from: stored.trial.filter(|_| terms.is_none()).map(|trial| trial.previous_revision),
+        resumed_from: if terms.is_some() { None } else { stored.trial.map(|trial| trial.previous_revision) },
         record_at_end: (at_end != record && plan.intended.end.is_none()).then_some(at_end),
         terms: terms.clone(),
     };
@@ -70,49 +70,80 @@ pub async fn execute<W: World>(
             helm: helm_revision(&options.stack),
             record: &record,
         });
-        let mut last_lines = Vec::new();
-        if let Some(failed) = &failed
-            && let Some(undo) = rollback::plan_rollback(failed, world.now())
-        {
-            let member = names.member(failed.ordinal);
-            let text = format!("{member} cannot start. Rolling back to the previous pod template");
-            events(Event::StepNote { number: *number, text });
-            match Box::pin(execute_rollback(&undo, *number, names, world, options, stop, events)).await {
-                RollbackEnd::Restored { recreated, remains, unhealthy, voters } => {
-                    details.push(describe_restored(&recreated, unhealthy.as_deref()));
-                    details.extend(remains.iter().map(|remaining| format!("still applied: {remaining}")));
-                    details.extend(voters);
-                    if unhealthy.is_none() {
-                        events(rolled_back_warning(failed, &undo, !remains.is_empty()));
-                        return report;
-                    }
-                    events(incomplete_rollback_warning());
-                    let has_quorum = |now: Planned| Roster::of(names, &now.observed).has_quorum();
-                    if let Some(way_back) = outage
-                        && !Box::pin(replan(desired)).await.is_ok_and(has_quorum)
-                    {
-                        events(Event::ClusterDown { way_back });
-                    }
-                    return report;
-                }
-                RollbackEnd::Stopped { reason, voters } => {
-                    details.push(format!("the rollback did not finish: {reason}"));
-                    last_lines = voters;
-                }
-                RollbackEnd::LockLost(reason) => {
-                    return Report { outcome: Outcome::LockLost(reason), ..report };
+        let aftermath = match &failed {
+            Some(failed) => Box::pin(roll_back(failed, *number, world, options, stop, details, events)).await,
+            None => Aftermath::NotRestored { voters: Vec::new() },
+        };
+        match aftermath {
+            Aftermath::Healthy => outage = None,
+            Aftermath::MembersDown => {
+                let has_quorum = |now: Planned| Roster::of(names, &now.observed).has_quorum();
+                if outage.is_some() && Box::pin(replan(desired)).await.is_ok_and(has_quorum) {
+                    outage = None;
                 }
             }
+            Aftermath::NotRestored { voters } => {
+                if let Ok(now) = Box::pin(replan(desired)).await {
+                    advise_reverting(&now, details, &mut outage);
+                }
+                details.extend(voters);
+            }
+            Aftermath::LockLost(reason) => return Report { outcome: Outcome::LockLost(reason), ..report },
         }
-        if let Ok(now) = Box::pin(replan(desired)).await {
-            advise_reverting(&now, details, &mut outage);
-        }
-        details.extend(last_lines);
     }
     if let Some(way_back) = outage {
         events(Event::ClusterDown { way_back });
     }
     report
+}
+
+/// The state in which a stopped run leaves the cluster.
+enum Aftermath {
+    /// The previous template is restored, and all members are back.
+    Healthy,
+    /// The previous template is restored, but some members are still down.
+    MembersDown,
+    /// There was no rollback, or it did not finish. `voters` are the last lines for the report.
+    NotRestored { voters: Vec<String> },
+    /// The run has lost its lock during the rollback, for this reason.
+    LockLost(String),
+}
+
+/// Plans and executes the rollback under the step `number`, and adds what became of it to `details`.
+async fn roll_back<W: World>(
+    failed: &FailedRun<'_>,
+    number: usize,
+    world: &W,
+    options: &Options,
+    stop: &Stop,
+    details: &mut Vec<String>,
+    events: &mut dyn FnMut(Event),
+) -> Aftermath {
+    let Some(undo) = rollback::plan_rollback(failed, world.now()) else {
+        return Aftermath::NotRestored { voters: Vec::new() };
+    };
+    let names = &failed.desired.names;
+    let member = names.member(failed.ordinal);
+    let text = format!("{member} cannot start. Rolling back to the previous pod template");
+    events(Event::StepNote { number, text });
+    match execute_rollback(&undo, number, names, world, options, stop, events).await {
+        RollbackEnd::Restored { recreated, remains, unhealthy, voters } => {
+            details.push(describe_restored(&recreated, unhealthy.as_deref()));
+            details.extend(remains.iter().map(|remaining| format!("still applied: {remaining}")));
+            details.extend(voters);
+            if unhealthy.is_some() {
+                events(incomplete_rollback_warning());
+                return Aftermath::MembersDown;
+            }
+            events(rolled_back_warning(failed, &undo, !remains.is_empty()));
+            Aftermath::Healthy
+        }
+        RollbackEnd::Stopped { reason, voters } => {
+            details.push(format!("the rollback did not finish: {reason}"));
+            Aftermath::NotRestored { voters }
+        }
+        RollbackEnd::LockLost(reason) => Aftermath::LockLost(reason),
+    }
 }
 
 /// Adds the advice for members that stay down because of the new pod template.

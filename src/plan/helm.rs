@@ -152,7 +152,7 @@ pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live:
     let resumed = || {
         let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
         // An earlier release leaves a rollback unfinished, with the file and the spent token of an earlier run.
-        Release::of(&run.stack)?.settings?.granted.filter(|_| !rollback::is_rollback(run, live))
+        if rollback::is_rollback(run, live) { None } else { Release::of(&run.stack)?.settings?.granted }
     };
     required_helm_allowances(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
 }

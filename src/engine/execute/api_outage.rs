@@ -48,6 +48,7 @@ impl<W: World> Run<'_, W> {
                 return Err(halt);
             }
         }
+        // `poll_until_done` cannot be used, because it fails as soon as the lock cannot be renewed.
         let began = self.world.now();
         loop {
             self.fail_if_aborted()?;

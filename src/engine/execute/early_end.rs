@@ -36,7 +36,7 @@ impl<W: World> Run<'_, W> {
         if !plan.promises_rollback() || done == 0 && !self.has_begun {
             return None;
         }
-        let step = plan.steps.get(done).filter(|_| self.has_begun);
+        let step = if self.has_begun { plan.steps.get(done) } else { None };
         let restarted = step.and_then(|step| step.rolling_restarts().next());
         let member = restarted.map(|ordinal| {
             format!("had not seen {} return from its restart, and ", self.names.member(ordinal))

@@ -138,7 +138,7 @@ impl<W: World> Run<'_, W> {
         // The Helm chart's Jobs cannot read nodes, but a response from the kubelet also shows that the status is current.
         let has_kubelet_responded = matches!(node, Some(Lookup::Failed(_)))
             && self.world.evidence(ordinal, None).await.has_kubelet_responded();
-        let node_to_check = node.filter(|_| !has_kubelet_responded);
+        let node_to_check = if has_kubelet_responded { None } else { node };
         let objection = restart_risk_without_quorum(pod, is_responsive, node_to_check.as_ref())?;
         let reason = format!("{objection}, and no voter returned the member list: {list_error}");
         Some(Objection {

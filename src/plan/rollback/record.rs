@@ -49,7 +49,7 @@ pub(crate) fn record_at_start(
         changes_trust: changes_trust(steps, desired, previous.as_ref()),
         grows_volumes: actions(steps).any(|action| matches!(action, Action::Grow { .. })),
         already_down: down_for_other_reasons(desired, live, &Roster::of(&desired.names, observed)),
-        helm: helm.map(|helm| HelmRevision { number: helm.number.filter(|_| previous.is_some()), ..helm }),
+        helm: if previous.is_some() { helm } else { helm.map(|helm| HelmRevision { number: None, ..helm }) },
     };
     // While an earlier change is unfinished, the last template that is known to work is still the one before it.
     let is_continued = previous.is_none() || !are_all_members_healthy(plan);

@@ -165,7 +165,7 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
         stateful_set: stateful_set?,
         reapply,
         record_if_reapplied: run.record.clone(),
-        previous_owners: live.object(&names.stateful_set()).filter(|_| has_taken_fields).cloned(),
+        previous_owners: if has_taken_fields { live.object(&names.stateful_set()).cloned() } else { None },
         objects,
         created,
         journal: live.journal.found()?.clone(),
