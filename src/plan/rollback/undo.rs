@@ -241,7 +241,12 @@ fn describe_remaining(action: &Action, run: &FailedRun<'_>) -> Option<String> {
 
 /// Points out that a backup from the minutes before the rollback may be in another place, or have another key.
 fn describe_stray_backups(run: &FailedRun<'_>, previous: &Previous<'_>) -> Option<String> {
-    let has_changed = json!(run.desired.stack.backup) != json!(previous.desired.stack.backup);
-    (has_changed && run.desired.stack.backup.is_some())
-        .then(|| "any backup that was made during this run has used the new `[backup]` settings".to_owned())
+    let new = run.desired.stack.backup.as_ref()?;
+    let old = previous.desired.stack.backup.as_ref();
+    if json!(new) == json!(old) {
+        return None;
+    }
+    let has_new_key = new.encrypt_to.iter().any(|key| old.is_none_or(|old| !old.encrypt_to.contains(key)));
+    let advice = if has_new_key { ", so keep the private key for the new `backup.encrypt_to`" } else { "" };
+    Some(format!("any backup that was made during this run has used the new `[backup]` settings{advice}"))
 }
