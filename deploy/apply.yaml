@@ -48,7 +48,7 @@ rules:
   # Optional: shows which members need no restart when a change is reverted. A rollback needs it.
   - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
   # Optional: shows what the scheduler and the kubelet report if a member does not start. A rollback needs it to
-  # notice a refused pod, or a missing Secret or ConfigMap.
+  # tell a refused pod, or a missing Secret or ConfigMap, from a slow start.
   - { apiGroups: [""], resources: [events], verbs: [list] }
   # Optional: shows why a member does not serve or is slow, who cannot reach it, and which clients it rejects.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }

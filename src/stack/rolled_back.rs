@@ -50,4 +50,14 @@ mod tests {
         assert_eq!(after.etcd.quota, before.etcd.quota);
         assert_eq!(after.resources, before.resources);
     }
+
+    #[test]
+    fn file_with_new_volumes_names_no_helm_revision_to_return_to() {
+        let body = "[stack]\nname = 'orders'\nnamespace = 'ns'\n[storage]\nsize = '1Gi'\n";
+        let text = format!("# Applied by the Helm release shop.\n# {{\"revision\":3}}\n{body}");
+        let revision = |text: &str| Release::of(text).unwrap().settings.unwrap().revision;
+        let before = parse_stored("before", body).unwrap().stack;
+        assert_eq!(revision(&text), Some(3));
+        assert_eq!(revision(&with_volumes_of(&text.replace("'1Gi'", "'4Gi'"), &text, &before)), None);
+    }
 }

@@ -56,6 +56,8 @@ pub struct Ailments {
     pub has_late_image: bool,
     /// Whether the tool may not read Nodes and other cluster-wide objects, like the Jobs of the Helm chart.
     pub hides_nodes: bool,
+    /// Whether a run may not list Events.
+    pub hides_events: bool,
     /// Whether no snapshot can be stored.
     pub bucket_is_down: bool,
     /// Members whose nodes do not answer.

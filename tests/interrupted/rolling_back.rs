@@ -30,20 +30,46 @@ const SETTINGS: [&[&str]; 7] = [
     &[TOO_MUCH_CPU, TOO_MUCH_CPU_FOR_ONE_NODE, "[resources]\nlimits = { memory = '20Gi' }\n"],
     &[MISSING_IMAGE, "[image]\nrepository = 'mirror.example/etcd'\n"],
     &[REJECTED_FLAG, "[etcd.extra_args]\nmax-txn-ops = '256'\n"],
-    &[SLOW_START, "[etcd.extra_env]\nGOGC = '80'\n"],
+    &[SLOW_START, CRASHES_ONCE_READY, "[etcd.extra_env]\nGOGC = '80'\n"],
     &[MISSING_SECRET],
     &[LARGER_VOLUMES],
     &[HARMLESS],
 ];
 
+/// The result of one edit.
+struct History {
+    /// What was drawn.
+    name: String,
+    promise: Promise,
+    /// Whether following the advice has led to a sound cluster.
+    advice: Result<(), String>,
+}
+
+impl History {
+    /// Applies the user's edit, and then follows the advice.
+    fn play(mut user: User, version: &str) -> Self {
+        let pvcs = user.pvcs();
+        let promise = apply_and_check_promise(&mut user, version);
+        History { name: String::new(), promise, advice: check_advice(user, version, &pvcs) }
+    }
+
+    fn problems(&self) -> impl Iterator<Item = String> {
+        let broken = match &self.promise {
+            Promise::Broken(report) => Some(format!("the promised rollback did not happen: {report}")),
+            Promise::NotDue | Promise::Kept => None,
+        };
+        broken.into_iter().chain(self.advice.clone().err()).map(|why| format!("{}: {why}", self.name))
+    }
+}
+
 /// Draws an edit of several settings, hand edits before it, permissions, an eviction and a kill, and checks the whole
 /// history.
-fn history(seed: usize, clusters: &[User]) -> Result<(), String> {
+fn history(seed: usize, clusters: &[User]) -> History {
     let mut dice = Dice::with(seed);
     let mut user = dice.one_of(clusters).expect("a cluster");
     let mut name = format!("seed {seed}: {} members", user.members);
     if dice.percent(25) {
-        user.raise_limit_by_hand();
+        user.set_resource_by_hand("limits", "memory", "24Gi");
         name += ", a limit raised by hand";
     }
     if dice.percent(25) {
@@ -54,6 +80,10 @@ fn history(seed: usize, clusters: &[User]) -> Result<(), String> {
     if dice.percent(30) {
         user.world.state.borrow_mut().ailments.hides_nodes = true;
         name += ", the permissions of the chart";
+    }
+    if dice.percent(20) {
+        user.world.state.borrow_mut().ailments.hides_events = true;
+        name += ", no permission to list Events";
     }
     let mut groups = SETTINGS.to_vec();
     let mut edit = String::new();
@@ -79,39 +109,57 @@ fn history(seed: usize, clusters: &[User]) -> Result<(), String> {
         user.world.fault(call, fault);
         name += &format!(", {fault:?} at call {call} ({})", whole.world.history()[call]);
     }
-    check_history(user, version).map_err(|why| format!("{name}: {why}"))
+    History { name, ..History::play(user, version) }
 }
 
-/// Applies the edit. Fails if its plan promises a rollback, a member cannot start, and the run ends without one.
-fn check_promise(user: &mut User, version: &str) -> Result<(), String> {
+/// What became of a plan's promise to roll back.
+#[derive(Clone, Debug, PartialEq)]
+enum Promise {
+    /// There was no promise, the run was killed, or all members could start.
+    NotDue,
+    Kept,
+    /// Holds the run's report.
+    Broken(String),
+}
+
+/// Applies the edit, and checks that the run rolls back if its plan says so and a member cannot start.
+fn apply_and_check_promise(user: &mut User, version: &str) -> Promise {
     let template = user.template();
-    let is_promised = user.executor == Executor::RollsBack && user.is_rollback_promised();
-    let Some(report) = user.apply() else { return Ok(()) };
+    let is_promised = user.is_rollback_promised();
+    let Some(report) = user.apply() else { return Promise::NotDue };
     let state = user.world.read();
     let cannot_start = |ordinal: usize| {
         let is_held = state.platform_trouble(ordinal).is_some() || state.mount_event(ordinal).is_some();
-        is_held || state.has_rejected_flag(ordinal) && state.pods[&ordinal].restarts > 0
+        let crashes = state.has_rejected_flag(ordinal) || user.file.contains(CRASHES_ONCE_READY);
+        is_held || crashes && state.pods[&ordinal].restarts > 0
     };
     let has_new_version_run = version != OLD_VERSION
         && state.format.started.values().any(|versions| versions.first() != versions.last());
     let is_due = user.has_begun_rollback() || state.pods.keys().copied().any(cannot_start);
+    if !is_promised || !is_due || has_new_version_run {
+        return Promise::NotDue;
+    }
     // A slow member keeps its pod, and may still be starting.
     let is_back =
         |ordinal| state.is_ready(ordinal) || user.file.contains(SLOW_START) && !cannot_start(ordinal);
-    let is_kept = (0..user.members).all(is_back) && user.template() == template;
-    if is_promised && is_due && !has_new_version_run && !is_kept {
-        return Err(format!("the promised rollback did not happen: {report:?}"));
+    if (0..user.members).all(is_back) && user.template() == template {
+        Promise::Kept
+    } else {
+        Promise::Broken(format!("{report:?}"))
     }
-    Ok(())
 }
 
-fn check_history(mut user: User, version: &str) -> Result<(), String> {
-    let pvcs = user.pvcs();
+/// Applies the edit, follows the advice, and returns the first thing that is wrong.
+fn check_history(user: User, version: &str) -> Result<(), String> {
+    History::play(user, version).problems().next().map_or(Ok(()), Err)
+}
+
+/// Follows the advice after a run. `pvcs` are the UIDs of the PVCs before the run.
+fn check_advice(mut user: User, version: &str, pvcs: &[String]) -> Result<(), String> {
     let is_slow = user.file.contains(SLOW_START);
     let faults =
         [TOO_MUCH_CPU, TOO_MUCH_CPU_FOR_ONE_NODE, MISSING_IMAGE, REJECTED_FLAG, MISSING_SECRET, ".99"];
     let is_only_slow = is_slow && !faults.iter().any(|fault| user.file.contains(fault));
-    check_promise(&mut user, version)?;
     user.follow_advice(version)?;
     Goal { members: user.members, ..Goal::default() }.is_sound(&user.world)?;
     if user.pvcs() != pvcs {
@@ -133,19 +181,25 @@ fn check_history(mut user: User, version: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn failed_histories(executor: Executor, count: usize) -> Vec<String> {
+fn histories(executor: Executor, count: usize) -> Vec<History> {
     let clusters = [1, 2, 3, 3].map(|members| User::with_cluster(members, executor));
-    (0..count).filter_map(|seed| history(seed, &clusters).err()).collect()
+    (0..count).map(|seed| history(seed, &clusters)).collect()
 }
 
 #[test]
 fn every_failed_restart_ends_with_healthy_members_and_all_data() {
-    nothing_wrong(&failed_histories(Executor::RollsBack, stride("EDITS", 60)));
+    let histories = histories(Executor::RollsBack, stride("EDITS", 60));
+    nothing_wrong(&Vec::from_iter(histories.iter().flat_map(History::problems)));
+    // A tool that blocked every edit, or promised nothing, would have no problems either.
+    let kept = histories.iter().filter(|history| history.promise == Promise::Kept).count();
+    assert!(kept * 5 >= histories.len(), "only {kept} of {} runs were rolled back", histories.len());
 }
 
-/// Shows that the property can fail.
+/// Shows that both halves of the property can fail.
 #[test]
-fn failed_restart_without_the_record_leads_to_harmful_advice() {
-    let wrong = failed_histories(Executor::Plain, 12);
-    assert!(wrong.iter().any(|why| why.contains("the advice deletes something")), "{wrong:#?}");
+fn executor_without_a_rollback_breaks_the_promise_and_leads_to_harmful_advice() {
+    let wrong = Vec::from_iter(histories(Executor::Plain, 12).iter().flat_map(History::problems));
+    for problem in ["the promised rollback did not happen", "the advice deletes something"] {
+        assert!(wrong.iter().any(|why| why.contains(problem)), "{problem}: {wrong:#?}");
+    }
 }

@@ -154,12 +154,15 @@ impl World for Simulator {
         }
     }
 
-    async fn events(&self, ordinal: usize) -> Vec<Event> {
+    async fn events(&self, ordinal: usize) -> Option<Vec<Event>> {
         let state = self.read();
+        if state.ailments.hides_events {
+            return None;
+        }
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
         let unschedulable = held.then_some(Event { at: None, claim: None, reason, message });
-        unschedulable.into_iter().chain(state.mount_event(ordinal)).collect()
+        Some(unschedulable.into_iter().chain(state.mount_event(ordinal)).collect())
     }
 
     async fn evidence(&self, ordinal: usize, _: Option<Id>) -> Evidence {

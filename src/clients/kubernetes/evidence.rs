@@ -88,10 +88,10 @@ impl Reader {
         Ok(events)
     }
 
-    /// Returns the current warnings about a member's pod, then about its PVC. Empty if they cannot be read.
-    pub(crate) async fn member_events(&self, names: &Names, ordinal: usize) -> Vec<Event> {
-        let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Vec::new() };
-        self.current_pod_warnings(names, ordinal, pod.as_ref()).await.unwrap_or_default()
+    /// Returns the current warnings about a member's pod, then about its PVC. `None` if they cannot be read.
+    pub(crate) async fn member_events(&self, names: &Names, ordinal: usize) -> Option<Vec<Event>> {
+        let pod = self.get(&names.pod(ordinal)).await.ok()?;
+        self.current_pod_warnings(names, ordinal, pod.as_ref()).await.ok()
     }
 
     async fn current_pod_warnings(

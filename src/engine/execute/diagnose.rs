@@ -36,7 +36,7 @@ impl<W: World> Run<'_, W> {
         let pod = match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod,
             Lookup::Absent => {
-                let mut events = self.world.events(ordinal).await.into_iter();
+                let mut events = self.world.events(ordinal).await.unwrap_or_default().into_iter();
                 let why = events.find(|event| event.reason.starts_with("FailedCreate"));
                 return why.map_or("no pod yet".to_owned(), |why| format!("no pod yet: {why}"));
             }
@@ -47,13 +47,13 @@ impl<W: World> Run<'_, W> {
         }
         match &pod.trouble {
             Some(trouble) if has_unbound_pvc(trouble) => {
-                let mut events = self.world.events(ordinal).await.into_iter();
+                let mut events = self.world.events(ordinal).await.unwrap_or_default().into_iter();
                 let claim_event = events.find(|event| event.claim.is_some());
                 claim_event.map_or_else(|| trouble.describe(), |event| event.to_string())
             }
             Some(trouble) => trouble.describe(),
             None if pod.phase == "Pending" => {
-                let events = self.world.events(ordinal).await;
+                let events = self.world.events(ordinal).await.unwrap_or_default();
                 let why = events.into_iter().find(|event| event.adds_information_to(&pod));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }

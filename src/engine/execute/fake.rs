@@ -311,13 +311,13 @@ impl World for Fake {
         to_lookup(self.state().nodes.get(name))
     }
 
-    async fn events(&self, _ordinal: usize) -> Vec<observed::Event> {
-        Vec::new()
+    async fn events(&self, _ordinal: usize) -> Option<Vec<observed::Event>> {
+        Some(Vec::new())
     }
 
-    async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
+    async fn evidence(&self, _ordinal: usize, _id: Option<Id>) -> Evidence {
         let log = self.state().are_logs_readable.then(Vec::new);
-        Evidence { events: self.events(ordinal).await, log, ..Evidence::default() }
+        Evidence { log, ..Evidence::default() }
     }
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {

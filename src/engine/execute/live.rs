@@ -280,7 +280,7 @@ impl World for LiveWorld {
         self.reader.node(name).await
     }
 
-    async fn events(&self, ordinal: usize) -> Vec<observed::Event> {
+    async fn events(&self, ordinal: usize) -> Option<Vec<observed::Event>> {
         self.reader.member_events(&self.names, ordinal).await
     }
 

@@ -91,9 +91,13 @@ impl<W: World> Run<'_, W> {
     async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
         match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
-            Lookup::Absent => {
-                !self.world.events(ordinal).await.iter().any(|event| event.reason.starts_with("FailedCreate"))
-            }
+            Lookup::Absent => !self
+                .world
+                .events(ordinal)
+                .await
+                .unwrap_or_default()
+                .iter()
+                .any(|event| event.reason.starts_with("FailedCreate")),
             Lookup::Failed(_) => false,
         }
     }

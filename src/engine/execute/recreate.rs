@@ -173,7 +173,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn diagnose_expansion_timeout(&self, ordinal: usize, reason: String) -> Halt {
         let claim = self.world.claim(ordinal).await;
         let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
-        let events = self.world.events(ordinal).await;
+        let events = self.world.events(ordinal).await.unwrap_or_default();
         details.extend(events.iter().filter(|event| event.claim.is_some()).map(ToString::to_string));
         Halt::Stopped { reason, details }
     }

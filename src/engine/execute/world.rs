@@ -55,8 +55,9 @@ pub trait World {
     /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
     /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound or expanding, the
-    /// PVC's Events follow. If the pod does not exist, returns the Events that explain why.
-    async fn events(&self, ordinal: usize) -> Vec<Event>;
+    /// PVC's Events follow. If the pod does not exist, returns the Events that explain why. Returns `None` if the
+    /// Events cannot be read.
+    async fn events(&self, ordinal: usize) -> Option<Vec<Event>>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> Evidence;
 

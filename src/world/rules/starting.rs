@@ -1,7 +1,8 @@
 //! Tells a pod that cannot start from one that is only slow, and decides how long a run waits for such a pod.
 //!
 //! A pod only counts as failing while Kubernetes reports an error for it. A pod that is pulling its image, waiting for
-//! its disk, loading its database or catching up has no error, however long it takes.
+//! its disk, loading its database or catching up has no error, however long it takes. Some errors show only in
+//! Events, so if those cannot be read, a pod that has not started by the step's timeout counts as failing.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -32,6 +33,8 @@ pub(crate) enum StartFailure {
     NoContainer,
     /// The process has exited.
     Crashes,
+    /// The pod is missing or has not started, and the Events that would say why cannot be read. It may only be slow.
+    Unexplained,
 }
 
 impl StartFailure {
@@ -139,7 +142,11 @@ impl RollbackTerms {
 
     /// Returns how long this failure may last, or `None` if only the step's timeout applies.
     pub fn limit(&self, failure: StartFailure) -> Option<Duration> {
-        if failure == StartFailure::Unschedulable && self.has_autoscaler { None } else { Some(FAILING_LIMIT) }
+        match failure {
+            StartFailure::Unschedulable if self.has_autoscaler => None,
+            StartFailure::Unexplained => None,
+            _ => Some(FAILING_LIMIT),
+        }
     }
 }
 

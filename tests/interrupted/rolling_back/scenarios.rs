@@ -2,14 +2,14 @@
 
 use etcdctl_stack::{
     engine::{execute::Stop, observe::Planned},
-    plan::{Intent, PlanInputs, plan},
+    plan::{Intent, PlanInputs, Rollback, plan},
     report::{Outcome, Report},
     world::observed::Lookup,
 };
 
 use super::{
     CRASHES_ONCE_READY, HARMLESS, LARGER_VOLUMES, MISSING_IMAGE, MISSING_SECRET, OLD_VERSION, REJECTED_FLAG,
-    TOO_MUCH_CPU, TOO_MUCH_CPU_FOR_ONE_NODE, check_history,
+    TOO_MUCH_CPU, TOO_MUCH_CPU_FOR_ONE_NODE, check_advice, check_history,
     user::{Executor, User, desired_of, stack_file},
 };
 use crate::simulator::Fault;
@@ -353,4 +353,55 @@ fn rollback_keeps_the_pod_whose_pvc_is_terminating_and_recreates_the_other() {
     assert!(user.world.read().is_ready(2), "{report}");
     assert_eq!(user.deleted_pods(), ["orders-2", "orders-2"]);
     assert!(format!("{:?}", user.events.last()).contains("the edit may not be the cause"));
+}
+
+#[test]
+fn missing_secret_is_rolled_back_at_the_step_timeout_if_events_cannot_be_read() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.world.state.borrow_mut().ailments.hides_events = true;
+    let began = user.world.read().now;
+    roll_back(&mut user, MISSING_SECRET);
+    assert!(user.world.read().now.duration_since(began).as_secs() >= 600);
+}
+
+#[test]
+fn rollback_finishes_after_an_outage_of_the_api_server() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    let template = user.template();
+    user.at_rollback = |world| world.state.borrow_mut().begin_outage(90);
+    roll_back(&mut user, TOO_MUCH_CPU);
+    assert_eq!(user.template(), template);
+}
+
+#[test]
+fn rollback_to_a_harmful_hand_edit_says_that_the_member_is_still_down() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.set_resource_by_hand("requests", "cpu", "64");
+    user.world.let_time_pass(2);
+    let pvcs = user.pvcs();
+    user.edit(OLD_VERSION, REJECTED_FLAG);
+    let report = format!("{:?}", user.apply().expect("a report"));
+
+    assert!(report.contains("rolled back the pod template, but not every member is back"), "{report}");
+    assert_eq!(check_advice(user, OLD_VERSION, &pvcs), Ok(()));
+}
+
+#[test]
+fn rollback_of_a_new_encryption_key_says_to_keep_its_private_key() {
+    const KEY: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.edit(OLD_VERSION, &backups_to("old"));
+    user.apply();
+    let details =
+        roll_back(&mut user, &format!("{}encrypt_to = ['{KEY}']\n{TOO_MUCH_CPU}", backups_to("old")));
+    assert!(details.iter().any(|line| line.contains("keep the private key")), "{details:?}");
+}
+
+#[test]
+fn promise_does_not_cover_a_scale_down() {
+    let mut user = User::with_cluster(5, Executor::RollsBack);
+    user.members = 3;
+    user.edit(OLD_VERSION, HARMLESS);
+    let rollback = user.plan().plan.rollback.expect("the plan restarts members");
+    assert_ne!(rollback, Rollback::Always);
 }

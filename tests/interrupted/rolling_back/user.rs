@@ -21,7 +21,7 @@ use etcdctl_stack::{
 use futures::FutureExt;
 use serde_json::Value;
 
-use super::{LARGER_VOLUMES, OLD_VERSION};
+use super::{CRASHES_ONCE_READY, LARGER_VOLUMES, OLD_VERSION};
 use crate::{platform::Platform, simulator::Simulator};
 
 /// Which executor the user's release has.
@@ -177,6 +177,12 @@ impl User {
                     self.edit(kept_version, kept_settings);
                     self.apply();
                 }
+                // The crashes began after the run had ended. They stand for a lack of memory, which this edit fixes.
+                (Some(Remedy::Edit { set, .. }), _) if set.contains_key("resources.limits.memory") => {
+                    self.file = self.file.replace(CRASHES_ONCE_READY, "");
+                    self.world.desired = desired_of(&self.file);
+                    self.apply();
+                }
                 (Some(Remedy::Apply { .. }), _) | (None, Some(Next::ApplyAgain)) => drop(self.apply()),
                 _ => return Err(format!("the advice cannot be followed: {advice}")),
             }
@@ -195,12 +201,12 @@ impl User {
         state.objects[&state.names.stateful_set()].body["spec"]["template"].clone()
     }
 
-    /// Changes the memory limit in the StatefulSet, so that no stack file describes the template.
-    pub fn raise_limit_by_hand(&self) {
+    /// Changes a request or a limit in the StatefulSet, so that no stack file describes the template.
+    pub fn set_resource_by_hand(&self, section: &str, resource: &str, amount: &str) {
         self.world.by_hand(|state| {
             let mut live = state.objects[&state.names.stateful_set()].clone();
-            live.body["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]["memory"] =
-                "24Gi".into();
+            live.body["spec"]["template"]["spec"]["containers"][0]["resources"][section][resource] =
+                amount.into();
             state.store(&live, live.uid(), None).expect("it exists");
         });
     }
