@@ -8,6 +8,7 @@ mod download;
 mod encryption;
 mod help;
 mod messages;
+mod outage;
 mod parts;
 mod relay;
 mod replies;
@@ -18,6 +19,7 @@ mod untrusted;
 mod upload;
 
 use std::{
+    cell::Cell,
     path::{Path, PathBuf},
     sync::OnceLock,
     time::Duration,
@@ -40,11 +42,12 @@ use crate::{
 };
 
 pub(crate) use connect::has_credentials;
-use connect::{Purpose, Server, Settings};
+use connect::{Checksums, Purpose, Server, Settings};
 pub(crate) use encryption::reports_missing_key;
 use encryption::{Keys, is_encrypted};
 pub(crate) use help::help_for_wrong_setting;
 use messages::describe_failed_request;
+pub(crate) use outage::outlast_outages;
 pub(crate) use relay::Relay;
 pub use snapshot::described::Described;
 pub(crate) use snapshots::plain_name;
@@ -114,6 +117,8 @@ pub struct Bucket {
     compresses: bool,
     /// A client that sends checksums. It is created when the server first rejects a write for lacking a checksum.
     with_checksums: OnceLock<Box<dyn Server>>,
+    /// A client for [`Purpose::PatientRequest`]. It is created when it is first needed.
+    patient: OnceLock<Box<dyn Server>>,
 }
 
 impl Bucket {
@@ -152,11 +157,12 @@ impl Bucket {
         let keys = Keys { public: Vec::new(), private: private.unwrap_or_default() };
         let settings = Settings::new(address, variables, ca)?;
         Ok(Bucket {
-            store: settings.connect(Purpose::Request)?,
+            store: settings.connect(outage::purpose_of_requests(), Checksums::ForAmazon)?,
             settings,
             keys,
             compresses: false,
             with_checksums: OnceLock::new(),
+            patient: OnceLock::new(),
         })
     }
 
@@ -172,6 +178,7 @@ impl Bucket {
             keys: Keys { public: Vec::new(), private },
             compresses: false,
             with_checksums: OnceLock::new(),
+            patient: OnceLock::new(),
         })
     }
 
@@ -193,16 +200,31 @@ impl Bucket {
         Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.encoded_name(plain)
     }
 
-    /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.
-    pub(crate) async fn wait_until_reachable(&self, below: &Address, say: impl FnOnce(&str)) {
+    /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod. Returns whether
+    /// the server has responded, even if only with an error.
+    pub(crate) async fn wait_until_reachable(&self, below: &Address, say: impl FnOnce(&str)) -> bool {
         let probe_key = object_key(&below.below("hello"));
         let what = || format!("connecting to {below}");
+        let has_responded = Cell::new(false);
         let ask =
             async || match tokio::time::timeout(FIRST_RESPONSE_TIMEOUT, self.store.head(&probe_key)).await {
-                Ok(answer) => answer.map_err(|error| request_error(what(), &error)),
+                Ok(answer) => {
+                    has_responded.set(!answer.as_ref().is_err_and(outage::has_no_response));
+                    answer.map_err(|error| request_error(what(), &error))
+                }
                 Err(elapsed) => Err(Error::Refused { what: what(), reason: elapsed.to_string() }),
             };
         retry_until_admitted(ask, say).await;
+        has_responded.get()
+    }
+
+    /// Returns the client whose requests outlast an outage.
+    fn patient_store(&self) -> Result<&dyn Server, Error> {
+        if let Some(store) = self.patient.get() {
+            return Ok(store.as_ref());
+        }
+        let store = self.settings.connect(Purpose::PatientRequest, Checksums::ForAmazon)?;
+        Ok(self.patient.get_or_init(|| store).as_ref())
     }
 
     /// Reads a small object. Returns `None` if it does not exist.

@@ -194,9 +194,9 @@ pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
 }
 
 /// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
-pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<(), Failure> {
-    Bucket::open(address, None, Some(&bucket_ca_path()))?.wait_until_reachable(address, say).await;
-    Ok(())
+/// Returns whether the bucket's server has responded.
+pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<bool, Failure> {
+    Ok(Bucket::open(address, None, Some(&bucket_ca_path()))?.wait_until_reachable(address, say).await)
 }
 
 /// Tests the access that a backup needs: requests a snapshot from a member, then lists, writes and reads the

@@ -12,6 +12,7 @@ mod branches;
 mod clouds;
 mod compressed;
 mod failing;
+mod outages;
 mod port;
 mod process;
 mod rig;
@@ -41,6 +42,7 @@ const SECRET: &str = "a-secret-of-the-test";
 
 /// A server with one bucket, `backups`.
 struct Server {
+    command: Command,
     process: Process,
     port: u16,
     folder: TempDir,
@@ -77,26 +79,32 @@ async fn started(variable: &str, folder: TempDir, arguments: impl Fn(u16) -> Str
     let program =
         std::env::var(variable).unwrap_or_else(|_| panic!("{variable} must name the server's program"));
     fs::create_dir_all(folder.path().join("data")).expect("a folder");
-    let process = Command::new(program)
-        .args(arguments(port).split(' '))
-        .current_dir(folder.path().join("data"))
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .spawn()
-        .expect("the server starts");
-    let server = Server { process: Process(process), port, folder };
-    // Azurite takes over a minute on a busy machine.
-    let deadline = Instant::now() + Duration::from_secs(180);
-    while Instant::now() < deadline {
-        if TcpStream::connect(("127.0.0.1", port)).await.is_ok() {
-            return server;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("the server does not listen");
+    let mut command = Command::new(program);
+    command.args(arguments(port).split(' ')).current_dir(folder.path().join("data"));
+    let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the server starts");
+    let server = Server { command, process: Process(process), port, folder };
+    server.wait_until_listening().await;
+    server
 }
 
 impl Server {
+    async fn wait_until_listening(&self) {
+        // Azurite takes over a minute on a busy machine.
+        let deadline = Instant::now() + Duration::from_secs(180);
+        while TcpStream::connect(("127.0.0.1", self.port)).await.is_err() {
+            assert!(Instant::now() < deadline, "the server does not listen");
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    }
+
+    /// Kills the server, and starts it again after a pause.
+    async fn restart_after(&mut self, pause: Duration) {
+        self.process.0.kill().and_then(|()| self.process.0.wait()).expect("our own child");
+        tokio::time::sleep(pause).await;
+        self.process = Process(self.command.spawn().expect("the server starts"));
+        self.wait_until_listening().await;
+    }
+
     fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }

@@ -19,14 +19,16 @@ use tokio::{
 use crate::{SECRET, SIZE, Server, below, bucket, free_port, large, server};
 
 /// What a proxy does with a piece of a connection.
-enum Verdict {
+pub enum Verdict {
     Pass,
     Cut,
     Refuse(&'static str),
+    /// Responds as a load balancer does while its server is down.
+    Unavailable,
 }
 
 /// A way to the server. `judge` sees each piece, and whether it comes from the server.
-async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + Sync + 'static) -> u16 {
+pub async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + Sync + 'static) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let (port, to, judge) = (listener.local_addr().expect("an address").port(), server.port, Arc::new(judge));
     tokio::spawn(async move {
@@ -45,6 +47,10 @@ async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + 
                         Verdict::Pass if is_answer => client.write_all(piece).await.ok()?,
                         Verdict::Pass => server.write_all(piece).await.ok()?,
                         Verdict::Cut => return None,
+                        Verdict::Unavailable => {
+                            let head = "HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n";
+                            client.write_all(head.as_bytes()).await.ok()?;
+                        }
                         Verdict::Refuse(words) => {
                             let body = format!(
                                 "<Error><Code>InvalidRequest</Code><Message>{words}</Message></Error>"
@@ -64,11 +70,11 @@ async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + 
     port
 }
 
-fn first_line(piece: &[u8]) -> String {
+pub fn first_line(piece: &[u8]) -> String {
     String::from_utf8_lossy(&piece[..piece.len().min(300)]).lines().next().unwrap_or_default().to_owned()
 }
 
-fn has_parts(server: &Server) -> bool {
+pub fn has_parts(server: &Server) -> bool {
     server.curl("backups?uploads=", &[]).contains("<UploadId>")
 }
 

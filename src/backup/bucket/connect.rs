@@ -29,6 +29,10 @@ use crate::{
 /// progress. A broken connection fails much sooner.
 const PART_TIMEOUT: Duration = Duration::from_secs(3600);
 
+/// How long a request of an upload is retried, counted from its first attempt. A slow part uses up some of this before
+/// an outage begins. It must stay below five minutes, because retries reuse a signature whose token can expire by then.
+const UPLOAD_RETRY_TIMEOUT: Duration = Duration::from_secs(240);
+
 /// Maps the Azure CLI's variable names to those of `object_store`.
 const ALIASES: [(&str, &str); 2] = [
     ("AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_ACCOUNT_NAME"),
@@ -89,10 +93,45 @@ impl_paginated_server!(
 pub enum Purpose {
     /// Short requests, which should fail quickly because the user is waiting.
     Request,
-    /// Uploads, which retry long enough to survive an outage.
+    /// Short requests and downloads that outlast an outage, because giving up would waste earlier work.
+    PatientRequest,
+    /// Uploads, which outlast an outage and may take long to get a response.
     Upload,
-    /// Like `Upload`, but also sends checksums to S3 servers other than Amazon's.
-    UploadWithChecksums,
+}
+
+impl Purpose {
+    fn retry_config(self) -> RetryConfig {
+        // The library draws each pause at random, and the pauses hardly grow. Only a time limit can therefore promise
+        // to outlast an outage.
+        let for_time = |retry_timeout| RetryConfig {
+            backoff: BackoffConfig {
+                init_backoff: Duration::from_millis(500),
+                max_backoff: Duration::from_secs(5),
+                ..BackoffConfig::default()
+            },
+            max_retries: usize::MAX,
+            retry_timeout,
+        };
+        match self {
+            Purpose::Request => RetryConfig {
+                backoff: BackoffConfig::default(),
+                max_retries: 4,
+                retry_timeout: Duration::from_secs(60),
+            },
+            Purpose::PatientRequest => for_time(SILENCE),
+            Purpose::Upload => for_time(UPLOAD_RETRY_TIMEOUT),
+        }
+    }
+}
+
+/// Which S3 servers get a checksum with each write. Object Lock requires checksums, but some S3-compatible servers
+/// reject them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Checksums {
+    /// Only Amazon's.
+    ForAmazon,
+    /// Any server. This is for a server that has asked for a checksum.
+    Always,
 }
 
 /// The connection settings of a bucket.
@@ -135,7 +174,7 @@ impl Settings {
     }
 
     /// Creates a client without sending any request.
-    pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn Server>, Error> {
+    pub fn connect(&self, purpose: Purpose, checksums: Checksums) -> Result<Box<dyn Server>, Error> {
         if let Some(relay) = &self.relay {
             return Ok(Box::new(relay.clone()));
         }
@@ -145,7 +184,8 @@ impl Settings {
         if let Some((name, _)) = self.cloud_variables().find(is_invalid_header) {
             return Err(Error::Settings(describe_required_form(name)));
         }
-        self.build(purpose, None).map_err(|error| Error::Settings(self.describe_invalid_settings(&error)))
+        self.build(purpose, checksums, None)
+            .map_err(|error| Error::Settings(self.describe_invalid_settings(&error)))
     }
 
     /// Explains why no client could be built, without repeating any value. The library does not say which variable it
@@ -158,7 +198,9 @@ impl Settings {
             return message.to_owned();
         }
         let names: BTreeSet<&str> = self.cloud_variables().map(|(name, _)| name.as_str()).collect();
-        if let Some(name) = names.iter().find(|name| self.build(Purpose::Request, Some(name)).is_ok()) {
+        if let Some(name) =
+            names.iter().find(|name| self.build(Purpose::Request, Checksums::ForAmazon, Some(name)).is_ok())
+        {
             return describe_required_form(name);
         }
         if names.is_empty() {
@@ -169,13 +211,14 @@ impl Settings {
     }
 
     /// Builds a client, ignoring the variable `left_out`.
-    fn build(&self, purpose: Purpose, left_out: Option<&str>) -> object_store::Result<Box<dyn Server>> {
-        let (max_retries, retry_timeout, read_timeout) = match purpose {
-            Purpose::Request => (4, Duration::from_secs(60), SILENCE),
-            // Stop retrying within five minutes. Retries reuse the original signature, whose token can expire by then.
-            Purpose::Upload | Purpose::UploadWithChecksums => (20, Duration::from_secs(240), PART_TIMEOUT),
-        };
-        let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
+    fn build(
+        &self,
+        purpose: Purpose,
+        checksums: Checksums,
+        left_out: Option<&str>,
+    ) -> object_store::Result<Box<dyn Server>> {
+        let read_timeout = if purpose == Purpose::Upload { PART_TIMEOUT } else { SILENCE };
+        let retry = purpose.retry_config();
         let name = &self.bucket.bucket;
         let options = self.options.clone().with_read_timeout(read_timeout);
         macro_rules! builder {
@@ -194,10 +237,7 @@ impl Settings {
                 let is_set = |key: AmazonS3ConfigKey| builder.get_config_value(&key).is_some();
                 let is_amazon =
                     !is_set(AmazonS3ConfigKey::Endpoint) && !is_set(AmazonS3ConfigKey::S3Endpoint);
-                // Object Lock requires checksums, but some S3-compatible servers reject them.
-                if !is_set(AmazonS3ConfigKey::Checksum)
-                    && (is_amazon || purpose == Purpose::UploadWithChecksums)
-                {
+                if !is_set(AmazonS3ConfigKey::Checksum) && (is_amazon || checksums == Checksums::Always) {
                     builder = builder.with_checksum_algorithm(Checksum::SHA256);
                 }
                 Box::new(builder.build()?)

@@ -59,7 +59,8 @@ impl Bucket {
         }
     }
 
-    /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment.
+    /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment. This outlasts an
+    /// outage, because a restore reads thousands of segments in a row.
     pub(crate) async fn read_whole_object(&self, from: &Address) -> Result<Vec<u8>, Error> {
         if let Some(pod) = self.decrypting_relay(from) {
             let mut pieces = pod.stream_decrypted(from).await?;
@@ -78,7 +79,8 @@ impl Bucket {
             }
             other => read_error(from, &other),
         };
-        let found = self.start_streaming_get(from, GetOptions::default()).await.map_err(to_error)?;
+        let options = streamed(GetOptions::default());
+        let found = self.patient_store()?.get_opts(&object_key(from), options).await.map_err(to_error)?;
         limit::SEGMENT
             .admit(found.meta.size)
             .map_err(|exceeded| Error::Unusable(from.clone(), exceeded.to_string()))?;
@@ -89,11 +91,15 @@ impl Bucket {
     pub(super) async fn start_streaming_get(
         &self,
         from: &Address,
-        mut options: GetOptions,
+        options: GetOptions,
     ) -> object_store::Result<GetResult> {
-        options.extensions.insert(replies::Streamed);
-        self.store.get_opts(&object_key(from), options).await
+        self.store.get_opts(&object_key(from), streamed(options)).await
     }
+}
+
+fn streamed(mut options: GetOptions) -> GetOptions {
+    options.extensions.insert(replies::Streamed);
+    options
 }
 
 struct Download<'a> {

@@ -141,10 +141,11 @@ impl Bucket {
         }
         metadata.extend(marks.iter().map(|mark| (mark_address(mark), marks::CONTENTS.to_vec())));
         let upload = async {
+            self.require_reachable(to).await?;
             for (address, contents) in &metadata {
-                self.write(contents, address).await?;
+                self.write_patiently(contents, address).await?;
             }
-            self.put(file, to).await
+            self.put_patiently(file, to).await
         };
         let stored = upload.await;
         // After a failed upload, delete the metadata only on a PVC. A server might still complete the upload, and the
@@ -174,6 +175,7 @@ impl Bucket {
 
     /// Uploads a proof for `snapshot`. `copy` is the download of that snapshot which passed the drill.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
+        self.require_reachable(&metadata_address(snapshot, PROOF)).await?;
         self.upload_proof(snapshot, copy, is_encrypted(snapshot).then_some(Decryption::Tested)).await
     }
 
@@ -188,7 +190,7 @@ impl Bucket {
             snapshot::record_decryption(copy, decryption)
                 .map_err(|reason| Error::File { path: proof.clone(), reason })?;
         }
-        self.put(&proof, &metadata_address(snapshot, PROOF)).await
+        self.put_patiently(&proof, &metadata_address(snapshot, PROOF)).await
     }
 
     /// Lists a stack's snapshots, newest first, and reads their proofs. Also mentions the objects that only look like

@@ -4,11 +4,11 @@
 use std::{fs, path::Path, thread, time::Duration};
 
 use futures::{StreamExt as _, stream::FuturesUnordered};
-use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload};
+use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload, PutResult};
 use tokio::runtime::{Handle, RuntimeFlavor};
 
 use super::{
-    Bucket, Error, Purpose, object_key,
+    Bucket, Checksums, Error, Purpose, Server, object_key, outage,
     parts::{Part, Parts},
     request_error,
 };
@@ -33,18 +33,37 @@ impl Error {
 }
 
 impl Bucket {
-    /// Uploads a file atomically: the object only appears once it is complete.
+    /// Uploads a file atomically: the object only appears once it is complete. Fails promptly if the server is down at
+    /// the start, and outlasts a later outage.
     pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
+        self.require_reachable(to).await?;
+        self.put_patiently(file, to).await
+    }
+
+    /// Probes the server before an upload, whose client would retry for minutes before reporting it unreachable.
+    pub(super) async fn require_reachable(&self, to: &Address) -> Result<(), Error> {
+        match self.store.head(&object_key(to)).await {
+            Err(error @ object_store::Error::Generic { .. })
+                if outage::is_outage(&error) || !error.to_string().contains("status code") =>
+            {
+                Err(request_error(format!("writing {to}"), &error))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Like [`Self::put`], but also waits for a server that is down at the start.
+    pub(super) async fn put_patiently(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if to.cloud == Cloud::Claim
             && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
         {
             delete_abandoned_uploads(folder);
         }
-        match self.upload_file(Purpose::Upload, file, to).await {
+        match self.upload_file(Checksums::ForAmazon, file, to).await {
             Err(Error::Refused { reason, .. })
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
             {
-                self.upload_file(Purpose::UploadWithChecksums, file, to).await
+                self.upload_file(Checksums::Always, file, to).await
             }
             done => done.map_err(|error| explain_full_pvc(to, error)),
         }
@@ -59,22 +78,52 @@ impl Bucket {
     }
 
     /// Writes a small object over the existing connection.
-    ///
-    /// A failed write counts as a success if the object exists. An earlier attempt can succeed but lose its response,
-    /// and some buckets then reject the retry as an overwrite. This is safe because a name is never reused for
-    /// different contents.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
         let payload = PutPayload::from(self.encrypt_if_needed(to, bytes)?);
         loop {
             let store = self.with_checksums.get();
-            let put = store.unwrap_or(&self.store).put(&object_key(to), payload.clone()).await;
-            match put.map_err(|error| request_error(format!("writing {to}"), &error)) {
+            match self.write_with(store.unwrap_or(&self.store).as_ref(), payload.clone(), to).await {
                 Err(Error::Refused { reason, .. }) if store.is_none() && asks_for_checksum(&reason) => {
-                    drop(self.with_checksums.set(self.settings.connect(Purpose::UploadWithChecksums)?));
+                    let store = self.settings.connect(outage::purpose_of_requests(), Checksums::Always)?;
+                    drop(self.with_checksums.set(store));
                 }
-                Err(_) if self.store.head(&object_key(to)).await.is_ok() => return Ok(()),
-                done => return done.map(drop).map_err(|error| explain_full_pvc(to, error)),
+                done => return done,
             }
+        }
+    }
+
+    /// Like [`Self::write`], but outlasts an outage.
+    pub(super) async fn write_patiently(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
+        let payload = PutPayload::from(self.encrypt_if_needed(to, bytes)?);
+        match self.write_with(self.patient_store()?, payload.clone(), to).await {
+            Err(Error::Refused { reason, .. }) if asks_for_checksum(&reason) => {
+                let store = self.settings.connect(Purpose::PatientRequest, Checksums::Always)?;
+                self.write_with(store.as_ref(), payload, to).await
+            }
+            done => done,
+        }
+    }
+
+    async fn write_with(&self, store: &dyn Server, payload: PutPayload, to: &Address) -> Result<(), Error> {
+        let written = store.put(&object_key(to), payload).await;
+        let confirmed = self.forgive_rejected_retry(written, to).await;
+        confirmed.map_err(|error| explain_full_pvc(to, request_error(format!("writing {to}"), &error)))
+    }
+
+    /// Counts a rejected write as a success if the object exists. An earlier attempt can succeed but lose its response.
+    /// Some buckets then reject the retry as an overwrite, or no longer know the multipart upload.
+    ///
+    /// This is only safe for a name that is never reused for different contents.
+    async fn forgive_rejected_retry(
+        &self,
+        written: object_store::Result<PutResult>,
+        to: &Address,
+    ) -> object_store::Result<()> {
+        match written {
+            Err(error) if !outage::is_outage(&error) && self.store.head(&object_key(to)).await.is_ok() => {
+                Ok(())
+            }
+            written => written.map(drop),
         }
     }
 
@@ -85,17 +134,11 @@ impl Bucket {
         Ok(outgoing.take(usize::MAX))
     }
 
-    async fn upload_file(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
+    async fn upload_file(&self, checksums: Checksums, file: &Path, to: &Address) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| request_error(format!("writing {to}"), &error);
         let mut source = Parts::open(file, to, &self.keys).await?;
-        // Probe the server first. The upload client would retry for minutes before reporting it unreachable.
-        if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&object_key(to)).await
-            && !error.to_string().contains("status code")
-        {
-            return Err(refused(error));
-        }
-        let store = self.settings.connect(purpose)?;
+        let store = self.settings.connect(Purpose::Upload, checksums)?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
         let meter = is_snapshot.then(|| {
             Meter::begin(format!("writing the snapshot to {}", to.describe_storage_kind()), source.size)
@@ -118,7 +161,7 @@ impl Bucket {
                 } else if let Some(sent) = sending.next().await {
                     count(sent.map_err(refused)?);
                 } else {
-                    parts.complete().await.map_err(refused)?;
+                    self.forgive_rejected_retry(parts.complete().await, to).await.map_err(refused)?;
                     upload.0 = None;
                 }
             }

@@ -15,7 +15,9 @@ use reporting::Audience;
 
 use crate::{
     backup::{
-        Failure, Members, Reported, in_pod,
+        Failure, Members, Reported,
+        bucket::outlast_outages,
+        in_pod,
         log::retention::Retention,
         read_certificate,
         snapshot::{Confirmed, Place, stack_of_snapshot},
@@ -93,7 +95,12 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
         tokio::time::sleep(Duration::from_secs(*delay)).await;
     }
     if let Some(bucket) = command.bucket() {
-        in_pod::await_bucket(bucket, say).await.map_err(failed)?;
+        let has_responded = in_pod::await_bucket(bucket, say).await.map_err(failed)?;
+        // These two pods lose no work if they fail, and a user is waiting for their response.
+        let is_interactive = matches!(command, Scheduled::Relay { .. } | Scheduled::Test { .. });
+        if has_responded && !is_interactive {
+            outlast_outages();
+        }
     }
     match command {
         Scheduled::Stream(_) => {}
