@@ -12,6 +12,7 @@
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
 //! follow.rs       runs a backup or drill pod, and reports its progress
 //! keys.rs         compares the keys under a prefix; changes.rs lists their history
+//! usage.rs        adds up what fills a database, from a snapshot that is not kept
 //! stream.rs       writes every change to the bucket; log.rs reads those changes
 //! ```
 //!
@@ -35,6 +36,7 @@ pub mod snapshot;
 pub(crate) mod store;
 mod stream;
 pub(crate) mod this_install;
+pub mod usage;
 
 use std::{path::Path, time::Duration};
 
@@ -50,7 +52,12 @@ use crate::{
         tunnel::{self, Operator},
     },
     desired::Desired,
-    value::{member::DataHash, object::ObjectKey, version::Version},
+    value::{
+        member::DataHash,
+        object::ObjectKey,
+        usage::{Scope, Usage},
+        version::Version,
+    },
     world::{
         observed::{Lookup, Observed, Pod},
         roster::{Known, Roster},
@@ -262,14 +269,40 @@ impl Source<'_> {
         let (ordinal, member) = self.connect_to_follower(observed).await?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
         let saved = Backup::save_from_member(&member, names.member(ordinal), Confirmed::ByQuorum, place, now);
-        let backup = match saved.await {
-            Err(error @ snapshot::Error::Member(_)) => {
-                return Err(self.wait_for_oom_kill(ordinal, now).await.map_or(error.into(), Error::Killed));
-            }
-            result => result?,
-        };
+        let backup = self.explain_oom_kill(saved.await, ordinal, now).await?;
         self.mark_local_snapshot(&backup.saved.path).await?;
         Ok(backup)
+    }
+
+    /// Measures what fills the database of the member that [`Source::save`] would choose. Also returns that member's
+    /// name.
+    pub(crate) async fn measure_usage(
+        &self,
+        observed: &Observed,
+        folder: &Path,
+        scope: Scope,
+        now: Timestamp,
+    ) -> Result<(String, Usage), Error> {
+        let (ordinal, member) = self.connect_to_follower(observed).await?;
+        let measured = usage::measure(&member, folder, scope).await;
+        let usage = self.explain_oom_kill(measured, ordinal, now).await?;
+        Ok((self.desired.names.member(ordinal), usage))
+    }
+
+    /// Passes on the result of a snapshot that began at `since`. If the member broke off because it was OOM-killed, the
+    /// error says so.
+    async fn explain_oom_kill<T>(
+        &self,
+        result: Result<T, snapshot::Error>,
+        ordinal: usize,
+        since: Timestamp,
+    ) -> Result<T, Error> {
+        match result {
+            Err(error @ snapshot::Error::Member(_)) => {
+                Err(self.wait_for_oom_kill(ordinal, since).await.map_or(error.into(), Error::Killed))
+            }
+            result => Ok(result?),
+        }
     }
 
     /// Records next to a new local snapshot that it belongs to this install and this Kubernetes cluster.

@@ -32,7 +32,7 @@ use arguments::{
 };
 use commands::{
     apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
-    probe, scheduled, show, status, unlock,
+    probe, scheduled, show, status, unlock, usage,
 };
 use exit::Exit;
 use files::recording;
@@ -147,6 +147,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
             run_on_new_runtime(changes::changes(&arguments, &global, output), output)
         }
         Command::Status(arguments) => run_on_new_runtime(status::status(&arguments, &global, output), output),
+        Command::Usage(arguments) => run_on_new_runtime(usage::usage(&arguments, &global, output), output),
         Command::Probe(arguments) => run_on_new_runtime(probe::probe(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
         Command::Record(arguments) => {

@@ -39,5 +39,6 @@ pub mod source;
 pub(crate) mod streamer;
 pub mod transfer;
 pub(crate) mod url;
+pub mod usage;
 pub mod version;
 pub mod vitals;

@@ -234,11 +234,18 @@ fn create_partial_file(
 ///
 /// Fails if the snapshot is incomplete or unreadable, or does not fit on the disk.
 pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let path = path::absolute(folder).map_err(in_folder)?.join("check");
-    let file = open(&path).map_err(in_folder)?.into_file();
-    write_and_verify(&file, member.snapshot(), &path).await?;
+    let file = download_to_unnamed_file(member, folder).await?;
     contents::marked_removed(file, among).ok_or(Error::Unreadable)
+}
+
+/// Downloads and verifies a snapshot. The file is on the disk of `folder` but has no name, so the kernel deletes it
+/// once it is closed, even if this process is killed.
+pub(crate) async fn download_to_unnamed_file(member: &Client, folder: &Path) -> Result<File, Error> {
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let absolute = path::absolute(folder).map_err(in_folder)?;
+    let file = partial::open_unnamed(&absolute).map_err(in_folder)?;
+    write_and_verify(&file, member.snapshot_reported_as("downloading a snapshot"), &absolute).await?;
+    Ok(file)
 }
 
 /// Saves and verifies a snapshot from any stream. Never overwrites an existing file.
@@ -337,7 +344,11 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
-    let verified = write_and_verify(partial.as_file(), snapshot, path).await?;
+    let folder = parent_folder(path);
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let verified = write_and_verify(partial.as_file(), snapshot, folder).await?;
+    let file = tokio::fs::File::from_std(partial.as_file().try_clone().map_err(in_folder)?);
+    file.sync_all().await.map_err(in_folder)?;
     rename_and_sync(partial, path)?;
     Ok(verified)
 }
@@ -345,9 +356,9 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
 async fn write_and_verify<P: AsRef<[u8]>, E: Into<Error>>(
     file: &File,
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
-    path: &Path,
+    folder: &Path,
 ) -> Result<Verified, Error> {
-    let in_folder = |reason| Error::Folder { folder: parent_folder(path).to_owned(), reason };
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let copy = file.try_clone().map_err(in_folder)?;
     let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(copy));
     let mut hash = SnapshotHasher::default();
@@ -360,7 +371,6 @@ async fn write_and_verify<P: AsRef<[u8]>, E: Into<Error>>(
     }
     let verified = hash.verify()?;
     writer.flush().await.map_err(in_folder)?;
-    writer.get_ref().sync_all().await.map_err(in_folder)?;
     Ok(verified)
 }
 

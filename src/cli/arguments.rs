@@ -35,7 +35,7 @@ pub use connecting::{Attached, Connect};
 pub use creating::Init;
 pub use groups::command_with_grouped_help;
 pub use guarding::Guard;
-pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
+pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat, Usage};
 pub use intents::{End, Intents};
 pub use planning::{Format, Plan, Show};
 pub use probing::Probe;
@@ -286,6 +286,18 @@ pub enum Command {
     /// For several files or a folder, it shows a line for each cluster.
     #[command(after_help = examples::STATUS)]
     Status(Status),
+    /// Show which prefixes and keys fill the database
+    ///
+    /// Like `du`, lists the prefixes of one level, largest first, and then the largest keys. A prefix ends at a
+    /// slash. LIVE is the size of the current keys and values. OLD is the size of the overwritten and deleted
+    /// revisions that etcd keeps until a compaction. Values are never shown, and nothing is changed.
+    ///
+    /// Reads a snapshot from a healthy follower, even if the database is full. This machine needs free disk
+    /// space for the snapshot, but no copy is left behind.
+    ///
+    /// Lists up to 20 prefixes and 10 keys, or 1,000 of each with --verbose or --json.
+    #[command(after_help = examples::USAGE)]
+    Usage(Usage),
     /// Write a key and read it back, or test an application's connection to etcd
     ///
     /// Checks that the cluster accepts writes, which `status` does not test. The key is written under

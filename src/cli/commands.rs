@@ -19,3 +19,4 @@ pub mod scheduled;
 pub mod show;
 pub mod status;
 pub mod unlock;
+pub mod usage;

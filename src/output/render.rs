@@ -17,6 +17,7 @@
 //! live      the live progress display
 //! stream    a run as JSON lines
 //! status    the current state of a cluster
+//! usage     the prefixes and keys that fill a database
 //! remedy    the suggested fix for a problem
 //! markdown  plans for a pull request comment or CI summary
 //! html      clusters or plans as a web page
@@ -58,6 +59,7 @@ mod style;
 mod summary;
 mod text;
 mod transfer;
+mod usage;
 pub(crate) mod volatile;
 
 pub use detail::Detail;
@@ -83,3 +85,4 @@ pub use stream::{
 pub use style::{Style, bytes as size, count, padded, plain, quoted, target, when};
 pub use summary::summary;
 pub use transfer::transfer;
+pub use usage::usage;

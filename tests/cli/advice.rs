@@ -99,7 +99,7 @@ fn help_groups_commands_and_lists_restore_flags_together() {
         listed.take_while(|line| *line != "Options:").filter_map(|line| line.trim().split("  ").next());
     assert_eq!(
         listed.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" "),
-        "Start: init check Change: plan apply show destroy release unlock Look: status history probe connect Back up: \
+        "Start: init check Change: plan apply show destroy release unlock Look: status usage history probe connect Back up: \
          backup backups drill changes Automate: guard comment approved record image Other: schema man completions help"
     );
     let help = out(&run(folder().path(), &["apply", "-h"]));

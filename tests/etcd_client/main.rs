@@ -45,6 +45,7 @@ mod process;
 mod receiver;
 mod sidecar;
 mod snapshot;
+mod usage;
 
 const SERVER_NAME: &str = "orders-0.orders-peer.shop.svc";
 

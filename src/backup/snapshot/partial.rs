@@ -34,6 +34,13 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     Ok(file)
 }
 
+/// Creates a file without a name on the disk of `folder`, and any missing directories.
+pub fn open_unnamed(folder: &Path) -> io::Result<File> {
+    create_folder(folder)?;
+    delete_abandoned_partial_files(folder);
+    tempfile::tempfile_in(folder)
+}
+
 /// Creates a directory and its missing parents, which only their owner can read.
 pub fn create_folder(folder: &Path) -> io::Result<()> {
     let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();

@@ -20,7 +20,8 @@ pub type Place = (i64, i64);
 /// A snapshot in a file.
 pub struct Records {
     file: File,
-    size: u64,
+    /// The size of the file, including its trailer.
+    pub size: u64,
     /// The compaction revision, which is the oldest readable revision; 0 if there was no compaction.
     pub compacted: i64,
 }
@@ -28,9 +29,13 @@ pub struct Records {
 impl Records {
     /// Opens a snapshot whose SHA-256 was verified.
     pub fn open(path: &Path) -> Result<Self, Error> {
-        let in_file = |reason| Error::File { path: path.to_owned(), reason };
-        let file = File::open(path).map_err(in_file)?;
-        let size = file.metadata().map_err(in_file)?.len();
+        let file = File::open(path).map_err(|reason| Error::File { path: path.to_owned(), reason })?;
+        Records::from_file(file, path)
+    }
+
+    /// Like [`Records::open`], for a file that is already open. `path` only appears in errors.
+    pub fn from_file(file: File, path: &Path) -> Result<Self, Error> {
+        let size = file.metadata().map_err(|reason| Error::File { path: path.to_owned(), reason })?.len();
         let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
         if contents_of(&read).format > Some(NEWEST_FORMAT) {
             return Err(Error::Unreadable);

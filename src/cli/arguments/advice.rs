@@ -261,6 +261,7 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "compact" | "defrag" | "defragment" | "maintain" => {
             "`etcdctl-stack apply FILE --maintain` compacts and defragments the databases"
         }
+        "du" | "df" | "size" => "`etcdctl-stack usage FILE` shows what fills the database",
         "pause" | "suspend" => {
             "`etcdctl-stack guard pause FILE` pauses the guard's repairs. To stop etcd itself and keep its data, set \
              `hibernate = true` under `[cluster]`, then `apply`"

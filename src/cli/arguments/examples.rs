@@ -180,6 +180,13 @@ Examples:
   etcdctl-stack backups orders.toml --delete NAME
       make room on a full PVC";
 
+pub(super) const USAGE: &str = "\
+Examples:
+  etcdctl-stack usage orders.toml
+  etcdctl-stack usage orders.toml --prefix /registry/
+      one level deeper
+  etcdctl-stack usage -n etcd-orders orders --json";
+
 pub(super) const CHANGES: &str = "\
 Examples:
   etcdctl-stack changes orders.toml --deleted

@@ -8,7 +8,7 @@ use super::Arguments;
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Start", &["init", "check"]),
     ("Change", &["plan", "apply", "show", "destroy", "release", "unlock"]),
-    ("Look", &["status", "history", "probe", "connect"]),
+    ("Look", &["status", "usage", "history", "probe", "connect"]),
     ("Back up", &["backup", "backups", "drill", "changes"]),
     ("Automate", &["guard", "comment", "approved", "record", "image"]),
 ];

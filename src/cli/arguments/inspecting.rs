@@ -1,10 +1,11 @@
-//! Arguments of `status`, `history`, `check` and `schema`.
+//! Arguments of `status`, `usage`, `history`, `check` and `schema`.
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use super::{Against, Depth};
+use super::{Against, Depth, intents::prefix};
+use crate::value::key::Key;
 
 #[derive(Debug, Args)]
 pub struct Status {
@@ -58,6 +59,19 @@ pub enum StatusFormat {
     Html,
     /// Prometheus metrics, in the format that the guard serves.
     Prometheus,
+}
+
+#[derive(Debug, Args)]
+pub struct Usage {
+    /// The stack file
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
+    pub file: PathBuf,
+    /// Only keys with this prefix, grouped by the next level; write \xNN for any byte, and \\ for a backslash
+    #[arg(long, value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
+    pub prefix: Option<Key>,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]

@@ -20,6 +20,8 @@ pub use crate::value::transfer::SILENCE;
 /// The length in bytes of the SHA-256 at the end of a snapshot.
 pub const TRAILER: u64 = 32;
 
+const SAVING: &str = "saving the snapshot";
+
 /// The bytes of a snapshot in chunks, none of which is empty. An error ends the
 /// stream.
 pub type Snapshot = BoxStream<'static, Result<Vec<u8>, Error>>;
@@ -30,16 +32,23 @@ impl Client {
     /// Streams this member's database. The request is sent when the stream is first polled. A snapshot needs no
     /// quorum, so it may be behind the other members.
     pub fn snapshot(&self) -> Snapshot {
+        self.snapshot_reported_as(SAVING)
+    }
+
+    /// Like `snapshot`, but `what` describes the transfer in progress reports.
+    pub(crate) fn snapshot_reported_as(&self, what: &'static str) -> Snapshot {
         let member = self.clone();
         let open = async move {
-            request_snapshot(&member).await.map(|responses| into_chunk_stream(responses, SILENCE))
+            request_snapshot(&member)
+                .await
+                .map(|responses| Download::new(responses, SILENCE, what).into_stream())
         };
         stream::once(open).try_flatten().boxed()
     }
 
     /// Like `snapshot`, but starts immediately and also returns the total size in bytes.
     pub(crate) async fn snapshot_with_size(&self) -> Result<(u64, Snapshot), Error> {
-        let mut download = Download::new(request_snapshot(self).await?, SILENCE);
+        let mut download = Download::new(request_snapshot(self).await?, SILENCE, SAVING);
         let first = download.next_chunk().await?;
         Ok((
             download.expected_bytes.unwrap_or_default(),
@@ -62,10 +71,6 @@ async fn request_snapshot(member: &Client) -> Result<Responses, Error> {
     }
 }
 
-fn into_chunk_stream(responses: Responses, idle_timeout: Duration) -> Snapshot {
-    Download::new(responses, idle_timeout).into_stream()
-}
-
 /// A snapshot download in progress.
 struct Download {
     responses: Responses,
@@ -76,13 +81,8 @@ struct Download {
 }
 
 impl Download {
-    fn new(responses: Responses, idle_timeout: Duration) -> Self {
-        Download {
-            responses,
-            idle_timeout,
-            meter: Meter::begin("saving the snapshot", 0),
-            expected_bytes: None,
-        }
+    fn new(responses: Responses, idle_timeout: Duration, what: &str) -> Self {
+        Download { responses, idle_timeout, meter: Meter::begin(what, 0), expected_bytes: None }
     }
 
     fn into_stream(self) -> Snapshot {
@@ -147,6 +147,10 @@ pub(super) fn ambiguous_to_broken_off(received: u64, error: Error) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn into_chunk_stream(responses: Responses, idle_timeout: Duration) -> Snapshot {
+        Download::new(responses, idle_timeout, SAVING).into_stream()
+    }
 
     fn response(blob: &[u8], remaining_bytes: u64) -> Result<proto::SnapshotResponse, Status> {
         Ok(proto::SnapshotResponse { remaining_bytes, blob: blob.to_vec(), ..Default::default() })
