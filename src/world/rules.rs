@@ -21,6 +21,7 @@ pub mod restorer;
 pub(crate) mod room;
 pub(crate) mod snapshots;
 pub(crate) mod source;
+pub(crate) mod space;
 pub(crate) mod starting;
 pub(crate) mod stop_hooks;
 pub(crate) mod stopping;

@@ -177,6 +177,8 @@ impl OnCall {
             }
             _ if says("backup has succeeded") => self.most == BY_HAND,
             _ if says("cannot be copied") => false,
+            // The simulated database has no old revisions.
+            _ if says("values that you need fill the database") => true,
             _ if says("no other cluster") => state.source.is_none(),
             // Where another fault blocks the way without the volume, they get the volume back.
             Remedy::ByHand { what } if says("right volume") => {

@@ -13,3 +13,4 @@ pub mod recordings;
 pub mod refusals;
 pub mod several;
 pub mod synced;
+pub mod usage;

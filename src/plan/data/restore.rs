@@ -43,6 +43,7 @@ use crate::{
             journal::{Restored, Run, Source},
         },
         roster::{Known, Roster},
+        rules::space::MAINTAIN_DELETES,
     },
 };
 
@@ -246,7 +247,8 @@ pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &In
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
     Some(WarningCode::RestoredDatabaseFull.warning(format!(
         "{reason}. No member can join while the database is full, so `apply` may stop after starting the \
-         first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
+         first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards, \
+         which {MAINTAIN_DELETES}",
         Command::maintain()
     )))
 }

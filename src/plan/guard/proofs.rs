@@ -29,6 +29,7 @@ use crate::{
     world::{
         observed::{Members, guard::Unreached},
         roster::Known,
+        rules::space::{NEARLY_FULL_PERCENT, is_defragmenting_enough},
     },
 };
 
@@ -36,9 +37,6 @@ mod members;
 mod size;
 
 pub use size::{has_former_member_pvc, scaled_during};
-
-/// If a full database uses less than this percentage of its quota, defragmenting it is enough.
-const MAX_USED_PERCENT: u64 = 80;
 
 /// A repair that is proven to be needed, for one subject.
 #[derive(Clone, Debug)]
@@ -175,11 +173,10 @@ fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
     let used =
         context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
     let quota = context.desired.stack.etcd.quota;
-    let is_mostly_free =
-        u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MAX_USED_PERCENT);
+    let is_mostly_free = is_defragmenting_enough(u64::try_from(used).ok()?, quota);
     let (repair, than) =
         if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
-    let proof = format!("etcd has raised NOSPACE, and {than} {MAX_USED_PERCENT}% of the quota is in use");
+    let proof = format!("etcd has raised NOSPACE, and {than} {NEARLY_FULL_PERCENT}% of the quota is in use");
     Some(Need {
         obstacle: health_obstacle(context, None),
         command: Command::maintain(),

@@ -27,7 +27,7 @@ use crate::{
         roster::{Known, Roster},
         rules::{
             health::{Health, TooFew, Voter},
-            links,
+            links, space,
         },
     },
 };
@@ -111,14 +111,12 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
     };
     let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
     let maintain = Command::maintain();
-    let help = if used.bytes() < quota {
-        format!(
-            "run {maintain} to free up space (only {used} of the database is in use), or set `etcd.quota` \
-             above {more}"
-        )
+    let first = if space::is_defragmenting_enough(used.bytes(), quota) {
+        format!("only {used} of the database is in use, so {}", space::advise_maintenance(&maintain))
     } else {
-        format!("set `etcd.quota` above {more}, or delete keys and run {maintain}")
+        space::advise_checking_usage(&maintain)
     };
+    let help = format!("{first}. To delete nothing, set `etcd.quota` above {more}");
     (reason, help)
 }
 

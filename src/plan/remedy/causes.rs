@@ -5,14 +5,14 @@
 //!
 //! For example, a database has reached its quota of 2 GiB. If 1 GiB of the file is in use, `maintenance_frees_space` is
 //! true, and `--maintain` is advised. If 1.9 GiB is in use, maintenance is not sure to help, and `raise_limits`
-//! advises a larger `etcd.quota`.
+//! advises `usage` first, and a larger `etcd.quota` as the last resort.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Advice, Remedy, edits, new_pods::suggest_recreating_pods};
+use super::{Advice, PlannedAdvice, Remedy, edits, new_pods::suggest_recreating_pods};
 use crate::{
     plan::{
-        Blocked, Plan, Step,
+        Blocked, Command, Intent, Plan, Step,
         members::{cluster_health, member_state::current_revision, procedures::Space},
         model::given::Given,
         ownership::field_owner::REPLICAS,
@@ -26,7 +26,7 @@ use crate::{
     world::{
         observed::{Pod, Trouble},
         roster::{Known, pvc_names_of},
-        rules::restarts,
+        rules::{restarts, space},
     },
 };
 
@@ -181,7 +181,7 @@ pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advi
 ///
 /// A limit is not raised again if the stack file already asks for more than the member has. So a pod is ignored if its
 /// template is outdated or about to change, and a volume is ignored until it has the desired size.
-pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed, roster, .. } = given;
     let stack = &desired.stack;
     let key = desired.names.stateful_set();
@@ -199,7 +199,7 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
         let how = Hindrance::VolumeUnwritable.explanation_text();
         let offer = suggest_recreating_pods(given);
-        return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") });
+        return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") }.into());
     }
     // A member that keeps running out of memory may be serving between two kills.
     let killed_repeatedly = restarts::repeated(&observed.live, given.now)
@@ -222,17 +222,40 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         set.insert("storage.size", stack.suggest_volume_size());
         why.push(format!("the volume of {} is full", known.name));
     }
+    let mut try_first = None;
     if let Some((size, _)) = full_database_sizes(given)
         && !maintenance_frees_space(given)
         && advise_on_terminating_pvcs(given).is_none()
     {
+        // Maintenance needs members that stay up and have free disk space, so any other limit is raised first.
+        if why.is_empty() {
+            try_first = advise_checking_usage(given);
+        }
         let (quota, volume) = stack.suggest_quota(size);
         set.insert("etcd.quota", quota);
         set.extend(volume.map(|volume| ("storage.size", volume)));
         why.push("the database is full".to_owned());
     }
     let set = set.into_iter().map(|(key, amount)| (key.to_owned(), amount.to_string())).collect();
-    (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ") })
+    let edit = (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ") })?;
+    Some(match try_first {
+        Some(try_first) => Advice::conditional(try_first, "values that you need fill the database", edit),
+        None => edit.into(),
+    })
+}
+
+/// Advises finding out whether `--maintain` would free space in a full database. Returns `None` if `--maintain` is
+/// blocked.
+fn advise_checking_usage(given: Given<'_>) -> Option<String> {
+    let intent = Intent { replace: members_to_replace(given), maintain: true, ..Intent::default() };
+    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(given, intent);
+    let replaced = Vec::from_iter(intent.replace.iter().map(String::as_str)).join(", ");
+    let rebuilds = if replaced.is_empty() {
+        String::new()
+    } else {
+        format!(". It also deletes the data of {replaced}, and copies it again from the other members")
+    };
+    plan.is_applicable().then(|| space::advise_checking_usage(&Command::apply(intent)) + &rebuilds)
 }
 
 /// Returns the size of the largest database file and the space that its keys need, in bytes. Returns `None` without
@@ -247,9 +270,10 @@ fn full_database_sizes(given: Given<'_>) -> Option<(u64, u64)> {
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
-/// Returns true if the database is full, and maintenance is sure to free a quarter of the quota.
+/// Returns true if the database is full, and maintenance is sure to free enough space.
 pub fn maintenance_frees_space(given: Given<'_>) -> bool {
-    full_database_sizes(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
+    full_database_sizes(given)
+        .is_some_and(|(_, used)| space::is_defragmenting_enough(used, given.desired.stack.etcd.quota))
 }
 
 /// Returns the members to pass to `--replace`. Among the members within the desired size, these are:

@@ -80,7 +80,7 @@ const RULES: &[Rule] = &[
     // If someone has lowered a limit by hand, the next rule would blame the stack file.
     Plain(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
-    Plain(causes::raise_limits),
+    Conditional(causes::raise_limits),
     // The later rules need a recorded cluster.
     Plain(first_member::fix_cause),
     // This abandons the current cluster, so all fixable causes come first. It precedes `advise_repair` because

@@ -1,14 +1,11 @@
 //! Describes etcd's alarms. A NOSPACE alarm stays active after space was freed, so it does not prove that the database
 //! is full.
 
-use super::{
-    MemberStatus,
-    attention::{NEARLY_FULL_PERCENT, percent_of_quota},
-};
-use crate::value::member::Alarm;
+use super::{MemberStatus, attention::percent_of_quota};
+use crate::{value::member::Alarm, world::rules::space::NEARLY_FULL_PERCENT};
 
 /// etcd raises NOSPACE for the first request that does not fit, so a full database is slightly below its quota.
-const FULL_PERCENT: i64 = 97;
+const FULL_PERCENT: u64 = 97;
 
 /// Describes an alarm and its effect. `raised_by` names the members that raised it.
 pub fn describe(alarm: &Alarm, raised_by: &str, members: &[MemberStatus]) -> String {

@@ -7,21 +7,19 @@ use crate::{
     desired::Names,
     plan::Command,
     value::{member::Role, quantity::count, version::Version},
-    world::rules::memory,
+    world::rules::{
+        memory,
+        space::{self, MAINTAIN_DELETES, NEARLY_FULL_PERCENT},
+    },
 };
 
-/// The percentage of use at which a quota or volume counts as nearly full.
-pub(super) const NEARLY_FULL_PERCENT: i64 = 80;
 /// The number of free bytes above which defragmentation is worthwhile.
 const MIN_RECLAIMABLE_BYTES: i64 = 100 << 20;
 /// A certificate that expires in fewer than this many days should already have been renewed.
 pub const SOON: i64 = 30;
 
-const RECLAIM_ADVICE: &str = "reclaims the space and deletes old revisions (current values are kept)";
 const DEFRAGMENT_ADVICE: &str =
     "defragmenting frees enough space and deletes nothing (see docs/runbooks.md#the-database-is-full)";
-const QUOTA_ADVICE: &str = "deletes old revisions (current values are kept). If that does not free enough \
-     space, raise `etcd.quota` or delete keys";
 const RENEW_ADVICE: &str = "run `apply`, or renew the certificate with the program that issued it";
 const EXTERNAL_RENEW_ADVICE: &str =
     "renew it with the program that issued it. This tool does not write that Secret";
@@ -88,17 +86,13 @@ fn shared_node_warnings(status: &ClusterStatus) -> Vec<String> {
 }
 
 /// Returns how much of its quota a member's database takes up, if known.
-pub(super) fn percent_of_quota(member: &MemberStatus) -> Option<i64> {
-    let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
-    Some(member.db_size? * 100 / quota)
+pub(super) fn percent_of_quota(member: &MemberStatus) -> Option<u64> {
+    (member.db_size?.unsigned_abs() * 100).checked_div(member.quota?)
 }
 
-/// Whether a member's database would be nearly full even without its free space. `None` if that is unknown.
-fn is_nearly_full_when_defragmented(member: &MemberStatus) -> Option<bool> {
-    Some(
-        i128::from(member.db_size_in_use?) * 100
-            >= i128::from(member.quota?) * i128::from(NEARLY_FULL_PERCENT),
-    )
+/// Whether defragmenting frees enough space in a member's database. `None` if that is unknown.
+fn is_defragmenting_enough(member: &MemberStatus) -> Option<bool> {
+    Some(space::is_defragmenting_enough(member.db_size_in_use?.unsigned_abs(), member.quota?))
 }
 
 fn database_space_warning(members: &[MemberStatus]) -> Option<String> {
@@ -108,15 +102,17 @@ fn database_space_warning(members: &[MemberStatus]) -> Option<String> {
         free.into_iter().any(|(size, used)| size - used > MIN_RECLAIMABLE_BYTES && used * 2 < size);
     let maintain = Command::maintain();
     if fullest < NEARLY_FULL_PERCENT {
-        return is_fragmented
-            .then(|| format!("more than half of the database is free space: {maintain} {RECLAIM_ADVICE}"));
+        return is_fragmented.then(|| {
+            format!(
+                "more than half of the database is free space: {maintain} reclaims it, and {MAINTAIN_DELETES}"
+            )
+        });
     }
     let full = format!("the database takes up {fullest}% of its quota");
-    let stays_full = members.iter().filter_map(is_nearly_full_when_defragmented).max();
-    Some(if stays_full == Some(false) {
-        format!("{full}: {DEFRAGMENT_ADVICE}. Alternatively, {maintain} {RECLAIM_ADVICE}")
+    Some(if members.iter().filter_map(is_defragmenting_enough).min() == Some(true) {
+        format!("{full}: {DEFRAGMENT_ADVICE}. Alternatively, {}", space::advise_maintenance(&maintain))
     } else {
-        format!("{full}: {maintain} {QUOTA_ADVICE}")
+        format!("{full}: {}. Otherwise, raise `etcd.quota`", space::advise_checking_usage(&maintain))
     })
 }
 

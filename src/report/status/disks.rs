@@ -1,11 +1,13 @@
 //! Reports evicted members and write-ahead logs (WALs) that could fill a volume.
 
-use super::attention::NEARLY_FULL_PERCENT;
 use crate::{
     desired::Desired,
     stack::StorageKind,
     value::quantity::Quantity,
-    world::roster::{Known, Roster},
+    world::{
+        roster::{Known, Roster},
+        rules::space::NEARLY_FULL_PERCENT,
+    },
 };
 
 /// The size of the next WAL segment, which etcd preallocates.
@@ -36,7 +38,7 @@ fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
         (log > database).then(|| (percent_used, known.name.clone(), log, size))
     };
     let (percent_used, name, log, size) = roster.members().filter_map(usage).max()?;
-    (percent_used >= NEARLY_FULL_PERCENT.unsigned_abs()).then(|| {
+    (percent_used >= NEARLY_FULL_PERCENT).then(|| {
         format!(
             "the write-ahead log of {name} has reached {}, so the member's {size} of storage can fill up \
              before the database reaches its quota: lower `etcd.snapshot_count`, or raise `storage.size` if \

@@ -337,6 +337,47 @@ fn defragmenting_is_advised_if_it_frees_enough_space() {
     says(&world, &["100% of its quota"], &["defragmenting"]);
 }
 
+/// A healthy cluster whose database files and data take up these percentages of the quota.
+fn filled(file_percent: i64, in_use_percent: i64) -> World {
+    let mut world = World::founded();
+    let quota = i64::try_from(world.desired.stack.etcd.quota).expect("a small quota");
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        world.status(member).db_size = quota * file_percent / 100;
+        world.status(member).db_size_in_use = quota * in_use_percent / 100;
+    }
+    if file_percent == 100 {
+        let member_id = world.listed()[2].id;
+        world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
+    }
+    world
+}
+
+#[test]
+fn full_database_gets_usage_and_maintain_as_advice_before_a_larger_quota() {
+    let advice = "Next: `etcdctl-stack usage orders.toml` shows what fills the database. If that is old revisions, \
+                  or keys that you then delete, run `etcdctl-stack apply orders.toml --maintain`, which deletes \
+                  the old values of keys (current values are kept)\n\
+                  Last resort: only if values that you need fill the database:\n      \
+                  in orders.toml, set `etcd.quota` to";
+    says(&filled(100, 99), &[advice], &[]);
+    let remedy = json!(filled(100, 99).report().remedy);
+    assert!(remedy["do"] == "edit" && remedy["set"]["etcd.quota"].is_string(), "{remedy}");
+}
+
+#[test]
+fn larger_quota_is_not_advised_if_defragmenting_frees_enough_space() {
+    let advice = ["Next: etcdctl-stack apply orders.toml --maintain", "shows what fills the database"];
+    says(&filled(100, 78), &advice, &["etcd.quota"]);
+}
+
+#[test]
+fn nearly_full_database_gets_a_pointer_to_usage() {
+    let advice = ["shows what fills the database", "--maintain`", "deletes the old values of keys"];
+    says(&filled(85, 85), &advice, &["Next:"]);
+    says(&filled(85, 40), &advice, &["etcd.quota"]);
+    says(&filled(75, 75), &[], &advice);
+}
+
 #[test]
 fn disabled_http_gateway_is_reported_by_the_plan_that_disables_it_and_then_by_status() {
     for off in [

@@ -383,7 +383,9 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     let plan = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n")).plan();
     let reason = "the database takes up 50Mi, but `etcd.quota` is 32Mi: etcd would refuse every write";
     assert_eq!(reasons(&plan), [("plan::quota_reached", reason)]);
-    let help = "run `etcdctl-stack apply FILE --maintain` to free up space (only 12Mi of the database is in use), or set `etcd.quota` above 50Mi";
+    let help = "only 12Mi of the database is in use, so `etcdctl-stack apply FILE --maintain` frees enough space, and \
+                deletes the old values of keys (current values are kept). `etcdctl-stack usage FILE` shows what \
+                fills the database. To delete nothing, set `etcd.quota` above 50Mi";
     assert_eq!(
         (plan.blocked[0].help.as_deref(), plan.blocked[0].key.as_deref()),
         (Some(help), Some("etcd.quota"))
@@ -423,7 +425,7 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
     world.desired.stack.etcd.quota = 51 << 20;
     let warning = &world.plan().warning_texts()[0];
     let told = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
-                request within `etcd.quota` (51Mi); run `etcdctl-stack apply FILE --maintain` to free up space (only 12Mi of the database is in use)";
+                request within `etcd.quota` (51Mi); only 12Mi of the database is in use";
     assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
     // What is left if a run ended before that, or if someone freed space by hand.
     let plan = full(grown(World::founded())).plan();
