@@ -244,8 +244,9 @@ const UNLIMITED: [&str; 16] = [
 ];
 
 /// Where they are safe. `input` itself is the place for them.
-const SAFE: [(&str, &str, &str); 8] = [
+const SAFE: [(&str, &str, &str); 9] = [
     ("src/backup/snapshot/encrypted.rs", "BufReader", "a snapshot, which is streamed"),
+    ("src/backup/usage/sorter.rs", "BufReader", "its own temporary file, one key at a time"),
     ("src/cli/commands/image.rs", "fs::read(", "the running program"),
     ("src/backup/image/libraries.rs", "fs::read(", "the libraries of the running program"),
     ("src/backup/image/libraries.rs", ".output()", "a line for each of those libraries"),

@@ -29,7 +29,7 @@ fn soak_usage_names_the_prefix_that_fills_the_database_and_leaves_no_snapshot() 
 
     let status = place.sees(&["NOSPACE", "Next: `etcdctl-stack usage", "Last resort"]);
     let advice = status.stdout.split_once("Next:").expect("advice").1;
-    let shown = place.types(&quoted(advice, "`etcdctl-stack usage")[0]).expect(0);
+    let shown = place.types(&quoted(advice, "etcdctl-stack usage")[0]).expect(0);
     assert!(!shown.stdout.contains("a-secret-value"));
 
     let (_, descend) = shown.stdout.split_once("largest prefix:  ").expect("a suggestion");
@@ -41,7 +41,7 @@ fn soak_usage_names_the_prefix_that_fills_the_database_and_leaves_no_snapshot() 
 
     leaves_no_file_when_it_is_stopped(&place);
 
-    place.types(&quoted(advice, "`etcdctl-stack apply")[0]).expect(0);
+    place.types(&quoted(advice, "etcdctl-stack apply")[0]).expect(0);
     place.etcdctl(&["put", "/web/b", "1"]).expect(0);
     assert_eq!(place.tool("usage", &["--json"]).expect(0).json()["total"]["old_revisions"], 0);
 }
