@@ -106,6 +106,7 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/undo $(OPTIMISED)
 	tests/cluster/load-tool release
 	tests/cluster/enter tests/bench/snapshots $(OPTIMISED)
+	tests/cluster/enter tests/bench/usage $(OPTIMISED)
 	tests/cluster/enter tests/bench/compression $(OPTIMISED)
 	tests/cluster/enter tests/bench/guard $(OPTIMISED)
 	tests/cluster/enter tests/bench/many $(OPTIMISED)
