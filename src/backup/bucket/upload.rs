@@ -54,16 +54,21 @@ impl Bucket {
 
     /// Like [`Self::put`], but also waits for a server that is down at the start.
     pub(super) async fn put_patiently(&self, file: &Path, to: &Address) -> Result<(), Error> {
+        self.put_for(Purpose::Upload, file, to).await
+    }
+
+    /// Uploads a file, and retries for as long as `purpose` allows.
+    async fn put_for(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
         if to.cloud == Cloud::Claim
             && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
         {
             delete_abandoned_uploads(folder);
         }
-        match self.upload_file(Checksums::ForAmazon, file, to).await {
+        match self.upload_file(purpose, Checksums::ForAmazon, file, to).await {
             Err(Error::Refused { reason, .. })
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
             {
-                self.upload_file(Checksums::Always, file, to).await
+                self.upload_file(purpose, Checksums::Always, file, to).await
             }
             done => done.map_err(|error| explain_full_pvc(to, error)),
         }
@@ -74,7 +79,8 @@ impl Bucket {
         let in_folder = |reason| Error::File { path: folder.to_owned(), reason };
         let sample = tempfile::NamedTempFile::new_in(folder).map_err(in_folder)?;
         std::fs::write(&sample, "{}").map_err(in_folder)?;
-        self.put(sample.path(), to).await
+        // The user is waiting, and needs to see a lasting error such as a full bucket.
+        self.put_for(Purpose::Request, sample.path(), to).await
     }
 
     /// Writes a small object over the existing connection.
@@ -106,23 +112,26 @@ impl Bucket {
 
     async fn write_with(&self, store: &dyn Server, payload: PutPayload, to: &Address) -> Result<(), Error> {
         let written = store.put(&object_key(to), payload).await;
-        let confirmed = self.forgive_rejected_retry(written, to).await;
+        let confirmed = self.forgive_rejected_retry(written, to, None).await;
         confirmed.map_err(|error| explain_full_pvc(to, request_error(format!("writing {to}"), &error)))
     }
 
     /// Counts a rejected write as a success if the object exists. An earlier attempt can succeed but lose its response.
     /// Some buckets then reject the retry as an overwrite, or no longer know the multipart upload.
     ///
-    /// This is only safe for a name that is never reused for different contents.
+    /// The object must have this `size`. Pass `None` only for a name that is never reused for different contents.
     async fn forgive_rejected_retry(
         &self,
         written: object_store::Result<PutResult>,
         to: &Address,
+        size: Option<u64>,
     ) -> object_store::Result<()> {
+        let is_stored = async || {
+            let found = self.store.head(&object_key(to)).await;
+            found.is_ok_and(|found| size.is_none_or(|size| found.size == size))
+        };
         match written {
-            Err(error) if !outage::is_outage(&error) && self.store.head(&object_key(to)).await.is_ok() => {
-                Ok(())
-            }
+            Err(error) if !outage::is_outage(&error) && is_stored().await => Ok(()),
             written => written.map(drop),
         }
     }
@@ -134,11 +143,17 @@ impl Bucket {
         Ok(outgoing.take(usize::MAX))
     }
 
-    async fn upload_file(&self, checksums: Checksums, file: &Path, to: &Address) -> Result<(), Error> {
+    async fn upload_file(
+        &self,
+        purpose: Purpose,
+        checksums: Checksums,
+        file: &Path,
+        to: &Address,
+    ) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| request_error(format!("writing {to}"), &error);
         let mut source = Parts::open(file, to, &self.keys).await?;
-        let store = self.settings.connect(Purpose::Upload, checksums)?;
+        let store = self.settings.connect(purpose, checksums)?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
         let meter = is_snapshot.then(|| {
             Meter::begin(format!("writing the snapshot to {}", to.describe_storage_kind()), source.size)
@@ -152,16 +167,20 @@ impl Bucket {
             let mut upload = AbortOnDrop(Some(store.put_multipart(&object_key(to)).await.map_err(refused)?));
             let mut sending = FuturesUnordered::new();
             let mut is_read = false;
+            let mut size = 0;
             while let Some(parts) = upload.0.as_mut() {
                 if !is_read && sending.len() < CONCURRENT_PARTS {
                     let Part { bytes, bytes_read } = source.next().await.map_err(in_file)?;
                     is_read = bytes.is_empty();
+                    size += bytes.len() as u64;
                     let sent = (!is_read).then(|| parts.put_part(bytes.into()));
                     sending.extend(sent.map(|sent| async move { sent.await.map(|()| bytes_read) }));
                 } else if let Some(sent) = sending.next().await {
                     count(sent.map_err(refused)?);
                 } else {
-                    self.forgive_rejected_retry(parts.complete().await, to).await.map_err(refused)?;
+                    self.forgive_rejected_retry(parts.complete().await, to, Some(size))
+                        .await
+                        .map_err(refused)?;
                     upload.0 = None;
                 }
             }
