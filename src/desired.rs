@@ -66,6 +66,7 @@ pub(crate) use jobs::stage::{Staging, holder_pvc, with_snapshot_from_holder, wit
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};
 pub(crate) use jobs::tool::{PROGRESS_PORT, fetching};
 pub(crate) use jobs::{install, probe};
+pub(crate) use jobs::{schedule::require_node, tool::backup_pvc_key};
 pub use keys::keys;
 pub(crate) use monitoring::{expiry, without_guard_alerts};
 pub use names::{Names, ORDINALS};

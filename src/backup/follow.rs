@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Error, Source, snapshot};
+use super::{Error, Source, snapshot, store::shared_pvc::beside_backup_pvc_user};
 use crate::{
     clients::{etcd, input, kubernetes::Reader, tunnel},
     desired::{PROGRESS_PORT, RECEIVER, clear_disk_request},
@@ -14,6 +14,7 @@ use crate::{
     world::{
         observed::Lookup,
         rules::{
+            claims::disk_waits::describe_start_wait,
             memory::REPORTED_WITHIN,
             restorer::{Next, Progress, Task, ToSend, progress},
         },
@@ -101,7 +102,8 @@ impl Source<'_> {
 
     async fn create_pod(&self, pod: &Object) -> Result<(), Error> {
         super::store::pod::end().await;
-        self.writer.create(&with_schedulable_disk_request(&self.reader, pod).await).await?;
+        let pod = with_schedulable_disk_request(&self.reader, pod).await;
+        self.writer.create(&beside_backup_pvc_user(&self.reader, pod).await).await?;
         Ok(())
     }
 
@@ -168,18 +170,16 @@ impl Source<'_> {
         }
     }
 
-    /// Describes why a pod has not started, and fails if a Secret is missing. Mount failures only appear in Events.
+    /// Describes why a pod has not started, and fails if a Secret is missing.
     async fn describe_pending(&self, pod: &Object, why: String) -> Result<String, Error> {
-        let events = self.reader.events(&pod.key, pod.uid().unwrap_or_default()).await;
-        let mount_failure = events.into_iter().find(|event| event.reason == "FailedMount");
-        let why = match mount_failure.map(|event| event.message) {
-            Some(why) if why.contains("secret \"") && why.ends_with("not found") => {
-                return Err(Error::NoSecret(why));
-            }
-            Some(why) => format!(" ({why})"),
-            None => why,
-        };
-        Ok(format!("{} to start{why}", pod.key.name))
+        let events = self.reader.pod_and_pvc_events(pod).await;
+        if let Some(failure) = events.iter().find(|event| event.reason == "FailedMount")
+            && failure.message.contains("secret \"")
+            && failure.message.ends_with("not found")
+        {
+            return Err(Error::NoSecret(failure.message.clone()));
+        }
+        Ok(format!("{} to start{}", pod.key.name, describe_start_wait(why, &events)))
     }
 
     /// Waits briefly to see whether the pod was deleted or evicted.

@@ -36,6 +36,7 @@ mod location;
 pub mod pod;
 mod prune;
 pub mod search;
+pub(crate) mod shared_pvc;
 
 pub use location::Location;
 

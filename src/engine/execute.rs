@@ -60,6 +60,7 @@ mod end_of_stack;
 mod failure;
 #[cfg(test)]
 mod fake;
+mod grow;
 mod health;
 mod held;
 mod leadership;

@@ -74,7 +74,7 @@ pub(crate) enum Read {
     WholeGuardView,
     /// The obstacles that the running guard reports.
     GuardObstacles,
-    /// The Jobs of the CronJobs, and the problem that the last scheduled backup reported.
+    /// The helper pods, the Jobs of the CronJobs, and the problem that the last scheduled backup reported.
     Jobs,
     /// The gaps in the change log.
     LogGaps,
@@ -298,6 +298,9 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
             status["unavailableReplicas"].is_number() || status["readyReplicas"].is_null()
         });
     let cron_jobs = [desired.names.backup(), desired.names.defragment()];
+    let may_have_helper_pods = cron_jobs.iter().any(|key| observed.live.object(key).is_some())
+        || desired.stack.backup_pvc_name().is_some()
+        || observed.live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
     let mut reads = select_reads([
         (Slices, has_service),
@@ -306,7 +309,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Snapshots, is_streamer_unavailable && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
-        (Jobs, cron_jobs.iter().any(|key| observed.live.object(key).is_some())),
+        (Jobs, may_have_helper_pods),
         (LogGaps, streamer.is_some() && !is_streamer_unavailable),
         (Prometheuses, desired.stack.monitoring.rules || desired.stack.monitoring.pod_monitor),
         (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),

@@ -35,6 +35,7 @@ mod alarms;
 mod attention;
 mod clients;
 mod differences;
+mod disk_waits;
 mod disks;
 mod expansions;
 mod findings;

@@ -15,7 +15,7 @@ use thiserror::Error;
 const FLAGS: &str = include_str!("version/flags.txt");
 
 /// Increment this whenever the same inputs start to produce a different plan. That invalidates earlier approvals.
-pub(crate) const PLAN_SEMANTICS: u32 = 20;
+pub(crate) const PLAN_SEMANTICS: u32 = 21;
 
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

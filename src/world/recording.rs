@@ -38,7 +38,7 @@ use journal::Past;
 
 /// The format version, `MAJOR.MINOR`. A new minor version adds keys, which older releases reject. A new major
 /// version is an incompatible format.
-pub const FORMAT_VERSION: &str = "1.10";
+pub const FORMAT_VERSION: &str = "1.11";
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

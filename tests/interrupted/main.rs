@@ -22,6 +22,7 @@
 //! manual_edits       changes made by users, nodes and disks
 //! ailments           damaged files, memory shortages, full databases and lost nodes
 //! obstacles          network partitions, webhooks, finalizers and idle clusters
+//! resizer            storage drivers that expand volumes
 //! api_server         outages of the API server, and the lock
 //! incidents          persistent failures that tests can combine
 //! rules              safety invariants within one cluster
@@ -42,6 +43,7 @@
 //! ending             destroy and release
 //! forgotten          applying after the journal was deleted
 //! founding           bootstrap
+//! growing            volumes whose driver cannot simply grow them
 //! guard              the guard's repairs and limits
 //! histories          command sequences that leave runs unfinished
 //! in_pods            in-memory stacks
@@ -83,6 +85,7 @@ mod etcd;
 mod folders;
 mod forgotten;
 mod founding;
+mod growing;
 mod guard;
 mod histories;
 mod in_pods;
@@ -102,6 +105,7 @@ mod platform;
 mod rebuilding;
 mod refusals;
 mod remade;
+mod resizer;
 mod restoring;
 mod reverting;
 mod revoking;

@@ -30,6 +30,7 @@ pub struct Obstacles {
     pub api_server: crate::api_server::ApiServer,
     /// Whether volumes never grow.
     pub lacks_resizer: bool,
+    pub resizer: crate::resizer::Resizer,
     /// Whether no client writes.
     pub is_idle: bool,
     /// In an idle cluster, the entry at which each process got its copy. It only serves after the next one.

@@ -55,14 +55,10 @@ impl Claim {
             requested,
             capacity,
             grows: now,
+            expansion_cause: None,
             class: "local".to_owned(),
             is_bound: true,
         }
-    }
-
-    /// What the storage driver does some time after the request.
-    fn grow(&mut self) {
-        self.capacity = self.requested;
     }
 }
 
@@ -88,7 +84,10 @@ impl State {
         let stays =
             |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_claims.contains(&ordinal);
         self.claims.retain(|ordinal, claim| !claim.terminating || stays(*ordinal));
-        self.claims.values_mut().filter(|claim| claim.grows <= now).for_each(Claim::grow);
+        self.claims
+            .values_mut()
+            .filter(|claim| claim.grows <= now)
+            .for_each(|claim| self.obstacles.resizer.expand(claim));
         self.provision();
         self.project();
         self.refusing = self.refusing();
@@ -194,6 +193,7 @@ impl State {
         if self.obstacles.refuses_pods {
             return;
         }
+        self.claims.entry(ordinal).and_modify(Claim::mount);
         let pod = Pod {
             uid,
             created: now,

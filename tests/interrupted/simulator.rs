@@ -119,6 +119,8 @@ pub struct Claim {
     pub capacity: Quantity,
     /// When the volume has grown.
     pub grows: Timestamp,
+    /// Why the volume has not grown, once the driver has tried.
+    pub expansion_cause: Option<etcdctl_stack::world::observed::ExpansionCause>,
     pub class: String,
     pub is_bound: bool,
 }

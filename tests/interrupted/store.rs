@@ -272,9 +272,12 @@ impl State {
         let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
         match claim.filter(|claim| claim.uid == uid) {
             None => Err(Failure::Stale("another uid".into())),
-            Some(claim) if claim.requested > size => Err(Failure::Refused("it cannot shrink".into())),
+            Some(claim) if claim.requested > size && claim.capacity >= size => {
+                Err(Failure::Refused("it cannot shrink".into()))
+            }
             Some(claim) => {
                 (claim.requested, claim.grows) = (size, grown);
+                claim.expansion_cause = None;
                 Ok(())
             }
         }

@@ -413,6 +413,8 @@ impl State {
             class: Some(claim.class.clone()),
             requested: Some(claim.requested),
             capacity: claim.is_bound.then_some(claim.capacity),
+            growing: claim.waits_for_mount().then(|| "FileSystemResizePending".to_owned()),
+            expansion_failure: claim.expansion_failure(),
             prunable: claim.prunable,
             finalizers: finalizers(&self.obstacles.held_claims, ordinal),
             ..Claim::default()

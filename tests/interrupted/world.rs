@@ -26,9 +26,12 @@ use etcdctl_stack::{
         transfer::Transfer,
         vitals::Vitals,
     },
-    world::observed::{
-        self, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
-        journal::Snapshot,
+    world::{
+        observed::{
+            self, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            journal::Snapshot,
+        },
+        rules::claims::disk_waits::PvcUser,
     },
 };
 use jiff::{SignedDuration, Timestamp};
@@ -163,6 +166,14 @@ impl World for Simulator {
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
         let unschedulable = held.then_some(Event { at: None, claim: None, reason, message });
         Some(unschedulable.into_iter().chain(state.mount_event(ordinal)).collect())
+    }
+
+    async fn helper_pod_events(&self, _: &Object) -> Vec<Event> {
+        Vec::new()
+    }
+
+    async fn backup_pvc_user(&self, _: &Object) -> Option<PvcUser> {
+        None
     }
 
     async fn evidence(&self, ordinal: usize, _: Option<Id>) -> Evidence {

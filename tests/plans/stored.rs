@@ -1,6 +1,7 @@
 //! Digests, saved plans, recordings and journals.
 
 pub mod digests;
+mod growing;
 pub mod guarded;
 pub mod journals;
 pub mod recorded;

@@ -53,6 +53,10 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<S
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
     let help = if let Some(help) = help_for_wrong_setting(reason) {
         help
+    } else if mentions_any(&["ProvisioningFailed", "ExternalProvisioning", "FailedBinding"]) {
+        "the backup PVC has no volume: check its size and its StorageClass"
+    } else if mentions_any(&["FailedAttachVolume", "ReadWriteOncePod"]) {
+        "if another pod is using the backup PVC, try again once that pod has finished. Otherwise, check the storage driver"
     } else if mentions_any(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "grant the permissions listed in docs/buckets.md, or use different credentials"
     } else if mentions_any(&["certificate"]) {

@@ -9,6 +9,7 @@ use std::{sync::Arc, time::Duration};
 use jiff::Timestamp;
 use tokio::sync::Mutex;
 
+use super::shared_pvc::beside_backup_pvc_user;
 use crate::{
     backup::bucket::{self, Bucket, Relay},
     clients::{
@@ -26,7 +27,10 @@ use crate::{
         recipient::VARIABLE,
         transfer::Update,
     },
-    world::rules::restorer::{Progress, progress},
+    world::rules::{
+        claims::disk_waits::describe_start_wait,
+        restorer::{Progress, progress},
+    },
 };
 
 tokio::task_local! {
@@ -181,6 +185,7 @@ impl Pods {
     async fn create_relay_pod(&self, backup: &Backup, hash: &str) -> Result<Object, String> {
         let keys = relay_pod_keys(&Names::of(&self.stack));
         for pod in keys.iter().filter_map(|key| relay_pod(&self.stack, backup, key.clone(), hash)) {
+            let pod = beside_backup_pvc_user(&self.reader, pod).await;
             match self.writer.create(&pod).await {
                 Err(kubernetes::Error::AlreadyExists(_)) => {}
                 created => return created.map_err(|error| error.to_string()),
@@ -221,7 +226,9 @@ impl Pods {
                 Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
                     return Err(why);
                 }
-                Some(Progress::Waits(why)) => why,
+                Some(Progress::Waits(why)) => {
+                    describe_start_wait(why, &self.reader.pod_and_pvc_events(&pod).await)
+                }
                 _ => String::new(),
             };
             if !wait_reason.is_empty() && wait_reason != reported {

@@ -1,5 +1,6 @@
 //! Reads how the Jobs of a stack's CronJobs have fared, from their pods and from the Jobs themselves.
 
+use futures::future::join_all;
 use serde_json::Value;
 
 use super::{Reader, parse::metadata_field, path, secret};
@@ -33,8 +34,26 @@ impl Reader {
             secret::object(&key, pod, &Value::Null)
         };
         let pods: Vec<Object> = pods.into_iter().map(redacted).collect();
-        (Jobs { pods, failed: jobs.iter().filter_map(failed_job).collect() }, trouble)
+        let events_of = async |pod: &Object| (pod.key.name.clone(), self.pod_and_pvc_events(pod).await);
+        let start_events = join_all(pods.iter().filter(|pod| may_wait_for_volumes(pod)).map(events_of)).await;
+        let failed = jobs.iter().filter_map(failed_job).collect();
+        (Jobs { pods, failed, start_events: start_events.into_iter().collect() }, trouble)
     }
+}
+
+/// Whether the kubelet has yet to turn to a pod's containers, which it only does once all volumes are mounted.
+fn may_wait_for_volumes(pod: &Object) -> bool {
+    let status = &pod.body["status"];
+    let is_untouched = |container: &Value| {
+        matches!(
+            container["state"]["waiting"]["reason"].as_str(),
+            Some("ContainerCreating" | "PodInitializing")
+        )
+    };
+    status["phase"] == "Pending"
+        && items(&status["initContainerStatuses"])
+            .chain(items(&status["containerStatuses"]))
+            .all(is_untouched)
 }
 
 /// Parses a Job. Returns `None` unless it belongs to a CronJob and has failed.

@@ -8,15 +8,18 @@ use futures::future::{join, join_all};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, parse, path, quoted, read::last_seen, secret};
+use super::{
+    Error, Reader, parse, path,
+    read::last_seen,
+    redact::{redact_and_shorten, redact_text},
+};
 use crate::{
     desired::Names,
     value::{
         crash_log, hook,
         member::Id,
         member_log::{self, Line},
-        object::{CONTAINER, NOT_SHOWN, Object, ObjectKey, etcd_container, items},
-        shell::sanitize_untrusted,
+        object::{CONTAINER, Object, ObjectKey, etcd_container, items},
     },
     world::observed::{Event, Evidence, FailedProbe, Lookup, Pod, ProbeKind},
 };
@@ -117,7 +120,8 @@ impl Reader {
         if let Lookup::Found(claim) = self.claim(names, ordinal).await
             && (claim.phase != "Bound" || claim.growing.is_some() || claim.is_expanding())
         {
-            let events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
+            let mut events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
+            events.retain(|event| claim.phase != "Bound" || !event.is_about_provisioning());
             warnings
                 .extend(events.into_iter().map(|event| Event { claim: Some(claim.name.clone()), ..event }));
         }
@@ -342,38 +346,11 @@ fn is_problem_event(event: &Value) -> bool {
         || event["reason"] == "ExternalExpanding"
 }
 
-/// Redacts quoted objects, passwords and PEM blocks from untrusted text and joins its lines. The result is limited
-/// to 1024 characters, since Kubernetes limits an Event to 1 KiB.
-pub(super) fn redact_text(text: &str) -> String {
-    let text = secret::redact_command_line(&quoted::redact_values(text, &Content::None));
-    let text =
-        text.split_once("-----BEGIN").map_or(text.clone(), |(before, _)| format!("{before}{NOT_SHOWN}"));
-    sanitize_untrusted(&text.split_whitespace().collect::<Vec<_>>().join(" ")).chars().take(1024).collect()
-}
-
-/// Redacts untrusted text and shortens it to about two terminal lines.
-pub(super) fn redact_and_shorten(text: &str) -> String {
-    crash_log::truncate_middle(&redact_text(text))
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
     use super::*;
-
-    #[test]
-    fn untrusted_text_is_redacted_and_shortened() {
-        let text = "dial https://ann:hunter2@proxy/a\n--password hunter2 {\"value\":\"hunter2\"} `apply FILE` -----BEGIN hunter2";
-        let wanted =
-            "dial https://(not shown)@proxy/a --password (not shown) {(not shown)} 'apply FILE' (not shown)";
-        assert_eq!(redact_and_shorten(text), wanted);
-        assert_eq!(
-            redact_and_shorten("a://b@`kubectl get pods`://b@c"),
-            "a://(not shown)@'kubectl get pods'://(not shown)@c"
-        );
-        assert!(redact_and_shorten(&"word ".repeat(10_000)).len() < 240);
-    }
 
     #[test]
     fn probe_is_confirmed_only_by_a_kill_within_the_life_of_the_process() {

@@ -10,7 +10,7 @@ use futures::future::join_all;
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, evidence::redact_and_shorten, parse, path};
+use super::{Error, Reader, content::Content, parse, path, redact::redact_and_shorten};
 use crate::{
     desired::{Desired, Names},
     value::{

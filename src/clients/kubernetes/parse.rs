@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
+use super::parse_expansion;
 use crate::{
     desired::{CLUSTER_ID, FOLDER, OWN_FOLDER, STACK_LABEL, VOLUME_RECORD, missing_protection},
     value::{
@@ -347,10 +348,8 @@ pub fn claim(value: &Value) -> Claim {
         class: string_at(value, "/spec/storageClassName"),
         requested: quantity_at(value, "/spec/resources/requests/storage"),
         capacity: quantity_at(value, "/status/capacity/storage"),
-        growing: ["Resizing", "FileSystemResizePending"]
-            .into_iter()
-            .find(|kind| is_condition_true(value, kind))
-            .map(str::to_owned),
+        growing: parse_expansion::stage(value),
+        expansion_failure: parse_expansion::failure(value),
         prunable: !missing_protection(value).is_empty(),
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
         finalizers: foreign_finalizers(value),

@@ -9,10 +9,10 @@ use tokio::time::{Instant, sleep};
 
 use super::{
     Error, Reader, Writer,
-    evidence::{redact_and_shorten, redact_text},
     member::log_text,
     parse, path,
     permissions::has_permission,
+    redact::{redact_and_shorten, redact_text},
 };
 use crate::{
     desired::probe::{DEADLINE, DELAY},

@@ -32,14 +32,16 @@ pub fn needed(spec: &Value, bytes: u64) -> Quantity {
     Quantity::in_mebibytes(total.saturating_add(total / 64).saturating_add(OVERHEAD_BYTES))
 }
 
-/// Sets the size of the pod's ephemeral volume. If the pod has no such volume, sets the first container's
+/// Raises the size of the pod's ephemeral volume. If the pod has no such volume, sets the first container's
 /// `ephemeral-storage` request and limit instead, which count for the whole pod.
 pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
         // Cloud providers allocate volumes in whole gibibytes.
         Some(claim) => {
             let whole = Quantity::from_bytes(size.bytes().div_ceil(1 << 30).saturating_mul(1 << 30));
-            claim["resources"] = json!({ "requests": { "storage": whole } });
+            let request = &mut claim["resources"]["requests"]["storage"];
+            let minimum = request.as_str().and_then(|size| size.parse().ok()).unwrap_or(Quantity::ZERO);
+            *request = json!(whole.max(minimum));
         }
         None => {
             let resources = &mut spec["containers"][0]["resources"];

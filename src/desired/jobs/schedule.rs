@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::{
     desired::{Names, labels, mesh, stateful_set},
     stack::{ClientTls, Stack},
-    value::object::{Kind, Object, ObjectKey},
+    value::object::{Kind, Object, ObjectKey, items},
 };
 
 /// Where the operator's certificate is mounted.
@@ -46,6 +46,21 @@ pub fn configure_to_run_once(pod: &mut Value, stack: &Stack) {
     pod["automountServiceAccountToken"] = json!(false);
     pod["enableServiceLinks"] = json!(false);
     pod["securityContext"] = stateful_set::pod_security_context(stack);
+}
+
+/// Restricts a pod spec to one node, in addition to its node affinity. Setting `nodeName` instead would bypass the
+/// scheduler's other checks.
+pub fn require_node(spec: &mut Value, node: &str) {
+    let required = &mut spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    let terms = &mut required["nodeSelectorTerms"];
+    if terms.is_null() {
+        *terms = json!([{}]);
+    }
+    // A node only has to match one of the terms.
+    let by_name = json!({ "key": "metadata.name", "operator": "In", "values": [node] });
+    for term in terms.as_array_mut().into_iter().flatten() {
+        term["matchFields"] = items(&term["matchFields"]).chain([&by_name]).cloned().collect();
+    }
 }
 
 /// Builds a one-off pod with the standard job labels and annotations.
@@ -118,4 +133,27 @@ pub fn pod_from_cron_job(job: &Object) -> Object {
         spec.retain(|name, _| !name.starts_with("serviceAccount"));
     }
     Object { key, body }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn required_node_is_added_to_every_term_of_the_node_affinity() {
+        let with_terms = |terms: Value| {
+            let required =
+                json!({ "requiredDuringSchedulingIgnoredDuringExecution": { "nodeSelectorTerms": terms } });
+            json!({ "affinity": { "nodeAffinity": required } })
+        };
+        let by_name = json!([{ "key": "metadata.name", "operator": "In", "values": ["node-2"] }]);
+        let mut unrestricted = json!({});
+        require_node(&mut unrestricted, "node-2");
+        assert_eq!(unrestricted, with_terms(json!([{ "matchFields": by_name }])));
+
+        let mut in_pools = with_terms(json!([{ "matchExpressions": ["a"] }, { "matchExpressions": ["b"] }]));
+        require_node(&mut in_pools, "node-2");
+        let term = |pool: &str| json!({ "matchExpressions": [pool], "matchFields": by_name });
+        assert_eq!(in_pools, with_terms(json!([term("a"), term("b")])));
+    }
 }

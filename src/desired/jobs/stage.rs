@@ -40,6 +40,8 @@ pub struct Staging {
     pub is_shared: bool,
     /// The StorageClass of the first member's volume.
     pub class: Option<String>,
+    /// A size that this class is known to accept. Some classes refuse small volumes, so no less is requested.
+    pub size: Quantity,
 }
 
 /// The key of the holder pod, which stages a snapshot on its own volume.
@@ -75,7 +77,7 @@ pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Sta
         colocate_with_member(spec, names, 0);
     }
     if !staging.is_shared {
-        let mut claim = json!({ "accessModes": ["ReadWriteOnce"] });
+        let mut claim = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": staging.size } } });
         if let Some(class) = &staging.class {
             claim["storageClassName"] = json!(class);
         }

@@ -7,7 +7,7 @@ use crate::{
     desired::stateful_set,
     stack::{Address, Backup, BucketPods, Cloud, Stack},
     value::{
-        object::{Object, items},
+        object::{Kind, Object, ObjectKey, items},
         point,
         quantity::Quantity,
         snapshot_name::is_compressed,
@@ -25,6 +25,9 @@ pub const BUCKET_SECRET: &str = "/etc/bucket";
 
 /// The loopback port on which a container reports transfer progress, or relays requests to the bucket.
 pub const PROGRESS_PORT: u16 = 2679;
+
+/// The name that pods give to the volume of the backup PVC.
+const BACKUP_VOLUME: &str = "backups";
 
 const MEMORY_LIMIT: Quantity = Quantity::mebi(256);
 
@@ -73,11 +76,11 @@ pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup
     if let Some(claim) = backup.bucket.pvc_name() {
         append(
             &mut container["volumeMounts"],
-            [json!({ "name": "backups", "mountPath": backup.bucket.pvc_mount_path() })],
+            [json!({ "name": BACKUP_VOLUME, "mountPath": backup.bucket.pvc_mount_path() })],
         );
         append(
             &mut pod["spec"]["volumes"],
-            [json!({ "name": "backups", "persistentVolumeClaim": { "claimName": claim } })],
+            [json!({ "name": BACKUP_VOLUME, "persistentVolumeClaim": { "claimName": claim } })],
         );
     }
     if let Some(secret) = &pods.secret {
@@ -101,6 +104,13 @@ pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup
             pod["metadata"]["labels"]["azure.workload.identity/use"] = json!("true");
         }
     }
+}
+
+/// Returns the key of the backup PVC that a pod mounts, if it mounts one.
+pub fn backup_pvc_key(pod: &Object) -> Option<ObjectKey> {
+    let volume = items(&pod.body["spec"]["volumes"]).find(|volume| volume["name"] == BACKUP_VOLUME)?;
+    let name = volume["persistentVolumeClaim"]["claimName"].as_str()?.to_owned();
+    Some(ObjectKey { kind: Kind::PersistentVolumeClaim, name, ..pod.key.clone() })
 }
 
 /// Adds an init container that downloads the snapshot from the bucket, so that we need not upload it to the pod.

@@ -101,7 +101,9 @@ impl<W: World> Run<'_, W> {
                 self.restart(*ordinal, name, pod_uid, *why, hand_over).await
             }
             Action::Orphan { key, uid, replicas } => self.delete_keeping_pods(key, uid, *replicas).await,
-            Action::Grow { ordinal, claim: _, uid, size } => self.expand_pvc(*ordinal, uid, *size).await,
+            Action::Grow { ordinal, claim: _, uid, size, lowers_from } => {
+                self.request_pvc_size(*ordinal, uid, *size, *lowers_from).await
+            }
             Action::ProtectClaim { ordinal, claim: _ } => self.protect_pvc_from_pruning(*ordinal).await,
             Action::LabelClaim { key, uid, patch } => {
                 self.retry_transient_failures(SOON, async |run| {

@@ -48,7 +48,10 @@ impl<W: World> Run<'_, W> {
             Wait::DataOf { minor, settled } => {
                 return self.first_with_other_storage_version(minor, *settled).await;
             }
-            Wait::Grown { ordinal, size } => (*ordinal, self.why_volume_not_expanded(*ordinal, *size).await?),
+            Wait::Expanded { ordinal, size } => (*ordinal, self.why_volume_too_small(*ordinal, *size).await?),
+            Wait::Grown { ordinal, size } => {
+                (*ordinal, self.why_file_system_too_small(*ordinal, *size).await?)
+            }
         };
         Ok(missing.map(|missing| (ordinal, missing)))
     }

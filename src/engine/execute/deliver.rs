@@ -14,6 +14,7 @@ use crate::{
     report::Event,
     value::object::{Object, ObjectKey},
     world::rules::{
+        claims::disk_waits::describe_start_wait,
         memory::REPORTED_WITHIN,
         restorer::{Next, Progress, Task, ToSend, finished_transfers, is_of_use, progress},
     },
@@ -91,7 +92,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(Probe::NotYet(format!("{} to start", pod.key.name)));
             };
             match Task::Restore.next(&pod.key.name, progress(&live_pod), ToSend::Snapshot) {
-                Next::AwaitStart(why) => Ok(Probe::NotYet(format!("{} to start{why}", pod.key.name))),
+                Next::AwaitStart(why) => Ok(Probe::NotYet(run.describe_start(&live_pod, why).await)),
                 Next::Evicted(why) | Next::Failed(why) => {
                     Err(Halt::because(format!("{}: {why}", pod.key.name)))
                 }
@@ -138,7 +139,7 @@ impl<W: World> Run<'_, W> {
                 self.fall_back_to_sending(delivery, &why);
                 Probe::Again
             }
-            Next::AwaitStart(why) => Probe::NotYet(format!("{name} to start{why}")),
+            Next::AwaitStart(why) => Probe::NotYet(self.describe_start(&live_pod, why).await),
             Next::Watch => {
                 let fetching = format!("{name} to read the snapshot");
                 let Some(transfer) = self.world.transfer_in(&key).await else {
@@ -187,6 +188,11 @@ impl<W: World> Run<'_, W> {
         if delivery.uid.is_some() {
             return Err(Halt::because(format!("{name} was deleted or evicted before it was done")));
         }
+        if let Some(fetching) = &delivery.fetching
+            && let Some(why) = self.why_backup_pvc_is_out_of_reach(fetching).await?
+        {
+            self.fall_back_to_sending(delivery, &why);
+        }
         match self.world.create(delivery.fetching.as_ref().unwrap_or(&delivery.pod)).await {
             Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {}
             Err(Failure::Refused(why)) if delivery.fetching.is_some() => {
@@ -196,6 +202,21 @@ impl<W: World> Run<'_, W> {
         }
         self.pause(SOON).await?;
         Ok(Probe::NotYet(format!("{name} to start")))
+    }
+
+    /// Returns why a restore pod could not attach the backup PVC: another pod keeps that PVC on another node than the
+    /// first member's. This machine can still read the snapshot, through a pod on that other node.
+    async fn why_backup_pvc_is_out_of_reach(&mut self, pod: &Object) -> Result<Option<String>, Halt> {
+        let Some(user) = self.world.backup_pvc_user(pod).await else { return Ok(None) };
+        let member_node = self.pod(0).await?.and_then(|member| member.node);
+        let is_elsewhere = member_node.as_ref() != Some(&user.node);
+        Ok(is_elsewhere.then(|| format!("pod {} is using the backup PVC on {}", user.pod, user.node)))
+    }
+
+    /// Returns a phrase to print after "waiting for", for a pod that has not started. `why` is from the pod's status.
+    async fn describe_start(&self, pod: &Object, why: String) -> String {
+        let events = self.world.helper_pod_events(pod).await;
+        format!("{} to start{}", pod.key.name, describe_start_wait(why, &events))
     }
 
     /// Falls back to sending the snapshot from this machine, and tells the user why the pod cannot fetch it.

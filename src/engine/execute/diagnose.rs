@@ -11,9 +11,10 @@ use crate::{
     desired::ORDINALS,
     value::shell::sanitize_untrusted,
     world::{
-        observed::{Claim, Clue, Lookup, Node, Pod, Trouble},
+        observed::{Claim, Clue, Lookup, Node, Pod},
         rules::{
             causes::{self, Cause},
+            claims::disk_waits::find_disk_event,
             finalizers::Hold,
             memory,
         },
@@ -28,7 +29,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the most useful fact about a member's pod. The candidates, in order of priority, are: a finalizer that
     /// blocks a deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the
-    /// error is an unbound PVC, an Event about the PVC is preferred.
+    /// pod is waiting for a volume, the Event that says why is preferred to both.
     async fn summarize_pod(&self, ordinal: usize) -> String {
         if let Some(hold) = self.blocking_finalizers(ordinal).await.first() {
             return hold.to_string();
@@ -45,16 +46,21 @@ impl<W: World> Run<'_, W> {
         if let Some(problem) = self.diagnose_node(&pod).await {
             return problem;
         }
+        let is_pending = pod.phase == "Pending";
+        // Once a pod is on a node, an error in its status is about a container, so its volumes are mounted.
+        let may_wait_for_volume = is_pending && (pod.node.is_none() || pod.trouble.is_none());
+        let events = if may_wait_for_volume {
+            self.world.events(ordinal).await.unwrap_or_default()
+        } else {
+            Vec::new()
+        };
+        let disk_event = find_disk_event(&events);
         match &pod.trouble {
-            Some(trouble) if has_unbound_pvc(trouble) => {
-                let mut events = self.world.events(ordinal).await.unwrap_or_default().into_iter();
-                let claim_event = events.find(|event| event.claim.is_some());
-                claim_event.map_or_else(|| trouble.describe(), |event| event.to_string())
-            }
-            Some(trouble) => trouble.describe(),
-            None if pod.phase == "Pending" => {
-                let events = self.world.events(ordinal).await.unwrap_or_default();
-                let why = events.into_iter().find(|event| event.adds_information_to(&pod));
+            Some(trouble) => disk_event.map_or_else(|| trouble.describe(), ToString::to_string),
+            None if is_pending => {
+                // The PVC's other Events are about an expansion, which does not keep a pod from starting.
+                let mut of_pod = events.iter().filter(|event| event.claim.is_none());
+                let why = disk_event.or_else(|| of_pod.find(|event| event.adds_information_to(&pod)));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }
             None => describe_phase(&pod),
@@ -242,17 +248,15 @@ fn describe_pvc_problem(claim: &Claim) -> Option<String> {
     (claim.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", claim.name))
 }
 
-/// Returns true if the pod is unschedulable because its PVC is not bound yet.
-fn has_unbound_pvc(trouble: &Trouble) -> bool {
-    trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
-}
-
 #[cfg(test)]
 mod tests {
     use jiff::SignedDuration;
 
     use super::*;
-    use crate::{engine::execute::fake::Fake, world::observed::Event};
+    use crate::{
+        engine::execute::fake::Fake,
+        world::observed::{Event, Trouble},
+    };
 
     fn pod() -> Pod {
         let healthy = Fake::of(1).state().pods[&0].clone();

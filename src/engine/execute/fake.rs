@@ -30,10 +30,13 @@ use crate::{
         transfer::Transfer,
         vitals::Vitals,
     },
-    world::observed::{
-        self, Claim, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
-        Trouble,
-        journal::{self, RecordedMember, Snapshot},
+    world::{
+        observed::{
+            self, Claim, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            Trouble,
+            journal::{self, RecordedMember, Snapshot},
+        },
+        rules::claims::disk_waits::PvcUser,
     },
 };
 
@@ -313,6 +316,14 @@ impl World for Fake {
 
     async fn events(&self, _ordinal: usize) -> Option<Vec<observed::Event>> {
         Some(Vec::new())
+    }
+
+    async fn helper_pod_events(&self, _pod: &Object) -> Vec<observed::Event> {
+        Vec::new()
+    }
+
+    async fn backup_pvc_user(&self, _pod: &Object) -> Option<PvcUser> {
+        None
     }
 
     async fn evidence(&self, _ordinal: usize, _id: Option<Id>) -> Evidence {

@@ -42,9 +42,12 @@ use crate::{
         transfer::{Mark, Transfer},
         vitals::Vitals,
     },
-    world::observed::{
-        self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
-        journal::Snapshot,
+    world::{
+        observed::{
+            self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            journal::Snapshot,
+        },
+        rules::claims::disk_waits::PvcUser,
     },
 };
 
@@ -282,6 +285,14 @@ impl World for LiveWorld {
 
     async fn events(&self, ordinal: usize) -> Option<Vec<observed::Event>> {
         self.reader.member_events(&self.names, ordinal).await
+    }
+
+    async fn helper_pod_events(&self, pod: &Object) -> Vec<observed::Event> {
+        self.reader.pod_and_pvc_events(pod).await
+    }
+
+    async fn backup_pvc_user(&self, pod: &Object) -> Option<PvcUser> {
+        backup::store::shared_pvc::backup_pvc_user(&self.reader, pod).await
     }
 
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> observed::Evidence {

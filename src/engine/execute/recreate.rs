@@ -1,4 +1,4 @@
-//! Deletes a StatefulSet so that it can be recreated, and grows volumes.
+//! Deletes a StatefulSet so that it can be recreated.
 //!
 //! The StatefulSet is deleted without its pods, which keep running until the new StatefulSet adopts them. The live
 //! replica count must still match the plan. For example, if the plan was made for 3 replicas and someone has since
@@ -10,10 +10,10 @@ use crate::{
     value::{
         field::takeover::{self, Predecessor},
         object::ObjectKey,
-        quantity::{Quantity, count},
+        quantity::count,
         shell::sanitize_untrusted,
     },
-    world::observed::{Claim, Pod},
+    world::observed::Pod,
 };
 
 impl<W: World> Run<'_, W> {
@@ -64,26 +64,6 @@ impl<W: World> Run<'_, W> {
                 sanitize_untrusted(&unplanned.manager)
             ))),
         }
-    }
-
-    /// Requests a larger volume for the PVC with this UID, unless it already requests that size. Fails if the PVC is
-    /// gone, is being deleted, or was recreated.
-    pub(super) async fn expand_pvc(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
-        let key = self.names.claim(ordinal);
-        self.retry_transient_failures(SOON, async |run| {
-            let claim = run.read_member_pvc(ordinal).await?;
-            let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
-                return Err(Halt::because(format!(
-                    "PVC `{}` was recreated after the plan was made",
-                    key.name
-                )));
-            };
-            if claim.requested.is_some_and(|requested| requested >= size) {
-                return Ok(Ok(()));
-            }
-            Ok(run.world.grow(&key, uid, &claim.version, size).await)
-        })
-        .await
     }
 
     /// Fails unless the bootstrap list is sealed, so that no member can start without data.
@@ -167,37 +147,5 @@ impl<W: World> Run<'_, W> {
             }
         }
         Ok(None)
-    }
-
-    /// Builds the error for a volume that has not grown in time, from its PVC and that PVC's Events.
-    pub(super) async fn diagnose_expansion_timeout(&self, ordinal: usize, reason: String) -> Halt {
-        let claim = self.world.claim(ordinal).await;
-        let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
-        let events = self.world.events(ordinal).await.unwrap_or_default();
-        details.extend(events.iter().filter(|event| event.claim.is_some()).map(ToString::to_string));
-        Halt::Stopped { reason, details }
-    }
-
-    /// Returns `None` once the volume has grown to `size`. Until then, returns a phrase to print after "waiting for".
-    pub(super) async fn why_volume_not_expanded(
-        &mut self,
-        ordinal: usize,
-        size: Quantity,
-    ) -> Result<Option<String>, Halt> {
-        let name = self.names.claim(ordinal).name;
-        let Some(claim) = self.read_member_pvc(ordinal).await? else {
-            return Err(Halt::because(format!("PVC `{name}` is gone")));
-        };
-        if claim.capacity.is_some_and(|capacity| capacity >= size) {
-            return Ok(None);
-        }
-        let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
-        Ok(Some(match claim.waits_for_restart() {
-            true => format!(
-                "the file system of PVC {name} to grow from {has} to {size}: some storage drivers do not \
-                 resize it until the pod restarts, so the next plan includes a restart"
-            ),
-            false => format!("the volume of PVC {name} to grow from {has} to {size}"),
-        }))
     }
 }

@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
         let seconds = self.options.step_timeout.as_secs();
         let reason = format!("timed out on {name}: waited {seconds} s for {missing}");
         Err(match wait {
-            Wait::Grown { .. } => self.diagnose_expansion_timeout(ordinal, reason).await,
+            Wait::Expanded { .. } | Wait::Grown { .. } => self.diagnose_growth_timeout(ordinal, reason).await,
             _ => self.diagnose_timeout(ordinal, reason).await,
         })
     }

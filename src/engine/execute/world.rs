@@ -27,9 +27,12 @@ use crate::{
         transfer::Transfer,
         vitals::Vitals,
     },
-    world::observed::{
-        Claim, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
-        journal::Snapshot,
+    world::{
+        observed::{
+            Claim, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            journal::Snapshot,
+        },
+        rules::claims::disk_waits::PvcUser,
     },
 };
 
@@ -60,6 +63,10 @@ pub trait World {
     async fn events(&self, ordinal: usize) -> Option<Vec<Event>>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> Evidence;
+    /// Returns the warning Events for a helper pod and for its unbound PVCs. Leaves out whatever cannot be read.
+    async fn helper_pod_events(&self, pod: &Object) -> Vec<Event>;
+    /// Returns the pod that keeps the backup PVC of `pod` attached to one node, if such a pod is known.
+    async fn backup_pvc_user(&self, pod: &Object) -> Option<PvcUser>;
 
     /// Reads a certificate Secret and describes its contents.
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts>;

@@ -217,6 +217,8 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         // Helm revisions that the run has already edited no longer list the objects.
         Action::TakeOutOfRelease { .. } => &["objects"],
         Action::EndPods { .. } | Action::RestartTogether { .. } => &["ordinals"],
+        // Once the run has lowered the request, nothing is left to lower.
+        Action::Grow { .. } => &["lowers_from"],
         Action::CreateNamespace { .. }
         | Action::RemoveField { .. }
         | Action::AdoptCluster { .. }
@@ -241,7 +243,6 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::DeleteNamespace { .. }
         | Action::Empty { .. }
         | Action::Orphan { .. }
-        | Action::Grow { .. }
         | Action::ProtectClaim { .. }
         | Action::LabelClaim { .. }
         | Action::Bind { .. }

@@ -20,7 +20,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Lookup, Quota, Scope},
+        observed::{Claim, Lookup, Quota, Scope},
         roster::Known,
     },
 };
@@ -242,14 +242,20 @@ impl<'a> Demand<'a> {
 /// Returns the StorageClass and additional size of each PVC that the plan expands.
 fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
     let size = given.desired.stack.storage.size;
-    let actions = moves.iter().flat_map(|moved| &moved.step.actions);
-    let more = |action: &Action| {
-        let Action::Grow { ordinal, .. } = action else { return None };
-        let claim = given.roster.at(*ordinal)?.claim?;
+    let actions = || moves.iter().flat_map(|moved| &moved.step.actions);
+    let is_grown = |ordinal: usize| {
+        actions().any(|action| matches!(action, Action::Grow { ordinal: grown, .. } if *grown == ordinal))
+    };
+    let more = |claim: &Claim| {
         let requested = claim.requested.filter(|requested| *requested < size)?;
         Some((claim.class.clone(), size - requested))
     };
-    actions.filter_map(more).collect()
+    given
+        .roster
+        .members()
+        .filter(|known| is_grown(known.ordinal))
+        .filter_map(|known| more(known.claim?))
+        .collect()
 }
 
 fn parse_quantity(value: Option<&Value>) -> Quantity {

@@ -234,6 +234,7 @@ fn pending_rollout(
             given.intended,
         ),
         resizing: volumes::awaiting_resize_restart(given, &small),
+        remounting: volumes::expecting_resize_restart(given, &small),
         small,
         grows_first: BTreeSet::new(),
         unbound: volumes::unbound_pvcs_to_recreate(given, state),

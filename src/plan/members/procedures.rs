@@ -130,6 +130,9 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     shrink::before_replacement_joins,
     // A removed member rejoins before another member is restarted or replaced, which restores fault tolerance.
     rejoin_if_allowed,
+    // The restarts below remove the evidence that these volumes need a restart too. Once they are expanded, their own PVCs
+    // show it, so an interrupted run can resume.
+    resize::before_restarts,
     // Some file systems only grow when their pod restarts. Those restarts come first, because `resize::next` waits for
     // the file system to grow.
     restart::for_file_system_resize,

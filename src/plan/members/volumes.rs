@@ -24,9 +24,14 @@ use crate::{
     world::{
         observed::{Claim, Live, Observed},
         roster::Known,
-        rules::placement::may_allow_expansion,
+        rules::claims::expansion::{
+            find_proof_of_fixed_size, find_refusal_of_size, has_expandable_class, has_expansion_recovery,
+            may_allow_expansion, needs_remount, request_to_lower,
+        },
     },
 };
+
+const REVERT_SIZE: &str = "set `storage.size` back to its previous value";
 
 /// Returns the ordinal and PVC of each member that is neither removed nor replaced, and that keeps its PVC.
 fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
@@ -45,7 +50,7 @@ fn is_smaller_than(claim: &Claim, size: Quantity) -> bool {
     claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
 }
 
-/// Returns true if a bound volume is smaller than `size`, and its StorageClass cannot expand it.
+/// Returns true if a bound volume is smaller than `size`, and its StorageClass or driver cannot expand it at all.
 fn cannot_grow_to(live: &Live, claim: &Claim, size: Quantity) -> bool {
     is_smaller_than(claim, size) && !may_allow_expansion(live, claim)
 }
@@ -53,8 +58,15 @@ fn cannot_grow_to(live: &Live, claim: &Claim, size: Quantity) -> bool {
 /// Returns the members whose volumes are too small and can be expanded.
 pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
-    let all = retained_pvcs(given, state).into_iter();
-    all.filter(|(_, claim)| is_smaller_than(claim, size) && may_allow_expansion(&given.observed.live, claim))
+    let live = &given.observed.live;
+    let is_expandable = |claim: &Claim| {
+        is_smaller_than(claim, size)
+            && may_allow_expansion(live, claim)
+            && find_refusal_of_size(live, claim, size).is_none()
+    };
+    retained_pvcs(given, state)
+        .into_iter()
+        .filter(|(_, claim)| is_expandable(claim))
         .map(|(ordinal, _)| ordinal)
         .collect()
 }
@@ -68,6 +80,15 @@ pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTr
         claim.is_some_and(Claim::waits_for_restart)
     };
     small.iter().copied().filter(waits).collect()
+}
+
+/// Returns the members in `small` whose volumes have yet to be expanded to `storage.size`, and whose file systems will
+/// then wait for a pod restart.
+pub fn expecting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
+    let size = given.desired.stack.storage.size;
+    let will_wait =
+        |claim: &Claim| claim.assured_size() < Some(size) && needs_remount(&given.observed.live, claim);
+    given.ordinals_where(|known| small.contains(&known.ordinal) && known.claim.is_some_and(will_wait))
 }
 
 /// Returns the members whose volumes grow before the pod template changes. `live_revision` is the revision of the
@@ -99,7 +120,7 @@ pub fn members_to_expand_first(
         let may_restart = is_cluster_settled && pod.revision.as_deref() == live_revision;
         rollout.small.contains(&known.ordinal)
             && (state.quorum || rollout.crashing.contains(&known.ordinal))
-            && (may_restart || !rollout.resizing.contains(&known.ordinal))
+            && (may_restart || !rollout.needs_restart_to_grow(known.ordinal))
     })
 }
 
@@ -136,37 +157,75 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
         all.iter().filter(|(_, claim)| keep(claim)).collect()
     };
     let stuck = pvcs_where(&|claim| cannot_grow_to(live, claim, size));
-    let large = pvcs_where(&|claim| claim.requested.is_some_and(|has| has > size));
+    let large = pvcs_where(&|claim| claim.assured_size() > Some(size));
+    let overstated = pvcs_where(&|claim| {
+        !has_expansion_recovery(live) && claim.assured_size() < Some(size) && claim.requested > Some(size)
+    });
     let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(given, size, &stuck));
     let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(given, size, &large));
-    grow.into_iter().chain(shrink).collect()
+    let lower = (!overstated.is_empty()).then(|| cannot_lower_reason(given, size, &overstated));
+    let refused = describe_refused_size(given, &all).map(|(reason, help)| {
+        Blocked::because(Code::VolumeCannotGrow, reason, help).with_stack_key("storage.size")
+    });
+    [grow, shrink, lower, refused].into_iter().flatten().collect()
+}
+
+/// Returns the problem and its fix, if the driver has refused `storage.size` for any of these PVCs. Replacing a member
+/// would not help, because the driver would refuse a new volume of that size too.
+fn describe_refused_size(given: Given<'_>, claims: &[(usize, &Claim)]) -> Option<(String, String)> {
+    let size = given.desired.stack.storage.size;
+    let mut small = claims.iter().filter(|(_, claim)| is_smaller_than(claim, size));
+    let refused = small.find_map(|(_, claim)| find_refusal_of_size(&given.observed.live, claim, size))?;
+    refused.describe_pending_expansion().zip(refused.suggest_expansion_fix())
 }
 
 fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
-    let why = |(_, claim): &&(usize, &Claim)| match &claim.class {
-        Some(class) if !class.is_empty() => {
-            format!("StorageClass {} does not allow volumes to grow", backquoted(class))
-        }
-        _ => "PVCs without a StorageClass cannot grow".to_owned(),
+    let live = &given.observed.live;
+    let why = |(_, claim): &&(usize, &Claim)| {
+        let failure = find_proof_of_fixed_size(live, claim).and_then(Claim::describe_pending_expansion);
+        failure.unwrap_or_else(|| match &claim.class {
+            Some(class) if !class.is_empty() => {
+                format!("StorageClass {} does not allow volumes to grow", backquoted(class))
+            }
+            _ => "PVCs without a StorageClass cannot grow".to_owned(),
+        })
     };
-    let classes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
+    let causes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
     let reason = format!(
         "`storage.size` is {size}, but {}: {}",
         describe_sizes(stuck, |claim| claim.capacity.or(claim.requested)),
-        classes.join("; ")
+        causes.join("; ")
     );
-    let help = "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
-        `storage.size` back to its previous value";
+    let help = if stuck.iter().any(|(_, claim)| !has_expandable_class(live, claim)) {
+        "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
+         `storage.size` back to its previous value"
+    } else if given.desired.stack.members < 2 {
+        "set `storage.size` back to its previous value, and grow the cluster to three members. You can then increase \
+         the size and replace the members"
+    } else {
+        REVERT_SIZE
+    };
     Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
+        .with_stack_key("storage.size")
+}
+
+fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Claim)]) -> Blocked {
+    let names: Vec<String> = overstated.iter().map(|(_, claim)| format!("PVC `{}`", claim.name)).collect();
+    let reason = format!(
+        "`storage.size` is {size}, but more has been requested for {}: before version 1.32, Kubernetes does not let a \
+         request be lowered",
+        names.join(", ")
+    );
+    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, REVERT_SIZE, overstated))
         .with_stack_key("storage.size")
 }
 
 fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
-        describe_sizes(large, |claim| claim.requested)
+        describe_sizes(large, Claim::assured_size)
     );
-    let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
+    let largest = large.iter().filter_map(|(_, claim)| claim.assured_size()).max().unwrap_or(size);
     let help = with_replace_advice(given, &format!("set `storage.size` to \"{largest}\""), large);
     Blocked::because(Code::VolumeCannotShrink, reason, help).with_stack_key("storage.size")
 }
@@ -207,6 +266,11 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     };
     let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state));
     let mut all = Vec::from_iter(old_class.map(|message| WarningCode::OldStorageClass.warning(message)));
+    if !is_size_changing(given)
+        && let Some((problem, fix)) = describe_refused_size(given, &retained_pvcs(given, state))
+    {
+        all.push(WarningCode::PvcCannotGrow.warning(format!("{problem}. To grow it, {fix}")));
+    }
     for (ordinal, claim) in retained_pvcs(given, state) {
         if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
             all.push(WarningCode::PvcCannotGrow.warning(format!(
@@ -225,7 +289,9 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
     let Given { desired, roster, .. } = given;
     let wanted = desired.stack.storage.size;
     let change = |ordinal: &usize| {
-        let has = roster.at(*ordinal)?.claim?.requested?;
+        let claim = roster.at(*ordinal)?.claim?;
+        let has = claim.requested?;
+        let is_changed = has < wanted || request_to_lower(&given.observed.live, claim, wanted).is_some();
         let body = |size: Quantity| json!({ "spec": { "resources": { "requests": { "storage": size } } } });
         let field = FieldChange {
             path: "spec.resources.requests.storage".to_owned(),
@@ -237,7 +303,7 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
             before: Some(body(has)),
             after: body(wanted),
             wanted: body(wanted),
-            fields: Vec::from_iter((has < wanted).then_some(field)),
+            fields: Vec::from_iter(is_changed.then_some(field)),
             ..Change::new(&desired.names.claim(*ordinal), Verb::Update)
         })
     };

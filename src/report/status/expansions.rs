@@ -9,6 +9,7 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
     for claim in staying.filter_map(|known| known.claim) {
         let is_too_small = claim.capacity < Some(desired.stack.storage.size);
         let list = if is_too_small { &mut status.attention } else { &mut status.notes };
-        list.extend(claim.describe_pending_expansion());
+        let fix = claim.suggest_expansion_fix().map(|fix| format!(". To grow it, {fix}")).unwrap_or_default();
+        list.extend(claim.describe_pending_expansion().map(|problem| problem + &fix));
     }
 }

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{ClusterStatus, job_pod::JobPod};
+use super::{ClusterStatus, disk_waits, job_pod::JobPod};
 use crate::{
     desired::{Desired, install},
     plan::{Command, Intent, Remedy},
@@ -44,6 +44,7 @@ const DEFRAGMENTATION: Task = Task { what: "defragmentation", last_container: "d
 /// advice.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jobs, now: Timestamp) {
     let Desired { stack, names, .. } = desired;
+    disk_waits::add(status, jobs, now);
     let trouble = live.backup_trouble.as_ref();
     let backup = live.object(&names.backup());
     status.attention.extend(trouble.and_then(|trouble| describe_backup_trouble(trouble, stack, backup)));
@@ -345,7 +346,7 @@ mod tests {
         for (task, container) in [(BACKUP, "save"), (DEFRAGMENTATION, "check-2")] {
             let init = exited(container, 1, "02:59:00", "unhealthy cluster");
             let pod = pod_of("failed", task, json!({ "phase": "Failed", "initContainerStatuses": [init] }));
-            let problem = problem_with(task, &Jobs { pods: vec![pod], failed: Vec::new() }).unwrap();
+            let problem = problem_with(task, &Jobs { pods: vec![pod], ..Jobs::default() }).unwrap();
             assert!(problem.contains("Job failed: unhealthy cluster. See"), "{problem}");
         }
     }
@@ -360,7 +361,7 @@ mod tests {
                 at: at.parse().unwrap(),
                 message: "too long".into(),
             };
-            problem_with(BACKUP, &Jobs { pods: Vec::new(), failed: vec![job] })
+            problem_with(BACKUP, &Jobs { failed: vec![job], ..Jobs::default() })
         };
         assert!(failed_at(TODAY).unwrap().contains("Job late: too long. See"));
         assert_eq!(failed_at("2026-12-21T03:00:00Z"), None);
@@ -371,7 +372,7 @@ mod tests {
         let sidecar = json!({ "name": "istio-proxy", "state": { "running": {} } });
         let is_stuck = |job: &str, store: Value| {
             let status = json!({ "phase": "Running", "containerStatuses": [sidecar, store] });
-            let jobs = Jobs { pods: vec![pod_of(job, BACKUP, status)], failed: Vec::new() };
+            let jobs = Jobs { pods: vec![pod_of(job, BACKUP, status)], ..Jobs::default() };
             Runs { task: BACKUP, cron_job: &busy_cron_job(), jobs: &jobs, now: NOW.parse().unwrap() }
                 .stuck_pod()
                 .is_some()

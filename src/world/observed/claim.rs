@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Pod;
-use crate::value::{claim_metadata::ClaimMetadata, member::Id, quantity::Quantity};
+use super::{ExpansionCause, ExpansionFailure, Pod};
+use crate::value::{
+    claim_metadata::ClaimMetadata, member::Id, quantity::Quantity, shell::sanitize_untrusted,
+};
 
 /// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Claim::of_pod`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +41,9 @@ pub struct Claim {
     pub capacity: Option<Quantity>,
     /// The PVC's condition during a volume expansion: `Resizing` or `FileSystemResizePending`.
     pub growing: Option<String>,
+    /// Why the volume has not reached the requested size, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expansion_failure: Option<ExpansionFailure>,
     /// Whether the PVC is known to lack the annotations that keep Argo CD from pruning it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub prunable: bool,
@@ -84,17 +89,65 @@ impl Claim {
         self.capacity.is_some() && self.capacity < self.requested
     }
 
-    /// Says that the volume is smaller than the PVC's request, and what it is waiting for. Returns `None` unless the
-    /// PVC is expanding.
+    /// Returns the size that the PVC is sure to end up with, at least. This is its request, unless the driver has yet to
+    /// expand the volume to that size.
+    pub(crate) fn assured_size(&self) -> Option<Quantity> {
+        if self.is_expanding() && !self.waits_for_restart() { self.capacity } else { self.requested }
+    }
+
+    /// Returns why the expansion that is under way has failed, if it has.
+    pub(crate) fn expansion_cause(&self) -> Option<ExpansionCause> {
+        self.expansion_failure.as_ref().filter(|_| self.is_expanding()).map(|failure| failure.cause)
+    }
+
+    /// Says that the volume is smaller than the PVC's request, and why. Quotes the driver's error, if there is one.
+    /// Returns `None` unless the PVC is expanding.
     pub(crate) fn describe_pending_expansion(&self) -> Option<String> {
         let (capacity, requested) = self.capacity.zip(self.requested).filter(|_| self.is_expanding())?;
-        let advice = if self.waits_for_restart() {
-            "the storage driver has yet to resize its file system, which some drivers only do when the pod restarts"
-        } else {
-            "the storage driver has yet to expand its volume. If that persists, check the PVC's Events, and that \
-             the driver's resizer is running"
+        let why = match self.expansion_cause() {
+            Some(ExpansionCause::SizeRefused) => "the storage driver has refused that size",
+            Some(ExpansionCause::NeedsDetach) => "the storage driver only expands volumes that no pod uses",
+            Some(ExpansionCause::NeedsRemount) => "its file system only grows when the pod restarts",
+            Some(ExpansionCause::FileSystemRefused) => {
+                "the storage driver has refused to grow its file system"
+            }
+            Some(ExpansionCause::Other) => "its expansion has failed, and Kubernetes keeps trying",
+            None if self.waits_for_restart() => {
+                "the storage driver has yet to resize its file system, which some drivers only do when the pod restarts"
+            }
+            None => {
+                "the storage driver has yet to expand its volume. If that persists, check the PVC's Events, and that \
+                 the driver's resizer is running"
+            }
         };
-        Some(format!("PVC `{}` requests {requested} but has {capacity}: {advice}", self.name))
+        let error = self
+            .expansion_failure
+            .as_ref()
+            .map(|failure| format!(" ({})", sanitize_untrusted(&failure.message)));
+        Some(format!(
+            "PVC `{}` requests {requested} but has {capacity}: {why}{}",
+            self.name,
+            error.unwrap_or_default()
+        ))
+    }
+
+    /// Says how to get past an expansion that has failed. Returns `None` as long as waiting may still help.
+    pub(crate) fn suggest_expansion_fix(&self) -> Option<String> {
+        let capacity = self.capacity?;
+        Some(match self.expansion_cause()? {
+            ExpansionCause::SizeRefused => format!(
+                "set `storage.size` to a size above {capacity} that the driver accepts, and apply, which corrects the \
+                 PVC's request. Kubernetes does not let the request return to {capacity}"
+            ),
+            ExpansionCause::NeedsRemount => {
+                "apply the larger `storage.size` again, which restarts each member whose file system has to grow".to_owned()
+            }
+            ExpansionCause::NeedsDetach | ExpansionCause::FileSystemRefused => {
+                "replace the volume. With the larger `storage.size`, `etcdctl-stack plan FILE` shows how"
+                    .to_owned()
+            }
+            ExpansionCause::Other => return None,
+        })
     }
 
     /// Whether the volume has been expanded but its file system has not. Some drivers only resize the file system

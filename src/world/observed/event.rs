@@ -37,6 +37,11 @@ impl Event {
         is_ready_since || existing.iter().any(was_reported_missing)
     }
 
+    /// Whether the Event says why a PVC has no volume. Such an Event is obsolete once the PVC is bound.
+    pub(crate) fn is_about_provisioning(&self) -> bool {
+        ["ProvisioningFailed", "ExternalProvisioning", "FailedBinding"].contains(&self.reason.as_str())
+    }
+
     /// Formats the time since the Event was last reported, such as `3 min ago`.
     pub(crate) fn describe_age(&self, now: Timestamp) -> Option<String> {
         let seconds = now.duration_since(self.at?).as_secs().max(0);

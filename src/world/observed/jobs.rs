@@ -1,7 +1,10 @@
 //! The Jobs of a stack's CronJobs.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 
+use super::Event;
 use crate::value::object::Object;
 
 /// The Jobs and pods that could be read. Kubernetes keeps only the latest few, so a missing entry proves nothing.
@@ -11,6 +14,8 @@ pub struct Jobs {
     pub pods: Vec<Object>,
     /// The Jobs that have failed. A Job that has exceeded its deadline has no pod left.
     pub failed: Vec<FailedJob>,
+    /// For each pod that has not started any container, by name, the warnings about the pod and its unbound PVCs.
+    pub start_events: BTreeMap<String, Vec<Event>>,
 }
 
 /// A Job that has given up.

@@ -24,10 +24,11 @@ use crate::{
         observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
         rules::{
             causes::{self, Cause},
+            claims::expansion::may_allow_expansion,
             claims::{Doubt, doubt},
             finalizers::Hold,
             links::{self, Gap},
-            placement::{may_allow_expansion, volume_on_deleted_node},
+            placement::volume_on_deleted_node,
         },
     },
 };

@@ -26,7 +26,7 @@ use crate::{
 const MAX_ERROR_AGE: SignedDuration = SignedDuration::from_secs(12);
 
 /// How long DNS, NetworkPolicies and provisioners may take to catch up with a new pod.
-const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(30);
+pub(crate) const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(30);
 
 /// Why a member does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]

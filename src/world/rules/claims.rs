@@ -17,6 +17,9 @@ use crate::{
     },
 };
 
+pub mod disk_waits;
+pub(crate) mod expansion;
+
 /// Why a PVC might not hold its member's data. Displays as a phrase to put after the PVC's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Doubt {

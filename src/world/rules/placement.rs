@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::{
     value::object::{ObjectKey, ZONE, items, selector::matches_expression},
-    world::observed::{Claim, Live, Lookup, Node, Volume},
+    world::observed::{Live, Node, Volume},
 };
 
 /// Returns the volume bound to a PVC. Skips Released volumes, which still refer to their former PVC.
@@ -38,13 +38,6 @@ pub(crate) fn is_managed_by_karpenter(node: &Node) -> bool {
 /// Whether Karpenter could manage any node, because the nodes cannot be listed and Karpenter may be installed.
 pub(crate) fn may_karpenter_manage_unread_nodes(live: &Live) -> bool {
     live.nodes.found().is_none() && !live.karpenter_api.is_absent()
-}
-
-/// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
-/// since the API server will reject an unsupported expansion anyway.
-pub fn may_allow_expansion(live: &Live, claim: &Claim) -> bool {
-    let Lookup::Found(classes) = &live.storage_classes else { return true };
-    classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
 }
 
 /// Whether any term of the node selector matches `node`. An absent selector matches every node.

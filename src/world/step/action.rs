@@ -374,6 +374,11 @@ pub enum Action {
         /// The new size.
         #[schemars(with = "String")]
         size: Quantity,
+        /// A request above `size` that the driver has not met, and that is lowered to `size`. Any other request above
+        /// `size` is left alone.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Option<String>")]
+        lowers_from: Option<Quantity>,
     },
     /// Adds any missing annotations that keep Argo CD from pruning a PVC.
     ProtectClaim {

@@ -200,6 +200,14 @@ pub enum Wait {
         /// The expected number of pods.
         replicas: usize,
     },
+    /// The member's volume has reached the requested size, but its file system may not have.
+    Expanded {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The minimum size.
+        #[schemars(with = "String")]
+        size: Quantity,
+    },
     /// The member's volume and its file system have reached the requested size.
     Grown {
         /// The member's ordinal.

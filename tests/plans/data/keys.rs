@@ -120,5 +120,5 @@ fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
         serde_json::from_str::<Value>(text).unwrap()["content"]
     );
     let text = include_str!("../../fixtures/recordings/1.6.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.10\""));
+    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.11\""));
 }

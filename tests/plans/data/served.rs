@@ -51,7 +51,7 @@ fn warns(plan: &Plan, parts: &[&str]) {
 
 #[test]
 fn oldest_recording_format_with_a_pvc_folders_annotation_is_read_without_loss() {
-    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.8\"", "\"1.10\""));
+    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.8\"", "\"1.11\""));
 }
 
 #[test]

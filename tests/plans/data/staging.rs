@@ -8,11 +8,12 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
     },
-    world::observed::Proposal,
+    world::observed::{Event, Proposal},
 };
-use serde_json::Value;
+use jiff::SignedDuration;
+use serde_json::{Value, json};
 
-use crate::harness::worlds::{World, codes, titles};
+use crate::harness::worlds::{NOW, World, codes, titles};
 
 const GIB: u64 = 1 << 30;
 
@@ -81,7 +82,7 @@ fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
     assert!(!volumes.to_string().contains("data-orders-0"), "{volumes}");
     assert_eq!(
         volumes[0]["ephemeral"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"],
-        "3Gi"
+        "8Gi"
     );
 
     let claim =
@@ -156,4 +157,41 @@ fn default_disk_limit_of_the_backup_job_is_enough_for_a_full_database() {
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::pod_refused"]);
     assert!(plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("`backup.disk`")));
+}
+
+#[test]
+fn status_reports_a_helper_pod_that_has_waited_for_its_volume() {
+    let mut world = World::founded();
+    let key = ObjectKey::new(Kind::Pod, "etcd-orders", "orders-incoming");
+    let event = Event {
+        claim: Some("incoming".into()),
+        reason: "ProvisioningFailed".into(),
+        message: "no".into(),
+        at: None,
+    };
+    world.live.jobs.start_events.insert(key.name.clone(), vec![event]);
+    let mut attention_after = |seconds: i64| {
+        let body = json!({ "metadata": { "creationTimestamp": NOW - SignedDuration::from_secs(seconds) } });
+        world.live.jobs.pods = vec![Object { key: key.clone(), body }];
+        world.report().attention
+    };
+    assert_eq!(attention_after(5), [""; 0]);
+    assert_eq!(
+        attention_after(60),
+        ["pod `orders-incoming` is waiting for a volume: PVC incoming: ProvisioningFailed: no"]
+    );
+}
+
+#[test]
+fn ephemeral_pvc_is_as_large_as_the_snapshot_needs_and_no_smaller_than_the_data_volume() {
+    let request = |world: &World, bytes: u64| {
+        let pod = with_disk(staged(&world.plan()).expect("a pod").clone(), bytes);
+        pod.body["spec"]["volumes"][0]["ephemeral"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"].clone()
+    };
+    let mut world = restoring(World::founded(), GIB);
+    world.claims()[0].is_exclusive = true;
+    assert_eq!([request(&world, 1), request(&world, 4 * GIB)], ["8Gi", "9Gi"]);
+    // The class has not accepted a request that its driver has yet to meet.
+    world.claims()[0].requested = "80Gi".parse().ok();
+    assert_eq!(request(&world, 1), "8Gi");
 }

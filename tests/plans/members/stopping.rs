@@ -55,7 +55,7 @@ fn replacing(mut world: World, member: &str) -> World {
     world
 }
 
-fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
+pub fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
     let name = format!("orders-{ordinal}");
     world.reading().statuses.insert(name.clone(), Err("nobody listens".to_owned()));
     world.handshakes.remove(&name);

@@ -27,7 +27,7 @@ fn journal_needs_format_1_7_only_while_a_reviewed_plan_is_required() {
 
 #[test]
 fn recording_and_saved_plan_with_the_requirement_are_read_without_loss() {
-    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.9\"", "\"1.10\""));
+    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.9\"", "\"1.11\""));
     assert_eq!(json!(Saved::read(SAVED).unwrap())["content"], parse(SAVED)["content"]);
 }
 

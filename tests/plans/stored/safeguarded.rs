@@ -29,7 +29,7 @@ fn journal_needs_format_1_8_only_until_the_rebuild_has_finished() {
 #[test]
 fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss() {
     let recording = Recording::read(RECORDING).unwrap();
-    assert_eq!(recording.text(), RECORDING);
+    assert_eq!(recording.text(), RECORDING.replace("\"1.10\"", "\"1.11\""));
     let live = recording.observed().live;
     assert!(live.journal.found().and_then(Journal::unfinished).unwrap().intended.is_rebuild());
 

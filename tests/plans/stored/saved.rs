@@ -243,7 +243,7 @@ fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
     assert_eq!(json!(journal), stored(text));
     assert!(journal.moving.unwrap().copied.unwrap().position.is_fenced);
     let text = include_str!("../../fixtures/recordings/1.7.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.10\""));
+    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.11\""));
 }
 
 #[test]

@@ -22,6 +22,7 @@ use crate::{
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
+            claims::disk_waits::describe_start_wait,
             restorer::{OLDER_IMAGE, Progress, progress},
             way_back::Judge,
         },
@@ -196,14 +197,18 @@ impl LiveWorld {
     /// Deletes the pod of a test that was cut short, and returns how far the test got.
     async fn end_unfinished_test(&self) -> Setback {
         let key = snapshot_pod_key(&self.names);
-        let progress = self.reader.object(&key).await.found().map(progress);
+        let pod = self.reader.object(&key).await;
+        let setback = match pod.found().map(|pod| (pod, progress(pod))) {
+            Some((pod, Progress::Waits(why))) => {
+                let why = describe_start_wait(why, &self.reader.pod_and_pvc_events(pod).await);
+                Setback::NotStarted(format!("{} had not started{why}", key.name))
+            }
+            _ => refused(UNFINISHED).into(),
+        };
         if let Ok(pods) = self.helper_pod_runner() {
             pods.end(&key).await;
         }
-        match progress {
-            Some(Progress::Waits(why)) => Setback::NotStarted(format!("{} had not started{why}", key.name)),
-            _ => refused(UNFINISHED).into(),
-        }
+        setback
     }
 
     /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if

@@ -15,15 +15,15 @@ use crate::{
     world::{
         observed::{Claim, journal::Restored},
         roster::Known,
-        rules::placement::may_allow_expansion,
+        rules::claims::expansion::may_allow_expansion,
     },
 };
 
-/// Returns the ordinals of members whose PVCs request less than `storage.size` and cannot be expanded. Unlike
-/// `members::volumes`, this compares the request and not the capacity, and includes PVCs that are not bound.
+/// Returns the ordinals of members whose PVCs are assured less than `storage.size` and cannot be expanded. Unlike
+/// `members::volumes`, this ignores any capacity beyond the request, and includes PVCs that are not bound.
 pub fn ordinals_with_undersized_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
-        claim.requested < Some(given.desired.stack.storage.size)
+        claim.assured_size() < Some(given.desired.stack.storage.size)
             && !may_allow_expansion(&given.observed.live, claim)
     };
     given.ordinals_where(|member| member.claim.is_some_and(is_small))

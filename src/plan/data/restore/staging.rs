@@ -24,7 +24,7 @@ use crate::{
         shell::quoted,
     },
     world::{
-        observed::{Live, Observed, Proposal, journal::Source},
+        observed::{Claim, Live, Observed, Proposal, journal::Source},
         roster::{Known, Roster},
     },
 };
@@ -217,6 +217,7 @@ fn snapshot_staging_pod(
         return None;
     }
     let class = claim.and_then(|claim| claim.class.clone()).or_else(|| stack.storage.class.clone());
+    let size = claim.and_then(Claim::assured_size).unwrap_or(stack.storage.size);
     let pod = way_back::restore_pod(desired, live, source);
-    Some(with_staging(pod, stack, names, &Staging { has_node, is_shared, class }))
+    Some(with_staging(pod, stack, names, &Staging { has_node, is_shared, class, size }))
 }

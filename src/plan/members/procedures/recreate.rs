@@ -42,7 +42,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 /// The other members' volumes must be expanded first. Returns `None` if an expansion needs a restart or involves an
 /// unhealthy member.
 pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
-    let can_grow = state.rollout.resizing.is_empty() && state.rollout.small.is_disjoint(&state.sick);
+    let can_grow = state
+        .rollout
+        .small
+        .iter()
+        .all(|ordinal| !state.rollout.needs_restart_to_grow(*ordinal) && !state.sick.contains(ordinal));
     let needs_new_template =
         |ordinal: &usize| state.recreate.is_theirs || state.claims.get(ordinal) == Some(&Volume::Held);
     let is_dead = |ordinal: &usize| state.is_dead(*ordinal) && needs_new_template(ordinal);

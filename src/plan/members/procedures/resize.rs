@@ -2,14 +2,17 @@
 
 use super::{
     restart,
-    state::{Move, State},
+    state::{Move, Rollout, State},
 };
-use crate::plan::{
-    Action, Step, Wait,
-    actions::{Inputs, claim_uid},
+use crate::{
+    plan::{
+        Action, Step, Wait,
+        actions::{Inputs, claim_uid},
+    },
+    world::rules::claims::expansion::request_to_lower,
 };
 
-/// Grow a member's volume.
+/// Grow a member's volume. If its file system needs a restart, a second such move waits for it after that restart.
 #[derive(Debug)]
 struct Resize(usize);
 
@@ -17,11 +20,24 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.small.first().map(|ordinal| Box::new(Resize(*ordinal)) as _)
 }
 
+/// Expands a volume whose file system will then need a restart.
+pub fn before_restarts(state: &State) -> Option<Box<dyn Move>> {
+    expandable_before_restart(&state.rollout).next().map(|ordinal| Box::new(Resize(ordinal)) as _)
+}
+
+/// Leaves out the volumes that wait for a restart already, because Kubernetes finishes one expansion before the next.
+fn expandable_before_restart(rollout: &Rollout) -> impl Iterator<Item = usize> {
+    rollout.remounting.difference(&rollout.resizing).copied()
+}
+
 /// Expands the next volume that has to grow before the pod template changes. A crashing member comes first, because its
 /// disk may be full.
 pub fn before_new_template(state: &State) -> Option<Box<dyn Move>> {
     let rollout = &state.rollout;
-    let ordinal = *rollout.grows_first.iter().min_by_key(|ordinal| !rollout.crashing.contains(ordinal))?;
+    let ordinal =
+        expandable_before_restart(rollout).find(|ordinal| rollout.grows_first.contains(ordinal)).or_else(
+            || rollout.grows_first.iter().copied().min_by_key(|ordinal| !rollout.crashing.contains(ordinal)),
+        )?;
     if rollout.resizing.contains(&ordinal) {
         return Some(restart::with_old_template(ordinal));
     }
@@ -40,11 +56,15 @@ pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
 
 impl Move for Resize {
     fn change(&self, state: &mut State) {
+        if state.rollout.remounting.remove(&self.0) {
+            state.rollout.resizing.insert(self.0);
+            return;
+        }
         state.rollout.small.remove(&self.0);
         state.rollout.grows_first.remove(&self.0);
     }
 
-    fn step(&self, inputs: &Inputs<'_>, _: &State, _: &State) -> Step {
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let ordinal = self.0;
         let key = inputs.desired.names.claim(ordinal);
         let size = inputs.desired.stack.storage.size;
@@ -52,8 +72,17 @@ impl Move for Resize {
         let has = claim.and_then(|claim| claim.requested.filter(|asked| *asked < size).or(claim.capacity));
         let from = has.map(|has| format!("{has} -> ")).unwrap_or_default();
         let uid = claim_uid(inputs, ordinal);
-        let title = format!("grow {key} {from}{size} and wait until its volume and file system have grown");
-        Step::new(title, vec![Action::Grow { ordinal, claim: key.name, uid, size }])
-            .waits_for([Wait::Grown { ordinal, size }])
+        let lowers_from = claim.and_then(|claim| request_to_lower(inputs.live, claim, size));
+        let instead = lowers_from
+            .map(|request| format!(", instead of the {request} that it requests,"))
+            .unwrap_or_default();
+        let (what, wait) = if before.rollout.remounting.contains(&ordinal) {
+            ("only its file system has yet to grow", Wait::Expanded { ordinal, size })
+        } else {
+            ("its volume and file system have grown", Wait::Grown { ordinal, size })
+        };
+        let title = format!("grow {key} {from}{size}{instead} and wait until {what}");
+        Step::new(title, vec![Action::Grow { ordinal, claim: key.name, uid, size, lowers_from }])
+            .waits_for([wait])
     }
 }

@@ -60,16 +60,21 @@ pub fn for_unresponsive_members(state: &State) -> Option<Box<dyn Move>> {
     Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
 }
 
-/// Returns the members in `among` that need a restart. Skips members that are leaving, have lost their data, or
-/// keep their data in their pods.
+/// Returns the members in `among` that are outdated, or whose file systems wait for a restart. Skips members that are
+/// leaving, have lost their data, or keep their data in their pods.
 pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
     let is_leaving =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
     };
-    let outdated = among.intersection(&state.rollout.outdated).copied();
-    outdated
+    let is_due = |ordinal: &usize| {
+        state.rollout.outdated.contains(ordinal) || state.rollout.resizing.contains(ordinal)
+    };
+    among
+        .iter()
+        .copied()
+        .filter(is_due)
         .filter(|ordinal| !is_leaving(ordinal) && !holds_data(ordinal) && !state.lost.contains(ordinal))
         .collect()
 }
@@ -92,7 +97,8 @@ impl Move for Restart {
                 state.rollout.outdated = outdated;
             }
             Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
-                ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal))
+                ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal));
+                state.rollout.resizing.retain(|ordinal| !ordinals.contains(ordinal));
             }
             Restart::Together(ordinals) => {
                 ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal));

@@ -121,6 +121,8 @@ pub struct Rollout {
     pub small: BTreeSet<usize>,
     /// The members in `small` whose file system resize is waiting for a pod restart.
     pub resizing: BTreeSet<usize>,
+    /// The members in `small` whose file systems will wait for a pod restart, once their volumes have been expanded.
+    pub remounting: BTreeSet<usize>,
     /// The members in `small` whose volumes grow before the new pod template is applied, because its quota may not fit
     /// the old size. Their moves come before all others.
     pub grows_first: BTreeSet<usize>,
@@ -128,6 +130,13 @@ pub struct Rollout {
     pub unbound: BTreeSet<usize>,
     /// Members whose processes exit soon after they start.
     pub crashing: BTreeSet<usize>,
+}
+
+impl Rollout {
+    /// Whether the member's file system cannot reach the wanted size without a restart of its pod.
+    pub fn needs_restart_to_grow(&self, ordinal: usize) -> bool {
+        self.resizing.contains(&ordinal) || self.remounting.contains(&ordinal)
+    }
 }
 
 /// Whether the StatefulSet has to be created again.

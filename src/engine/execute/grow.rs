@@ -1,0 +1,114 @@
+//! Grows a member's volume, and stops the run as soon as the storage driver reports that waiting will not help.
+
+use super::{Failure, Halt, Run, World, until::SOON};
+use crate::{
+    value::quantity::Quantity,
+    world::observed::{Claim, Event},
+};
+
+impl<W: World> Run<'_, W> {
+    /// Makes the PVC with this UID request `size`. A larger request is only lowered if it equals `lowers_from`. Fails if
+    /// the PVC is gone, is being deleted, or was recreated.
+    pub(super) async fn request_pvc_size(
+        &mut self,
+        ordinal: usize,
+        uid: &str,
+        size: Quantity,
+        lowers_from: Option<Quantity>,
+    ) -> Result<(), Halt> {
+        let key = self.names.claim(ordinal);
+        self.retry_transient_failures(SOON, async |run| {
+            let claim = run.read_member_pvc(ordinal).await?;
+            let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
+                return Err(Halt::because(format!("PVC `{}` was recreated after the plan was made", key.name)));
+            };
+            let is_lowering = lowers_from.is_some() && claim.requested == lowers_from;
+            if claim.requested >= Some(size) && !is_lowering {
+                return Ok(Ok(()));
+            }
+            match run.world.grow(&key, uid, &claim.version, size).await {
+                Err(Failure::Refused(reason)) if is_lowering => Err(Halt::Stopped {
+                    reason,
+                    details: vec![format!(
+                        "if this Kubernetes does not let a request be lowered, give {} a new PVC with `--replace`, or \
+                         set `storage.size` back to its previous value",
+                        run.names.member(ordinal)
+                    )],
+                }),
+                result => Ok(result),
+            }
+        })
+        .await
+    }
+
+    /// Returns `None` once the volume has grown to `size`, even if its file system has not. Until then, returns a
+    /// phrase to print after "waiting for".
+    pub(super) async fn why_volume_too_small(
+        &mut self,
+        ordinal: usize,
+        size: Quantity,
+    ) -> Result<Option<String>, Halt> {
+        let claim = self.read_growing_pvc(ordinal).await?;
+        if claim.waits_for_restart() {
+            Ok(None)
+        } else {
+            self.why_capacity_is_less(ordinal, &claim, size).await
+        }
+    }
+
+    /// Like `why_volume_too_small`, but also waits for the file system.
+    pub(super) async fn why_file_system_too_small(
+        &mut self,
+        ordinal: usize,
+        size: Quantity,
+    ) -> Result<Option<String>, Halt> {
+        let claim = self.read_growing_pvc(ordinal).await?;
+        self.why_capacity_is_less(ordinal, &claim, size).await
+    }
+
+    async fn read_growing_pvc(&mut self, ordinal: usize) -> Result<Claim, Halt> {
+        let claim = self.read_member_pvc(ordinal).await?;
+        claim.ok_or_else(|| Halt::because(format!("PVC `{}` is gone", self.names.claim(ordinal).name)))
+    }
+
+    /// Fails if the expansion cannot finish by itself.
+    async fn why_capacity_is_less(
+        &self,
+        ordinal: usize,
+        claim: &Claim,
+        size: Quantity,
+    ) -> Result<Option<String>, Halt> {
+        if claim.capacity >= Some(size) {
+            return Ok(None);
+        }
+        if let Some(fix) = claim.suggest_expansion_fix() {
+            return Err(Halt::Stopped {
+                reason: format!("the volume of {} has not grown to {size}", self.names.member(ordinal)),
+                details: claim
+                    .describe_pending_expansion()
+                    .into_iter()
+                    .chain([format!("to grow it, {fix}")])
+                    .collect(),
+            });
+        }
+        let name = &claim.name;
+        let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
+        Ok(Some(if claim.waits_for_restart() {
+            format!(
+                "the file system of PVC {name} to grow from {has} to {size}: some storage drivers do not \
+                 resize it until the pod restarts, so the next plan includes a restart"
+            )
+        } else {
+            format!("the volume of PVC {name} to grow from {has} to {size}")
+        }))
+    }
+
+    /// Builds the error for a volume that has not grown in time, from its PVC and that PVC's Events.
+    pub(super) async fn diagnose_growth_timeout(&self, ordinal: usize, reason: String) -> Halt {
+        let claim = self.world.claim(ordinal).await;
+        let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
+        let events = self.world.events(ordinal).await.unwrap_or_default();
+        details.extend(events.iter().filter(|event| event.claim.is_some()).map(Event::to_string));
+        Halt::Stopped { reason, details }
+    }
+}

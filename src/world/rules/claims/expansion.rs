@@ -1,0 +1,71 @@
+//! Decides whether and how a member's volume can grow.
+//!
+//! A StorageClass only says whether it allows expansion. The rest shows when the first PVC fails to grow. Volumes of one
+//! class have the same driver, so that failure also predicts what would happen to the other members' PVCs.
+
+use crate::{
+    value::quantity::Quantity,
+    world::observed::{Claim, ExpansionCause, Live, Lookup},
+};
+
+/// The first minor version of Kubernetes in which the feature `RecoverVolumeExpansionFailure` is on by default.
+const FIRST_MINOR_WITH_RECOVERY: u32 = 32;
+
+/// Whether Kubernetes reports on a PVC why its expansion has failed, and lets its request be lowered. Returns `true`
+/// for an unknown version, since the API server will reject an unsupported request anyway.
+pub fn has_expansion_recovery(live: &Live) -> bool {
+    let minor =
+        live.kubernetes.as_deref().and_then(|version| version.strip_prefix("1.")?.parse::<u32>().ok());
+    minor.is_none_or(|minor| minor >= FIRST_MINOR_WITH_RECOVERY)
+}
+
+/// Returns the members' PVCs that have the StorageClass of `claim`, including `claim` itself.
+fn with_same_class<'a>(live: &'a Live, claim: &'a Claim) -> impl Iterator<Item = &'a Claim> {
+    live.claims.found().into_iter().flatten().filter(|other| other.class == claim.class)
+}
+
+/// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
+/// since the API server will reject an unsupported expansion anyway.
+pub fn has_expandable_class(live: &Live, claim: &Claim) -> bool {
+    let Lookup::Found(classes) = &live.storage_classes else { return true };
+    classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
+}
+
+/// Returns the PVC whose failed expansion shows that `claim` cannot grow to any size while it belongs to a member.
+pub fn find_proof_of_fixed_size<'a>(live: &'a Live, claim: &'a Claim) -> Option<&'a Claim> {
+    if claim.expansion_cause() == Some(ExpansionCause::FileSystemRefused) {
+        return Some(claim);
+    }
+    with_same_class(live, claim).find(|other| other.expansion_cause() == Some(ExpansionCause::NeedsDetach))
+}
+
+/// Whether nothing is known that keeps the PVC's volume from growing to some larger size.
+pub fn may_allow_expansion(live: &Live, claim: &Claim) -> bool {
+    has_expandable_class(live, claim) && find_proof_of_fixed_size(live, claim).is_none()
+}
+
+/// Returns the PVC for which the driver of `claim` has refused exactly this size.
+pub fn find_refusal_of_size<'a>(live: &'a Live, claim: &'a Claim, size: Quantity) -> Option<&'a Claim> {
+    with_same_class(live, claim).find(|other| {
+        other.expansion_cause() == Some(ExpansionCause::SizeRefused) && other.requested == Some(size)
+    })
+}
+
+/// Whether the PVC's file system is expected to grow only when its pod restarts.
+///
+/// Every expansion waits for the kubelet for a while, so waiting alone is no evidence. It has to do on a Kubernetes that
+/// reports no failures.
+pub fn needs_remount(live: &Live, claim: &Claim) -> bool {
+    with_same_class(live, claim).any(|other| {
+        other.expansion_cause() == Some(ExpansionCause::NeedsRemount)
+            || other.waits_for_restart() && !has_expansion_recovery(live)
+    })
+}
+
+/// Returns the PVC's request if that is larger than `size`, and can be lowered to `size`. Kubernetes only allows this
+/// for a request that stays above the volume's capacity.
+pub fn request_to_lower(live: &Live, claim: &Claim, size: Quantity) -> Option<Quantity> {
+    let may_lower =
+        has_expansion_recovery(live) && claim.assured_size().is_some_and(|assured| assured < size);
+    claim.requested.filter(|requested| may_lower && *requested > size)
+}

@@ -1,0 +1,35 @@
+//! A recording and a saved plan of a cluster in which one file system needs a remount, and the size of another volume
+//! was refused.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    plan::{Action, Wait},
+    world::{observed::ExpansionCause, recording::Recording},
+};
+use serde_json::{Value, json};
+
+const RECORDING: &str = include_str!("../../fixtures/recordings/1.11.json");
+const SAVED: &str = include_str!("../../fixtures/saved/1.12.json");
+
+#[test]
+fn recording_keeps_why_each_expansion_has_failed() {
+    let recording = Recording::read(RECORDING).unwrap();
+    assert_eq!(recording.text(), RECORDING);
+    let live = recording.observed().live;
+    let claims = live.claims.found().unwrap().iter();
+    let causes: Vec<_> = claims.map(|claim| Some(claim.expansion_failure.as_ref()?.cause)).collect();
+    assert_eq!(causes, [Some(ExpansionCause::NeedsRemount), Some(ExpansionCause::SizeRefused), None]);
+}
+
+#[test]
+fn saved_plan_that_lowers_a_request_before_a_remount_is_read_without_loss() {
+    let saved = Saved::read(SAVED).unwrap();
+    assert_eq!(json!(saved)["content"], serde_json::from_str::<Value>(SAVED).unwrap()["content"]);
+    let first = &saved.made().unwrap().plan.steps[0];
+    assert!(matches!(first.actions[..], [Action::Grow { ordinal: 1, lowers_from: Some(_), .. }]));
+    assert!(
+        json!(first)
+            .to_string()
+            .contains(&json!(Wait::Expanded { ordinal: 1, size: "2Gi".parse().unwrap() }).to_string())
+    );
+}
