@@ -395,6 +395,7 @@ const HOLD_KEYS: &[&str] =
 /// The methods of `World` that only read, and so need no lock. The writes are listed in `held.rs`.
 const WORLD_READS: &[&str] = &[
     "alarms",
+    "backup_pvc_user",
     "changed_keys",
     "claim",
     "events",
@@ -403,6 +404,7 @@ const WORLD_READS: &[&str] = &[
     "free_bytes",
     "handshake",
     "hash",
+    "helper_pod_events",
     "journal",
     "keys_to_write",
     "kubernetes_user",

@@ -13,7 +13,7 @@ use crate::harness::{
 
 mod access;
 mod alarms;
-mod drains;
+pub mod drains;
 mod meanwhile;
 mod people;
 pub mod prometheus;

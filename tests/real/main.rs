@@ -8,6 +8,7 @@
 mod applications;
 mod commands;
 mod data;
+mod disks;
 mod faults;
 #[path = "../forge/github.rs"]
 mod github;

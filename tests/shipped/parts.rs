@@ -58,7 +58,9 @@ fn tests_prefixed_soak_or_alone_run_only_in_the_matching_parts() {
     for (part, test) in run(&["which"], &ignored()) {
         assert!(!test.contains("::soak_") || of_soak.contains(&part), "{part} runs {test}");
         let is_alone = test.contains("::alone_") || test.contains("::soak_alone_");
-        assert_eq!(is_alone, ["alone", "soak-alone", "soak-random"].contains(&&*part), "{part} runs {test}");
+        let runs_alone = ["alone", "soak-alone", "soak-random"].contains(&&*part);
+        // `soak-disks` runs such tests one at a time, after its other tests.
+        assert!(is_alone == runs_alone || part == "soak-disks", "{part} runs {test}");
     }
 }
 
