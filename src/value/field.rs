@@ -16,8 +16,10 @@ use serde_json::{Map, Value};
 use crate::value::shell::sanitize_untrusted;
 
 mod owned;
+mod position;
 
 pub use owned::Owned;
+use position::{ItemPositions, PositionHint};
 
 pub mod revert;
 pub mod takeover;
@@ -32,7 +34,7 @@ enum Segment {
     /// A field of an object, or a key of a map.
     Field(Arc<str>),
     /// A list item, identified by the JSON-encoded values of its key fields.
-    Item(Arc<BTreeMap<String, String>>),
+    Item(Arc<BTreeMap<String, String>>, PositionHint),
     /// An item of a set, identified by its JSON-encoded value.
     SetItem(Arc<str>),
     /// A list item, identified by its index.
@@ -91,6 +93,11 @@ pub fn token(name: &str) -> String {
     name.replace('~', "~0").replace('/', "~1")
 }
 
+/// Yields a JSON pointer and all of its ancestors.
+pub(crate) fn pointer_and_ancestors(pointer: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(parent, _)| parent))
+}
+
 /// Returns true if `field` equals `whole` or is nested inside it. Both are paths in display form.
 pub fn is_in(field: &str, whole: &str) -> bool {
     field.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
@@ -109,7 +116,7 @@ pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> 
         if !is_wanted(&owner) {
             return None;
         }
-        Some(Owner { fields: entry.get("fieldsV1").map(flatten_field_set).unwrap_or_default(), ..owner })
+        Some(Owner { fields: flatten_field_set(&entry["fieldsV1"], body), ..owner })
     };
     managed_fields_entries(body).filter_map(with_fields).collect()
 }
@@ -142,24 +149,30 @@ fn parse_owner_without_fields(entry: &Value) -> Owner {
 }
 
 /// Flattens a `fieldsV1` tree into sorted paths: its leaves, plus the maps and list items that the manager created.
-fn flatten_field_set(set: &Value) -> Vec<Path> {
+fn flatten_field_set(set: &Value, body: &Value) -> Vec<Path> {
     let mut found = Vec::new();
-    collect_paths(set, &mut Path::default(), &mut found);
+    collect_paths(set, body, &mut Path::default(), &mut found);
     found.sort();
     found
 }
 
-fn collect_paths(set: &Value, path: &mut Path, found: &mut Vec<Path>) {
+/// `value` is the part of the object that `set` describes, or null if the object lacks that part.
+fn collect_paths(set: &Value, value: &Value, path: &mut Path, found: &mut Vec<Path>) {
     let Some(children) = set.as_object() else { return };
     if (children.is_empty() || children.contains_key(".")) && !path.0.is_empty() {
         found.push(path.clone());
     }
+    let mut positions = ItemPositions::of(value);
     for (key, child) in children {
-        if let Some(segment) = parse_segment(key) {
-            path.0.push(segment);
-            collect_paths(child, path, found);
-            path.0.pop();
+        let Some(mut segment) = parse_segment(key) else { continue };
+        if let Segment::Item(keys, hint) = &mut segment {
+            *hint = positions.hint_for(keys);
         }
+        let is_leaf = child.as_object().is_none_or(Map::is_empty);
+        let child_value = if is_leaf { None } else { segment.select(value) };
+        path.0.push(segment);
+        collect_paths(child, child_value.unwrap_or(&Value::Null), path, found);
+        path.0.pop();
     }
 }
 
@@ -170,9 +183,8 @@ fn parse_segment(key: &str) -> Option<Segment> {
         "f" => Some(Segment::Field(rest.into())),
         "k" => {
             let keys: Map<String, Value> = serde_json::from_str(rest).ok()?;
-            Some(Segment::Item(Arc::new(
-                keys.into_iter().map(|(key, value)| (key, value.to_string())).collect(),
-            )))
+            let keys = keys.into_iter().map(|(key, value)| (key, value.to_string())).collect();
+            Some(Segment::Item(Arc::new(keys), PositionHint::default()))
         }
         "v" => Some(Segment::SetItem(rest.into())),
         "i" => rest.parse().ok().map(Segment::Index),
@@ -216,7 +228,7 @@ impl Path {
         let parsed = |text: &str| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text));
         let key = |segment: &Segment| match segment {
             Segment::Field(name) => Value::from(&**name),
-            Segment::Item(keys) => keys.iter().map(|(key, value)| (key.clone(), parsed(value))).collect(),
+            Segment::Item(keys, _) => keys.iter().map(|(key, value)| (key.clone(), parsed(value))).collect(),
             Segment::SetItem(value) => [("value".to_owned(), parsed(value))].into_iter().collect(),
             Segment::Index(index) => Value::from(*index),
         };
@@ -251,7 +263,7 @@ impl Path {
         // Recurses into a child, and returns true if the child itself must be removed.
         let remove_from_child = |child: &mut Value| {
             rest.remove(child);
-            let keys = if let Segment::Item(keys) = first { keys.len() } else { 0 };
+            let keys = if let Segment::Item(keys, _) = first { keys.len() } else { 0 };
             rest.0.is_empty()
                 || child.as_object().is_some_and(|fields| fields.len() == keys)
                 || child.as_array().is_some_and(Vec::is_empty)
@@ -275,7 +287,7 @@ impl Segment {
         let bare = |value: &str| serde_json::from_str(value).unwrap_or_else(|_| value.to_owned());
         match self {
             Segment::Field(name) => name.to_string(),
-            Segment::Item(keys) => {
+            Segment::Item(keys, _) => {
                 let all = || keys.values().map(|value| bare(value)).collect();
                 let keys: Vec<String> = keys.get("name").map_or_else(all, |name| vec![bare(name)]);
                 format!("[{}]", keys.join(","))
@@ -297,13 +309,16 @@ impl Segment {
     fn item_index(&self, items: &[Value]) -> Option<usize> {
         match self {
             Segment::Index(index) => (*index < items.len()).then_some(*index),
+            Segment::Item(_, hint) => {
+                hint.nearest_first(items.len()).find(|index| self.identifies_item(&items[*index]))
+            }
             _ => items.iter().position(|item| self.identifies_item(item)),
         }
     }
 
     fn identifies_item(&self, item: &Value) -> bool {
         match self {
-            Segment::Item(keys) => keys.iter().all(|(key, value)| match item.get(key) {
+            Segment::Item(keys, _) => keys.iter().all(|(key, value)| match item.get(key) {
                 Some(actual) => serializes_to(actual, value),
                 // A port's `protocol` may be omitted, because the API server defaults it to TCP.
                 None => key == "protocol" && value == "\"TCP\"",
@@ -335,7 +350,7 @@ impl fmt::Display for Path {
             match segment {
                 Segment::Field(name) if index == 0 => f.write_str(name)?,
                 Segment::Field(name) => write!(f, ".{name}")?,
-                Segment::Item(keys) => {
+                Segment::Item(keys, _) => {
                     let keys: Vec<String> =
                         keys.iter().map(|(key, value)| format!("{key}={value}")).collect();
                     write!(f, "[{}]", keys.join(","))?;
@@ -430,6 +445,25 @@ mod tests {
             Some("/spec/containers/0/ports/0/name"),
         ];
         assert_eq!(pointers, expected.map(|pointer| pointer.map(str::to_owned)));
+    }
+
+    #[test]
+    fn items_of_a_long_list_are_found_after_the_list_has_changed() {
+        let with_names = |numbers: &[usize]| {
+            let key = |number| (format!("k:{}", json!({ "name": format!("V{number}") })), json!({}));
+            let owned: Map<String, Value> = numbers.iter().map(key).collect();
+            let env: Value = numbers.iter().map(|number| json!({ "name": format!("V{number}") })).collect();
+            json!({ "metadata": { "managedFields": [{ "fieldsV1": { "f:env": owned } }] }, "env": env })
+        };
+        let all = Vec::from_iter(0..100);
+        let reversed = Vec::from_iter((0..100).rev());
+        let fields = owners(&with_names(&all)).remove(0).fields;
+        assert_eq!(fields, owners(&with_names(&reversed)).remove(0).fields);
+        for numbers in [&all[..], &reversed, &all[90..], &all[..3], &[]] {
+            let body = with_names(numbers);
+            let found = Vec::from_iter(fields.iter().filter_map(|path| path.get(&body)));
+            assert_eq!(found.len(), numbers.len());
+        }
     }
 
     #[test]

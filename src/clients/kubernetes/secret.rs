@@ -1,6 +1,6 @@
 //! Decodes and describes Secrets, and redacts sensitive values from objects before they leave the client.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use k8s_openapi::ByteString;
 use serde_json::{Value, json};
@@ -321,12 +321,12 @@ fn hide_env_values(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, l
     for (number, container) in containers.into_iter().flatten().enumerate() {
         let wanted =
             items(sent).find(|candidate| candidate["name"] == container["name"]).unwrap_or(&Value::Null);
-        let wanted: Vec<&Value> = items(&wanted["env"]).collect();
+        let wanted: HashSet<&Value> = items(&wanted["env"]).collect();
         let harmless = options::read_by_plans(container);
         let variables = container.get_mut("env").and_then(Value::as_array_mut);
         for (index, variable) in variables.into_iter().flatten().enumerate() {
             let is_ours = applied.contains(&format!("{list}/{number}/env/{index}/value"))
-                || wanted.contains(&&*variable);
+                || wanted.contains(&*variable);
             let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
             if !is_ours
                 && !is_harmless

@@ -14,7 +14,7 @@ use super::{dry_runs::questions, same_value::is_still_wanted};
 use crate::{
     desired::Desired,
     value::{
-        field::{self, Owner, Path, token},
+        field::{self, Owner, Path, pointer_and_ancestors, token},
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{Live, Proposal},
@@ -99,11 +99,6 @@ fn collect_leaf_pointers(value: &Value, at: String, leaves: &mut Vec<String>) {
         }
         _ => leaves.push(at),
     }
-}
-
-/// Yields a JSON pointer and all of its ancestors.
-fn pointer_and_ancestors(pointer: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(parent, _)| parent))
 }
 
 #[cfg(test)]
