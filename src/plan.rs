@@ -108,7 +108,7 @@ pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub use model::allowances::{Allowances, Which};
 pub use model::blocked::{Blocked, Check, Contested, Fact, Outcome};
-pub use model::change::{broken_at, differences, keys, stable};
+pub use model::change::{FieldIndex, broken_at, differences, stable};
 pub use model::code::Code;
 pub(crate) use model::command::Command;
 pub(crate) use model::facts::{recorded_cluster, running_quota};

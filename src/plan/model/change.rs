@@ -10,10 +10,7 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::value::{
-    field::{is_in, token},
-    object::words,
-};
+use crate::value::{field::token, object::words};
 
 /// Metadata fields that the API server maintains.
 const SERVER_METADATA: [&str; 6] =
@@ -72,35 +69,49 @@ pub fn pointers_overlap(pointer: &str, other: &str) -> bool {
     pointer == other || is_below(pointer, other) || is_below(other, pointer)
 }
 
-/// Looks up a value by a path in the format that [`differences`] returns.
-pub fn value_at(body: &Value, path: &str) -> Option<Value> {
-    let mut part = Part { pointer: String::new(), value: body.clone() };
-    let mut at = String::new();
-    while at != path {
-        (at, part) =
-            child_values_with_pointers(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
-    }
-    Some(part.value)
+/// All fields of an object, by the paths that [`differences`] returns. Building the index visits the object once,
+/// whereas following a single path would list all siblings at every level.
+pub struct FieldIndex<'a>(BTreeMap<String, IndexedField<'a>>);
+
+struct IndexedField<'a> {
+    keys: Vec<Value>,
+    value: Cow<'a, Value>,
 }
 
-/// Splits a path from [`differences`] into a list of keys, or returns `None` if `body` has no such field. A list
-/// item is represented by its merge key, as in `{"name": "etcd"}`, so it still matches if the list is reordered.
-pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
-    let mut part = Part { pointer: String::new(), value: body.clone() };
-    let mut at = String::new();
-    let mut keys = Vec::new();
-    while at != path {
-        let (name, inner) =
-            child_values_with_pointers(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
-        let last = inner.pointer.rsplit('/').next()?.replace("~1", "/").replace("~0", "~");
-        keys.push(match &part.value {
-            Value::Array(items) => item_selector(items.get(last.parse::<usize>().ok()?)?)?,
-            _ => json!(last),
-        });
-        at = name;
-        part = inner;
+impl<'a> FieldIndex<'a> {
+    /// Indexes the fields of `body`.
+    pub fn of(body: &'a Value) -> Self {
+        let mut index = FieldIndex(BTreeMap::new());
+        index.add_children("", &[], body);
+        index
     }
-    Some(keys)
+
+    fn add_children(&mut self, path: &str, keys: &[Value], parent: &'a Value) {
+        for (path, (position, value)) in child_values_by_path(path, parent).unwrap_or_default() {
+            let key = match parent {
+                Value::Array(items) => position.parse().ok().and_then(|at: usize| item_selector(&items[at])),
+                _ => Some(json!(position)),
+            };
+            let Some(key) = key else { continue };
+            let keys = [keys, &[key]].concat();
+            // An owned value is the text of an argument, which has no children.
+            if let Cow::Borrowed(child) = value {
+                self.add_children(&path, &keys, child);
+            }
+            self.0.insert(path, IndexedField { keys, value });
+        }
+    }
+
+    /// Returns the value of a field.
+    pub fn value_at(&self, path: &str) -> Option<&Value> {
+        Some(&self.0.get(path)?.value)
+    }
+
+    /// Splits a path into a list of keys, or returns `None` if the object has no such field. A list item is
+    /// represented by its merge key, as in `{"name": "etcd"}`, so it still matches if the list is reordered.
+    pub fn keys(&self, path: &str) -> Option<&[Value]> {
+        Some(&self.0.get(path)?.keys)
+    }
 }
 
 /// Returns the path of the first field of `owned` that is missing or different in `stored`. Extra fields in
@@ -278,24 +289,25 @@ mod tests {
     fn diff_paths_resolve_to_values_keys_and_json_pointers() {
         let body = json!({ "spec": { "list": [{ "name": "a" }, { "name": "b", "args": ["--x=1", "--y=2"] }] },
             "metadata": { "labels": { "a.b/c": "1" } } });
+        let index = FieldIndex::of(&body);
         for (path, value) in [
             ("spec.list[b].args[--y]", json!("2")),
             ("metadata.labels[\"a.b/c\"]", json!("1")),
             ("spec.list[a]", json!({ "name": "a" })),
         ] {
-            assert_eq!(value_at(&body, path), Some(value), "{path}");
+            assert_eq!(index.value_at(path), Some(&value), "{path}");
         }
-        assert_eq!(value_at(&body, "spec.list[c].args"), None);
+        assert_eq!(index.value_at("spec.list[c].args"), None);
         for (path, expected) in [
             ("spec.list[b].args[--y]", json!(["spec", "list", { "name": "b" }, "args", { "flag": "--y" }])),
             ("metadata.labels[\"a.b/c\"]", json!(["metadata", "labels", "a.b/c"])),
         ] {
-            assert_eq!(keys(&body, path).map(Value::from), Some(expected), "{path}");
+            assert_eq!(index.keys(path).map(Value::from), Some(expected), "{path}");
         }
-        assert_eq!(keys(&body, "spec.list[c].args"), None);
+        assert_eq!(index.keys("spec.list[c].args"), None);
         let claims = json!({ "claims": [{ "metadata": { "name": "data" }, "size": 1 }] });
         assert_eq!(
-            keys(&claims, "claims[data].size").map(Value::from),
+            FieldIndex::of(&claims).keys("claims[data].size").map(Value::from),
             Some(json!(["claims", { "metadata": { "name": "data" } }, "size"]))
         );
         let mut other = body.clone();

@@ -4,14 +4,14 @@
 //! The dry-run result lists each field's managers. Defaults and fields added by admission control have no manager,
 //! so a table of defaults tells them apart.
 
-use std::cell::LazyCell;
+use std::{cell::LazyCell, collections::BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{
-    change::{self, Difference, Part},
+    change::{self, Difference, FieldIndex, Part},
     defaults::Defaults,
 };
 use crate::value::{
@@ -63,16 +63,27 @@ pub struct Sides<'a> {
 
 /// Returns every field that differs, with the cause of each change.
 pub fn differences(sides: &Sides<'_>) -> Vec<FieldChange> {
-    let Sides { before, after, .. } = sides;
-    let owners = LazyCell::new(|| (FieldOwnership::of(before), FieldOwnership::of(after)));
+    let Sides { before, after, sent, .. } = sides;
+    let indexes = LazyCell::new(|| Indexes {
+        before: FieldOwnership::of(before),
+        after: FieldOwnership::of(after),
+        sent: FieldIndex::of(sent),
+    });
     let found = change::differences(before, after).into_iter();
-    found.map(|difference| sides.with_source(difference, &owners)).collect()
+    found.map(|difference| sides.with_source(difference, &indexes)).collect()
+}
+
+/// What is looked up for each changed field.
+struct Indexes<'a> {
+    before: FieldOwnership,
+    after: FieldOwnership,
+    sent: FieldIndex<'a>,
 }
 
 /// JSON pointers to an object's fields, grouped by whether this tool or another field manager owns them.
 struct FieldOwnership {
-    ours: Vec<String>,
-    others: Vec<String>,
+    ours: BTreeSet<String>,
+    others: BTreeSet<String>,
 }
 
 impl FieldOwnership {
@@ -88,8 +99,8 @@ impl FieldOwnership {
 }
 
 impl Sides<'_> {
-    fn with_source(&self, difference: Difference, owners: &(FieldOwnership, FieldOwnership)) -> FieldChange {
-        let source = self.classify_source(&difference, owners);
+    fn with_source(&self, difference: Difference, indexes: &Indexes<'_>) -> FieldChange {
+        let source = self.classify_source(&difference, indexes);
         let Difference { path, before, after } = difference;
         FieldChange {
             path,
@@ -102,7 +113,7 @@ impl Sides<'_> {
     fn classify_source(
         &self,
         difference: &Difference,
-        (before, after): &(FieldOwnership, FieldOwnership),
+        Indexes { before, after, sent }: &Indexes<'_>,
     ) -> Source {
         // A dry-run result always lists us as a field manager. If we own no fields, there was no dry run, and `after`
         // is the apply body.
@@ -120,7 +131,7 @@ impl Sides<'_> {
         let was_ours =
             || difference.before.as_ref().is_some_and(|part| overlaps_owned_field(&before.ours, part));
         if overlaps_owned_field(&owned.ours, part) {
-            if self.has_sent_value(difference) { Source::Stack } else { Source::Admission }
+            if has_sent_value(sent, difference) { Source::Stack } else { Source::Admission }
         } else if overlaps_owned_field(&owned.others, part) {
             Source::Other
         } else if was_ours() {
@@ -136,19 +147,20 @@ impl Sides<'_> {
     fn body_with_field(&self, difference: &Difference) -> &Value {
         if difference.after.is_some() { self.after } else { self.before }
     }
+}
 
-    /// Returns true if a field that we own still has the value that we sent. A mutating webhook can change the
-    /// value without taking ownership.
-    fn has_sent_value(&self, difference: &Difference) -> bool {
-        let Some(after) = &difference.after else { return true };
-        let sent = change::value_at(self.sent, &difference.path);
-        sent.is_none_or(|sent| {
-            change::contains_sent_fields(&sent, &after.value) || Quantity::are_equal(&sent, &after.value)
-        })
-    }
+/// Returns true if a field that we own still has the value that we sent. A mutating webhook can change the
+/// value without taking ownership.
+fn has_sent_value(sent: &FieldIndex<'_>, difference: &Difference) -> bool {
+    let Some(after) = &difference.after else { return true };
+    sent.value_at(&difference.path).is_none_or(|sent| {
+        change::contains_sent_fields(sent, &after.value) || Quantity::are_equal(sent, &after.value)
+    })
 }
 
 /// Returns true if `owned` contains the field, one of its ancestors or one of its descendants.
-fn overlaps_owned_field(owned: &[String], part: &Part) -> bool {
-    owned.iter().any(|pointer| change::pointers_overlap(pointer, &part.pointer))
+fn overlaps_owned_field(owned: &BTreeSet<String>, Part { pointer, .. }: &Part) -> bool {
+    let below = format!("{pointer}/");
+    field::pointer_and_ancestors(pointer).any(|ancestor| owned.contains(ancestor))
+        || owned.range(below.clone()..).next().is_some_and(|next| next.starts_with(&below))
 }

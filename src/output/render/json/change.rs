@@ -1,12 +1,14 @@
 //! Builds `resource_changes`, which describes the change to each object in the format of Terraform's JSON plan.
 
+use std::{cell::OnceCell, collections::BTreeMap};
+
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::{
     output::render::cost::{Deleted, restarts},
-    plan::{self, Action, Change, Confidence, FieldChange, Plan, Source, Verb, never_changes},
+    plan::{self, Action, Change, Confidence, FieldChange, FieldIndex, Plan, Source, Verb, never_changes},
     value::{
         field::{self, takeover::Predecessor},
         object::{Kind, Object, ObjectKey},
@@ -240,7 +242,8 @@ fn changed_resource(plan: &Plan, change: &Change) -> ResourceChange {
 
 fn diff(plan: &Plan, change: &Change) -> Diff {
     let Change { key, verb, before, after, fields, .. } = change;
-    let field = |changed: &FieldChange| field_entry(change, changed);
+    let paths = PathSplitter::of(change);
+    let field = |changed: &FieldChange| field_entry(key.kind, changed, &paths);
     let immutable =
         fields.iter().filter(|changed| *verb == Verb::Recreate && never_changes(key.kind, &changed.path));
     Diff {
@@ -250,20 +253,20 @@ fn diff(plan: &Plan, change: &Change) -> Diff {
         after_unknown: plan::unknown(plan, key),
         before_sensitive: if before.is_some() { sensitivity_marker(key) } else { json!(false) },
         after_sensitive: if after.is_null() { json!(false) } else { sensitivity_marker(key) },
-        replace_paths: immutable.map(|changed| split_field_path(change, &changed.path)).collect(),
+        replace_paths: immutable.map(|changed| paths.split(&changed.path)).collect(),
         fields: fields.iter().map(field).collect(),
     }
 }
 
-fn field_entry(change: &Change, changed: &FieldChange) -> Field {
+fn field_entry(kind: Kind, changed: &FieldChange, paths: &PathSplitter<'_>) -> Field {
     let FieldChange { path: field, before, after, source } = changed;
-    let is_masked = is_secret_value_field(change.key.kind, field);
+    let is_masked = is_secret_value_field(kind, field);
     let value = |value: &Option<Value>| {
         value.as_ref().map(|value| if is_masked { secret_placeholder() } else { value.clone() })
     };
     Field {
         field: field.clone(),
-        path: split_field_path(change, field),
+        path: paths.split(field),
         before: value(before),
         after: value(after),
         source: *source,
@@ -272,16 +275,34 @@ fn field_entry(change: &Change, changed: &FieldChange) -> Field {
     }
 }
 
-/// Splits a field path into its keys. `field` may identify list items by name, or use the API server's notation for
-/// conflicts. A path that cannot be resolved is returned as a single key.
-fn split_field_path(change: &Change, field: &str) -> Vec<Value> {
-    let bodies = || [Some(&change.after), change.before.as_ref()].into_iter().flatten();
-    let owned = || {
-        let owners = bodies().flat_map(field::owners);
-        let mut paths = owners.flat_map(|owner| owner.fields);
-        paths.find(|path| path.is_shown_as(field)).map(|path| path.keys())
-    };
-    bodies().find_map(|body| plan::keys(body, field)).or_else(owned).unwrap_or_else(|| vec![json!(field)])
+/// Splits the paths of one object's changed fields into keys.
+struct PathSplitter<'a> {
+    /// The object after the change, and before it.
+    bodies: Vec<(&'a Value, OnceCell<FieldIndex<'a>>)>,
+    /// The fields in `managedFields`, by the API server's notation for conflicts.
+    owned: OnceCell<BTreeMap<String, field::Path>>,
+}
+
+impl<'a> PathSplitter<'a> {
+    fn of(change: &'a Change) -> Self {
+        let bodies = [Some(&change.after), change.before.as_ref()].into_iter().flatten();
+        PathSplitter { bodies: bodies.map(|body| (body, OnceCell::new())).collect(), owned: OnceCell::new() }
+    }
+
+    /// `field` may identify list items by name, or use the API server's notation for conflicts. A path that cannot be
+    /// resolved is returned as a single key.
+    fn split(&self, field: &str) -> Vec<Value> {
+        let mut indexes = self.bodies.iter().map(|(body, index)| index.get_or_init(|| FieldIndex::of(body)));
+        if let Some(keys) = indexes.find_map(|index| index.keys(field)) {
+            return keys.to_vec();
+        }
+        let owned = self.owned.get_or_init(|| {
+            let owners = self.bodies.iter().flat_map(|(body, _)| field::owners(body));
+            owners.flat_map(|owner| owner.fields).map(|path| (path.to_string(), path)).collect()
+        });
+        let path = owned.get(field.strip_prefix('.').unwrap_or(field));
+        path.map_or_else(|| vec![json!(field)], field::Path::keys)
+    }
 }
 
 /// Returns an object's body without its status and server-maintained metadata.
