@@ -1,6 +1,6 @@
 //! Turns TOML syntax errors into diagnostics that suggest a fix. The parser itself only says what it expected.
 
-use std::{collections::BTreeSet, ops::Range};
+use std::{cell::OnceCell, collections::BTreeSet, ops::Range};
 
 use super::{
     finding::Finder,
@@ -19,17 +19,23 @@ const BOOLEAN_WORDS: [&str; 6] = ["true", "false", "yes", "no", "on", "off"];
 
 /// A file with syntax errors, and the positions of the keys that could still be parsed.
 pub(super) struct MalformedFile<'t> {
-    pub text: &'t str,
+    text: &'t str,
     /// `text` with everything but known keys and punctuation masked. Messages quote only this text.
-    pub masked: &'t str,
-    pub lines: &'t Lines,
-    pub places: &'t Places,
+    masked: &'t str,
+    lines: &'t Lines,
+    places: &'t Places,
+    /// The zero-based numbers of the lines that are table headers. Only a file with errors needs them.
+    headers: OnceCell<BTreeSet<usize>>,
 }
 
 /// The byte range of a syntax error, and the parser's message.
 pub(super) type SyntaxError = (Range<usize>, String);
 
-impl MalformedFile<'_> {
+impl<'t> MalformedFile<'t> {
+    pub fn new(text: &'t str, masked: &'t str, lines: &'t Lines, places: &'t Places) -> Self {
+        MalformedFile { text, masked, lines, places, headers: OnceCell::new() }
+    }
+
     /// Reports the syntax errors, except those that follow from another error.
     pub fn report(&self, errors: &[SyntaxError], f: &mut Finder) {
         let is_duplicate = |error: &&SyntaxError| error.1 == "duplicate key";
@@ -50,8 +56,9 @@ impl MalformedFile<'_> {
         // The parser assigns the keys below a header that lacks a bracket to the wrong table.
         let unopened =
             error_lines.iter().filter(|line| self.header_without_opening_bracket(**line).is_some());
-        f.misparsed_lines =
-            unclosed.iter().chain(unopened).map(|line| *line..self.next_header(*line)).collect();
+        for line in unclosed.iter().chain(unopened) {
+            f.mark_misparsed(*line..self.next_header(*line));
+        }
         // One mistake often causes several errors on its line, so only the first is reported.
         let mut reported_lines: BTreeSet<usize> =
             error_lines.into_iter().filter(|line| self.report_paste_artifact(*line, f)).collect();
@@ -60,7 +67,7 @@ impl MalformedFile<'_> {
         for error in errors {
             let line = self.lines.line(error.0.start);
             let is_follow_up = is_duplicate(&error)
-                && (f.misparsed_lines.iter().any(|lines| lines.contains(&line))
+                && (f.is_misparsed(line)
                     || !duplicate_headers.contains(&line)
                         && self.previous_header(line).is_some_and(|at| duplicate_headers.contains(&at)));
             if !is_follow_up && reported_lines.insert(line) {
@@ -114,7 +121,7 @@ impl MalformedFile<'_> {
             .label("here")
             .help(odd.help());
         if parse_table_header(raw_line).is_some() {
-            f.misparsed_lines.push(line..self.next_header(line));
+            f.mark_misparsed(line..self.next_header(line));
         }
         true
     }
@@ -268,13 +275,19 @@ impl MalformedFile<'_> {
 
     /// Returns the line number of the nearest table header above `line`.
     fn previous_header(&self, line: usize) -> Option<usize> {
-        (0..line).rev().find(|line| parse_table_header(self.line(*line)).is_some())
+        self.headers().range(..line).next_back().copied()
     }
 
     /// Returns the line number of the next table header, or the number of lines if there is no further header.
     fn next_header(&self, line: usize) -> usize {
         let last = self.lines.line(self.text.len());
-        (line + 1..=last).find(|line| parse_table_header(self.line(*line)).is_some()).unwrap_or(last + 1)
+        self.headers().range(line + 1..).next().copied().unwrap_or(last + 1)
+    }
+
+    fn headers(&self) -> &BTreeSet<usize> {
+        let all = 0..=self.lines.line(self.text.len());
+        self.headers
+            .get_or_init(|| all.filter(|line| parse_table_header(self.line(*line)).is_some()).collect())
     }
 
     /// Returns the text of a line, with secrets masked.

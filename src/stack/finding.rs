@@ -183,18 +183,27 @@ pub(super) fn did_you_mean(name: &str) -> String {
     format!("did you mean `{name}`?")
 }
 
+/// Returns the key paths of the errors among `findings`. Syntax errors have no key.
+fn keys_of_errors<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> BTreeSet<String> {
+    let is_error_with_key =
+        |finding: &&Finding| finding.severity == Severity::Error && !finding.key.is_empty();
+    findings.into_iter().filter(is_error_with_key).map(|error| error.key.clone()).collect()
+}
+
 /// Collects findings, and looks up their positions in the file.
 pub(super) struct Finder {
     /// The position of each key.
     pub places: Places,
-    /// Zero-based ranges of lines that were misparsed after a syntax error. Findings about their keys are dropped.
-    pub misparsed_lines: Vec<Range<usize>>,
+    /// The zero-based lines that were misparsed after a syntax error. Findings about their keys are dropped.
+    misparsed_lines: BTreeSet<usize>,
     /// The strings that are masked in the quoted source, by key path. Messages must not repeat them.
     pub masked_strings: BTreeMap<String, String>,
     /// The severity of a value that can never work. It is a warning in a stored file, and an error elsewhere.
     pub unworkable: Severity,
     /// The findings collected so far.
-    pub found: Vec<Finding>,
+    found: Vec<Finding>,
+    /// The key paths of the errors in `found`. Rules look them up for each list item.
+    error_keys: BTreeSet<String>,
     file: Arc<NamedText>,
 }
 
@@ -202,10 +211,11 @@ impl Finder {
     pub fn new(places: Places, file: NamedText) -> Self {
         Self {
             places,
-            misparsed_lines: Vec::new(),
+            misparsed_lines: BTreeSet::new(),
             masked_strings: BTreeMap::new(),
             unworkable: Severity::Error,
             found: Vec::new(),
+            error_keys: BTreeSet::new(),
             file: Arc::new(file),
         }
     }
@@ -215,9 +225,10 @@ impl Finder {
     pub fn merged(places: Places, last: &Finder, found: Vec<Finding>) -> Self {
         Self {
             places,
-            misparsed_lines: Vec::new(),
+            misparsed_lines: BTreeSet::new(),
             masked_strings: BTreeMap::new(),
             unworkable: last.unworkable,
+            error_keys: keys_of_errors(&found),
             found,
             file: last.file.clone(),
         }
@@ -225,7 +236,18 @@ impl Finder {
 
     /// Attributes a finding about the merged tree to this file, and adds the finding.
     pub fn add_from_merged(&mut self, finding: Finding) {
-        self.found.push(Finding { file: self.file.clone(), ..finding });
+        self.push(Finding { file: self.file.clone(), ..finding });
+    }
+
+    /// Returns the findings collected so far.
+    pub fn found(&self) -> &[Finding] {
+        &self.found
+    }
+
+    /// Drops the findings for which `keep` returns false.
+    pub fn retain(&mut self, keep: impl FnMut(&Finding) -> bool) {
+        self.found.retain(keep);
+        self.error_keys = keys_of_errors(&self.found);
     }
 
     /// Adds an error about the value of a key.
@@ -243,10 +265,8 @@ impl Finder {
         key: &str,
         message: impl Into<String>,
     ) -> &mut Finding {
-        let severity = self.unworkable;
-        let finding = self.error(code, key, message);
-        finding.severity = severity;
-        finding
+        let span = self.places.nearest_place(key).map_or(0..0, |place| place.value.clone());
+        self.add(self.unworkable, code, key, span, message.into())
     }
 
     /// Adds an error that underlines the key instead of its value.
@@ -277,17 +297,44 @@ impl Finder {
         let key = key.to_owned();
         let label = String::new();
         let file = self.file.clone();
-        self.found.push(Finding { code, severity, message, help: None, label, key, span, first: None, file });
+        self.push(Finding { code, severity, message, help: None, label, key, span, first: None, file })
+    }
+
+    fn push(&mut self, finding: Finding) -> &mut Finding {
+        self.error_keys.extend(keys_of_errors([&finding]));
+        self.found.push(finding);
         self.found.last_mut().expect("one was pushed")
     }
 
     /// Returns true if no error has been reported for these keys, their parent tables or their children. Rules that
     /// compare keys call this first, so that one invalid key does not cause a second error.
     pub fn has_no_errors_at(&self, keys: &[&str]) -> bool {
-        let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
-        !keys
-            .iter()
-            .any(|key| errors().any(|error| path_contains(&error.key, key) || path_contains(key, &error.key)))
+        let has_error = |key: &&str| {
+            let mut parents = key.match_indices(['.', '[']).map(|(end, _)| &key[..end]);
+            let has_error_below = |prefix: String| {
+                self.error_keys.range(prefix.clone()..).next().is_some_and(|next| next.starts_with(&prefix))
+            };
+            self.error_keys.contains(*key)
+                || parents.any(|parent| self.error_keys.contains(parent))
+                || has_error_below(format!("{key}."))
+                || has_error_below(format!("{key}["))
+        };
+        !keys.iter().any(has_error)
+    }
+
+    /// Records that these zero-based lines were misparsed. `lines` must reach to the end of its table, so that a range
+    /// which overlaps an earlier one can stop at the first line that is already marked.
+    pub fn mark_misparsed(&mut self, lines: Range<usize>) {
+        for line in lines {
+            if !self.misparsed_lines.insert(line) {
+                break;
+            }
+        }
+    }
+
+    /// Returns true if this zero-based line was misparsed after a syntax error.
+    pub fn is_misparsed(&self, line: usize) -> bool {
+        self.misparsed_lines.contains(&line)
     }
 
     /// Returns true if the file sets this key.
@@ -310,7 +357,6 @@ impl Finder {
         let line = |finding: &Finding| self.file.position(finding.span.start).line;
         let syntax_error_lines: BTreeSet<usize> =
             self.found.iter().filter(|finding| finding.key.is_empty()).map(line).collect();
-        let is_misparsed = |line: usize| self.misparsed_lines.iter().any(|lines| lines.contains(&(line - 1)));
         let is_reliable = |finding: &&Finding| {
             if syntax_error_lines.is_empty() || finding.key.is_empty() {
                 return true;
@@ -318,7 +364,7 @@ impl Finder {
             let line = line(finding);
             finding.is_about_visible_unknown_key()
                 && !syntax_error_lines.contains(&line)
-                && !is_misparsed(line)
+                && !self.is_misparsed(line - 1)
         };
         let mut found: Vec<Finding> = self.found.iter().filter(is_reliable).cloned().collect();
         found.sort_by_key(|finding| (finding.span.start, finding.severity, finding.span.end));

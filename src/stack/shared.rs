@@ -31,7 +31,7 @@ impl Shared {
     /// file has errors that could hide a key.
     pub(crate) fn is_empty(&self) -> bool {
         let (_, finder) = walk::parse_against_schema(&self.name, &self.text);
-        finder.places.keys.keys().all(|key| key == "stack") && finder.found.iter().all(is_missing_key)
+        finder.places.keys.keys().all(|key| key == "stack") && finder.found().iter().all(is_missing_key)
     }
 }
 
@@ -136,9 +136,9 @@ pub fn parse_extended(
     // Skip the checks for missing and conflicting keys if any file is unreadable or has syntax errors. The broken file
     // might set or override those keys.
     if !has_read_all_files
-        || layers.iter().any(|(_, finder)| finder.found.iter().any(|finding| finding.key.is_empty()))
+        || layers.iter().any(|(_, finder)| finder.found().iter().any(|finding| finding.key.is_empty()))
     {
-        layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|finding| !is_missing_key(finding)));
+        layers.iter_mut().for_each(|(_, finder)| finder.retain(|finding| !is_missing_key(finding)));
         return Err(Findings { all: collect_findings(layers) });
     }
     let extended = merge_and_validate_layers(name, layers)?;
@@ -172,7 +172,7 @@ fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
     let (mut tree, mut finder) = walk::parse_against_schema(name, text);
     for (key, help) in UNSHAREABLE_KEYS {
         if finder.is_key_set(key) {
-            finder.found.retain(|finding| !path_contains(key, &finding.key));
+            finder.retain(|finding| !path_contains(key, &finding.key));
             let message = format!("a shared file cannot set `{key}`");
             finder
                 .key_error("stack::not_shared", key, message)
@@ -204,21 +204,22 @@ fn merge_and_validate_layers(name: &str, mut layers: Vec<Layer>) -> Result<Exten
         tables.shift_remove("extends");
     }
     let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
-    for (_, Finder { found, places: own, .. }) in &mut layers {
+    for (_, finder) in &mut layers {
+        let own_file = finder.places.file.clone();
         // A key is only missing if no file sets it. Report it once, in the last file that has the key's table.
-        found.retain(|finding| {
+        finder.retain(|finding| {
             !is_missing_key(finding)
-                || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own.file
+                || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own_file
         });
     }
-    let known: Vec<Finding> = layers.iter().flat_map(|(_, finder)| finder.found.clone()).collect();
+    let known: Vec<Finding> = layers.iter().flat_map(|(_, finder)| finder.found().to_vec()).collect();
     let (_, last) = layers.last().expect("the stack file is a layer");
     let count = known.len();
     let mut merged_finder = Finder::merged(places.clone(), last, known);
     let stack = check::check(walk::to_stack_file(tree.clone()), &mut merged_finder);
-    for finding in merged_finder.found.split_off(count) {
+    for finding in &merged_finder.found()[count..] {
         let source_layer = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));
-        source_layer.expect("each key is from a layer").1.add_from_merged(finding);
+        source_layer.expect("each key is from a layer").1.add_from_merged(finding.clone());
     }
     let checked = Checked::from_findings(stack, collect_findings(layers), places)?;
     Ok(Extended { text: merged::render_stack_file(&tree), checked, tree })

@@ -61,7 +61,7 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
         .iter()
         .map(|error| (visible_span(text, error.span().unwrap_or(0..0)), error.message().to_owned()))
         .collect();
-    let malformed = MalformedFile { text, masked: &masked, lines: &lines, places: &places };
+    let malformed = MalformedFile::new(text, &masked, &lines, &places);
     malformed.report(&errors, &mut finder);
     runaways.iter().for_each(|runaway| malformed.report_runaway(runaway, &mut finder));
     if let Some(at) = lone_return {

@@ -23,7 +23,7 @@ pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
     let lines = Lines::of(&shown);
     let places = Places { file: name.to_owned(), ..Places::default() };
     let mut finder = Finder::new(places, NamedText::new(name, shown, lines));
-    finder.misparsed_lines.push(0..number + 1);
+    finder.mark_misparsed(0..number + 1);
     finder.add_syntax_error(span, "this looks like YAML, but a stack file is TOML").label("TOML uses `[table]` and `key = value`").help(
         "`etcdctl-stack init` writes a starter stack file. Add `--from VALUES --chart CHART` to convert the \
          values of a Helm chart",

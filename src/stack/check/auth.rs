@@ -132,12 +132,13 @@ fn parse_users(
     tls: &mut Tls,
 ) -> BTreeMap<String, User> {
     let mut users = BTreeMap::new();
+    let are_roles_valid = f.has_no_errors_at(&["auth.roles"]);
     for (index, section) in sections.into_iter().enumerate() {
         let AuthUserSection { name, roles: role_names, password_secret } = section;
         let table = format!("auth.users[{index}]");
         let role_names = role_names.unwrap_or_default();
         for (index, role) in role_names.iter().enumerate() {
-            if role != ROOT && !roles.contains_key(role) && f.has_no_errors_at(&["auth.roles"]) {
+            if role != ROOT && !roles.contains_key(role) && are_roles_valid {
                 f.report_conflicting_value(
                     &format!("{table}.roles[{index}]"),
                     format!("there is no role `{role}`"),
@@ -236,10 +237,18 @@ fn warn_about_missing_etcd_users(f: &mut Finder, tls: &Tls, users: &BTreeMap<Str
     }
 }
 
+/// The most roles that a help text names. A file can have an error for each of its roles.
+const MAX_SUGGESTED_ROLES: usize = 10;
+
 /// Returns a suffix for a help text that lists the roles, such as `, or use one of: a, b`.
-fn suggest_roles<'a>(roles: impl Iterator<Item = &'a String>) -> String {
-    let roles: Vec<&str> = roles.map(String::as_str).collect();
-    if roles.is_empty() { String::new() } else { format!(", or use one of: {}", roles.join(", ")) }
+fn suggest_roles<'a>(roles: impl ExactSizeIterator<Item = &'a String>) -> String {
+    match roles.len() {
+        0 => String::new(),
+        1..=MAX_SUGGESTED_ROLES => {
+            format!(", or use one of: {}", Vec::from_iter(roles.map(String::as_str)).join(", "))
+        }
+        count => format!(", or use one of the {count} roles there"),
+    }
 }
 
 /// Reports token types other than `simple`. The other types embed the auth state at login in the token, so every role
