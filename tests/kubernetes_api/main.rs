@@ -12,6 +12,7 @@ mod checking;
 #[path = "../real/harness/cleaning.rs"]
 mod cleaning;
 mod connecting;
+mod counting;
 mod defaults;
 mod deleting;
 #[path = "../expected/file.rs"]

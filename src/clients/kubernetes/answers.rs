@@ -1,4 +1,5 @@
 //! Caches the responses that stacks in one Kubernetes cluster share: nodes, classes, namespaces and permissions.
+//! A second cache holds the Secrets of one observation.
 
 use std::{
     any::Any,
@@ -8,16 +9,17 @@ use std::{
 
 use tokio::sync::OnceCell;
 
-use super::request::Http;
+use super::{Reader, request::Http};
 
 /// A cache of one API server's responses, including errors. Clones share the cache.
 ///
-/// Entries never expire, so create a new cache for each pass over the stacks, and never use a cache during a run.
+/// Entries never expire, so create a new cache for each pass over the stacks or each observation. The steps of a run
+/// must never use a cache.
 #[derive(Clone, Default)]
 pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 
 impl Answers {
-    async fn get_or_fetch<T: Clone + Send + Sync + 'static>(
+    pub(super) async fn get_or_fetch<T: Clone + Send + Sync + 'static>(
         &self,
         key: String,
         request: impl Future<Output = T>,
@@ -28,6 +30,16 @@ impl Answers {
         };
         let cell = cell.downcast::<OnceCell<T>>().expect("a question has one type of answer");
         cell.get_or_init(|| request).await.clone()
+    }
+}
+
+impl Reader {
+    /// Returns a reader that fetches each Secret only once, for a single observation of a stack. A user's Secret is
+    /// needed for its own facts, for its dry run, and for the comparison with its copy.
+    pub(crate) fn with_secret_cache(&self) -> Self {
+        let mut reader = self.clone();
+        reader.http.secrets = Some(Answers::default());
+        reader
     }
 }
 

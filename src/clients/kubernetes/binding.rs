@@ -23,8 +23,8 @@ impl Reader {
     /// Compares a binding Secret with its desired contents. For a copied Secret, also dry-runs a write.
     pub(crate) async fn inspect_binding(&self, binding: &Binding) -> Result<Bound, Error> {
         let key = &binding.object.key;
-        let (found, wanted) =
-            futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
+        let read = |key| async move { Ok(self.get(key).await?.unwrap_or_default()) };
+        let (found, wanted) = read_found_and_desired(binding, read).await?;
         let mut bound = compare_binding_secret(binding, &found, &wanted);
         if binding.targets_secret_copy() {
             // The plan is not approved yet, so the dry run sends empty values instead of secrets.
@@ -60,8 +60,8 @@ impl Writer {
         binds: Binds,
     ) -> Result<BindingOutcome, Error> {
         let key = &binding.object.key;
-        let (found, mut wanted) =
-            futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
+        let read = |key| get_or_null(&self.http, key);
+        let (found, mut wanted) = read_found_and_desired(binding, read).await?;
         let bound = compare_binding_secret(binding, &found, &wanted);
         let mut body = binding.object.body.clone();
         if bound.has_password && (binds == Binds::Renewal || !wanted.contains_key("password")) {
@@ -130,16 +130,21 @@ async fn get_or_null(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
     Ok(http.get_if_exists(&path::object(key)).await?.unwrap_or_default())
 }
 
-/// Collects the binding Secret's data, taking only the required keys from the source Secrets.
-async fn desired_values(http: &Http, binding: &Binding) -> Result<Values, Error> {
-    let mut all = secret::decode_data(&get_or_null(http, &binding.original).await?);
+/// Returns the binding's live Secret, and the data that it should have. Only the required keys are taken from the source
+/// Secrets. `read` returns `Value::Null` for a Secret that does not exist.
+async fn read_found_and_desired<'a, Reading: Future<Output = Result<Value, Error>>>(
+    binding: &'a Binding,
+    read: impl Fn(&'a ObjectKey) -> Reading,
+) -> Result<(Value, Values), Error> {
+    let (found, original) = futures::try_join!(read(&binding.object.key), read(&binding.original))?;
+    let mut all = secret::decode_data(&original);
     all.retain(|name, _| OF_CERTIFICATE.contains(&name.as_str()));
     if let Some(key) = &binding.password {
-        let password = secret::decode_data(&get_or_null(http, key).await?).remove_entry("password");
+        let password = secret::decode_data(&read(key).await?).remove_entry("password");
         all.extend(password.filter(|(_, value)| (1..=Password::LONGEST).contains(&value.len())));
     }
     all.extend(binding.values.iter().map(|(name, value)| (name.clone(), value.clone().into_bytes())));
-    Ok(all)
+    Ok((found, all))
 }
 
 fn compare_binding_secret(binding: &Binding, found: &Value, wanted: &Values) -> Bound {

@@ -93,28 +93,34 @@ impl Reader {
     /// after we read them.
     async fn dry_run_apply(&self, object: &Object, extra_query: &str) -> Result<Answer, Error> {
         let path = format!("{}{extra_query}", path::dry_run(&object.key));
+        let is_secret = object.key.kind == Kind::Secret;
+        let mut live = if is_secret { self.get(&object.key).await? } else { None };
         let mut attempt = 0;
         loop {
-            let body = self.body_with_secret_values(object).await?;
+            let body = body_with_secret_values(object, live.as_ref());
             match self.http.ask(Method::PATCH, &path, Content::Apply(&body)).await {
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
                 response => return response,
             }
-        }
-    }
-
-    /// Returns the body to apply. A Secret gets its live values and resource version, or placeholders if it does
-    /// not exist.
-    async fn body_with_secret_values(&self, object: &Object) -> Result<Value, Error> {
-        let mut body = object.body.clone();
-        if object.key.kind == Kind::Secret {
-            match self.get(&object.key).await? {
-                Some(live) => return Ok(secret::apply_body(object, &live)),
-                None => body["data"] = json!({ "tls.crt": "", "tls.key": "", "ca.crt": "" }),
+            if is_secret {
+                // The reader's cache would return the outdated Secret again.
+                live = self.http.get_if_exists(&path::object(&object.key)).await?;
             }
         }
-        Ok(body)
     }
+}
+
+/// Returns the body to apply. A Secret gets the values and resource version of `live`, or placeholders if it does not
+/// exist.
+fn body_with_secret_values(object: &Object, live: Option<&Value>) -> Value {
+    if let Some(live) = live {
+        return secret::apply_body(object, live);
+    }
+    let mut body = object.body.clone();
+    if object.key.kind == Kind::Secret {
+        body["data"] = json!({ "tls.crt": "", "tls.key": "", "ca.crt": "" });
+    }
+    body
 }
 
 /// Converts the response to a dry run of `wanted` into a [`Proposal`].

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use futures::future::join_all;
+use futures::{FutureExt as _, future::join_all};
 use http::Method;
 use serde_json::{Value, json};
 
@@ -190,15 +190,14 @@ async fn review_guard_access(http: &Http, names: &Names, requested: Permission) 
 /// individual resources are skipped. An administrator then needs five requests instead of thirty.
 pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
     let everything = permission("*", "*", "*", Some(&desired.names.namespace));
-    let everything = review_own_access(http, everything).await?.allowed;
-    let answers = required_permissions(desired).into_iter().map(async |requested| {
-        // `*` does not include subresources.
-        let covered = everything && requested.namespace.is_some() && !requested.resource.contains('/');
-        if covered {
-            Ok(Permission { allowed: true, ..requested })
-        } else {
-            review_own_access(http, requested).await
+    let everything = review_own_access(http, everything).shared();
+    let answers = required_permissions(desired).into_iter().map(|requested| async {
+        // `*` does not include subresources, so their checks need not wait for it.
+        let may_be_covered = requested.namespace.is_some() && !requested.resource.contains('/');
+        if may_be_covered && everything.clone().await?.allowed {
+            return Ok(Permission { allowed: true, ..requested });
         }
+        review_own_access(http, requested).await
     });
     join_all(answers).await.into_iter().collect()
 }

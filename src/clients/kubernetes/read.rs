@@ -131,10 +131,10 @@ impl Reader {
         let secrets =
             objects.iter().filter_map(|(key, found)| secret_facts(key, found)).chain(provided).collect();
         let wanted = desired.objects();
-        let sent =
-            |key: &ObjectKey| wanted.iter().find(|object| object.key == *key).map(|object| &object.body);
+        let sent: BTreeMap<&ObjectKey, &Value> =
+            wanted.iter().map(|object| (&object.key, &object.body)).collect();
         let objects = objects.into_iter().map(|(key, found)| {
-            let object = |body| secret::object(&key, body, sent(&key).unwrap_or(&Value::Null));
+            let object = |body| secret::object(&key, body, sent.get(&key).copied().unwrap_or(&Value::Null));
             let found = to_lookup_unless_fatal(found, object)?;
             Ok((key, found))
         });
@@ -344,6 +344,10 @@ impl Reader {
         let path = path::object(key);
         let found = match key.kind {
             Kind::Namespace => self.get_cached(&path).await,
+            Kind::Secret if let Some(secrets) = &self.http.secrets => {
+                let request = Box::pin(async { Ok(self.http.get(&path).await?.body) });
+                secrets.get_or_fetch(path.clone(), request).await
+            }
             _ => self.http.get(&path).await.map(|answer| answer.body),
         };
         match found {

@@ -44,6 +44,8 @@ pub struct Http {
     pub(super) clock: Option<super::Clock>,
     /// A cache of the responses that several stacks share.
     pub(super) answers: Option<super::Answers>,
+    /// A cache of the Secrets that one observation of a stack has read.
+    pub(super) secrets: Option<super::Answers>,
 }
 
 /// A callback that receives the `Date` header and the round-trip time of each response.
@@ -67,7 +69,7 @@ impl Http {
         let clients = super::session::Clients::new(client.clone(), client, None, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
-        Http { session, server, plugin: None, heard: None, clock: None, answers: None }
+        Http { session, server, plugin: None, heard: None, clock: None, answers: None, secrets: None }
     }
 
     /// Sends a GET request, with retries.

@@ -93,7 +93,6 @@ pub fn add_handshakes(handshakes: &mut Handshakes, said: HandshakeResults) {
 /// Probes every pod's peer port concurrently to find out which CAs it has loaded.
 pub async fn probe_peer_ports(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> HandshakeResults {
     let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return HandshakeResults::new() };
-    reader.preconnect_for_forwards(pods.len());
     let credentials = reader.credentials_in(names, &names.peer_secret()).await;
     let asked = pods.iter().map(async |pod| {
         let said = tunnel::said_to_peers(reader, names, pod, credentials.found()).await?;

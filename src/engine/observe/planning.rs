@@ -148,7 +148,9 @@ async fn gather_for_stack(
     reader: &Reader,
     stack: &Stack,
 ) -> Result<Gathered, Error> {
-    reader.preconnect_for_forwards(if stack.hibernate { 0 } else { stack.members.into() });
+    // A plan with changes also connects to each member's peer port. By the time that is known, opening the connections
+    // would add two round trips.
+    reader.preconnect_for_forwards(if stack.hibernate { 0 } else { 2 * usize::from(stack.members) });
     let (desired, observed) = survey.begin(&desired(stack), reads::PLAN, reads_for_possible_changes).await?;
     read_missing(survey, desired, observed).await
 }

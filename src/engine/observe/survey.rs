@@ -47,7 +47,7 @@ use crate::{
 
 /// The state of a single observation of a stack.
 pub struct Survey<'a> {
-    reader: &'a Reader,
+    reader: Reader,
     intent: &'a Intent,
     /// Where to find the stack's backups.
     pub backups: Backups<'a>,
@@ -70,9 +70,9 @@ pub type SelectReads = fn(&Desired, &mut Observed, &Intent) -> Reads;
 type Update = Box<dyn FnOnce(&mut Observed) + Send>;
 
 impl<'a> Survey<'a> {
-    pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
+    pub fn new(reader: &Reader, intent: &'a Intent) -> Self {
         Survey {
-            reader,
+            reader: reader.with_secret_cache(),
             intent,
             backups: Backups::default(),
             clock: Timestamp::default,
@@ -90,7 +90,7 @@ impl<'a> Survey<'a> {
         set: &[Read],
         select_reads: SelectReads,
     ) -> Result<(Desired, Observed), Error> {
-        let reader = self.reader;
+        let reader = &self.reader.clone();
         // Without boxing, every caller would embed copies of this large future and overflow the thread's
         // stack.
         let stack = Box::pin(self.read_stack(wanted, set, select_reads));
@@ -108,7 +108,7 @@ impl<'a> Survey<'a> {
         set: &[Read],
         select_reads: SelectReads,
     ) -> Result<(Desired, Observed), Error> {
-        let reader = self.reader;
+        let reader = &self.reader.clone();
         let intent = self.intent;
         let running = if wanted.stack.hibernate { 0 } else { wanted.stack.members.into() };
         let pods = reader.pods_of_members(&wanted.names, running).shared();
@@ -204,7 +204,7 @@ impl<'a> Survey<'a> {
     }
 
     async fn fetch(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Update, Error> {
-        let Survey { reader, intent, ref backups, clock, ref clients, .. } = *self;
+        let Survey { ref reader, intent, ref backups, clock, ref clients, .. } = *self;
         let Desired { stack, names, .. } = desired;
         let live = &observed.live;
         Ok(match read {
