@@ -24,7 +24,7 @@ help:
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, broken nodes, a full database, Argo CD, earlier releases;'
 	@echo '                   they take hours, so run single parts: tests/run list'
-	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the change log, the guard'
+	@echo 'make bench         how each command grows with its input, plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the change log, the guard'
 	@echo 'make manual        the manual with its search, in dist/manual'
 	@echo 'make pictures      regenerate docs/pictures from runs on the cluster; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
@@ -97,6 +97,7 @@ soak: named
 # For 500 stacks.
 bench: export VOLUMES ?= 172
 bench: named release cluster-up
+	tests/bench/offline $(OPTIMISED)
 	tests/cluster/enter tests/bench/plan $(OPTIMISED)
 	tests/cluster/enter tests/bench/waits $(OPTIMISED)
 	tests/cluster/enter tests/bench/move $(OPTIMISED)
@@ -108,6 +109,7 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/snapshots $(OPTIMISED)
 	tests/cluster/enter tests/bench/compression $(OPTIMISED)
 	tests/cluster/enter tests/bench/guard $(OPTIMISED)
+	tests/cluster/enter tests/bench/online $(OPTIMISED)
 	tests/cluster/enter tests/bench/many $(OPTIMISED)
 
 manual:
