@@ -46,7 +46,8 @@ async fn gather_with_users(server: &Loopback, count: usize) -> Gathered {
     let stack = server.space.stack_with(&(0..count).map(user).collect::<String>()).stack;
     let reader = server.connect(&json!({})).await.reader();
     let intent = Intent::default();
-    gather(Default::default(), Purpose::Run, &reader, &stack, &intent, Timestamp::default)
+    // The future is too large for a test thread to hold several copies of it on its stack.
+    Box::pin(gather(Default::default(), Purpose::Run, &reader, &stack, &intent, Timestamp::default))
         .await
         .expect("a server that responds")
 }
