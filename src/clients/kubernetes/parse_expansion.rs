@@ -11,6 +11,8 @@ use crate::{
 /// The gRPC code with which a CSI driver says that it cannot expand a volume that is in use.
 /// <https://github.com/container-storage-interface/spec/blob/master/spec.md#controllerexpandvolume-errors>
 const IN_USE: &str = "code = FailedPrecondition";
+/// Kubernetes marks an expansion with this code as infeasible, although the size is not at fault.
+const NOT_FOUND: &str = "code = NotFound";
 const FILE_SYSTEM_PENDING: &str = "FileSystemResizePending";
 
 fn true_condition<'a>(pvc: &'a Value, kind: &str) -> Option<&'a Value> {
@@ -40,7 +42,7 @@ pub fn failure(pvc: &Value) -> Option<ExpansionFailure> {
     };
     let message = true_condition(pvc, kind)?["message"].as_str().unwrap_or_default();
     let state = pvc["status"]["allocatedResourceStatuses"]["storage"].as_str().unwrap_or_default();
-    let cause = if state.ends_with("Infeasible") {
+    let cause = if state.ends_with("Infeasible") && !message.contains(NOT_FOUND) {
         if_infeasible
     } else if message.contains(IN_USE) {
         if_in_use
@@ -84,6 +86,7 @@ mod tests {
             ("ControllerResizeInProgress", resizer("FailedPrecondition"), Some(NeedsDetach)),
             ("ControllerResizeInProgress", resizer("Internal"), Some(Other)),
             ("ControllerResizeInProgress", Vec::new(), None),
+            ("NodeResizeInfeasible", kubelet("NotFound"), Some(Other)),
             ("NodeResizeInProgress", kubelet("FailedPrecondition"), Some(NeedsRemount)),
             ("NodeResizeInfeasible", kubelet("InvalidArgument"), Some(FileSystemRefused)),
         ] {

@@ -203,7 +203,8 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
         "set `storage.size` back to its previous value, and grow the cluster to three members. You can then increase \
          the size and replace the members"
     } else {
-        REVERT_SIZE
+        "if the driver's error names a cause that you can fix, such as a snapshot of the volume, fix that. Otherwise set \
+         `storage.size` back to its previous value"
     };
     Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
         .with_stack_key("storage.size")

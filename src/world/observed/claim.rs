@@ -106,7 +106,9 @@ impl Claim {
         let (capacity, requested) = self.capacity.zip(self.requested).filter(|_| self.is_expanding())?;
         let why = match self.expansion_cause() {
             Some(ExpansionCause::SizeRefused) => "the storage driver has refused that size",
-            Some(ExpansionCause::NeedsDetach) => "the storage driver only expands volumes that no pod uses",
+            Some(ExpansionCause::NeedsDetach) => {
+                "the expansion was refused, usually because the storage driver only expands volumes that no pod uses"
+            }
             Some(ExpansionCause::NeedsRemount) => "its file system only grows when the pod restarts",
             Some(ExpansionCause::FileSystemRefused) => {
                 "the storage driver has refused to grow its file system"
@@ -143,7 +145,8 @@ impl Claim {
                 "apply the larger `storage.size` again, which restarts each member whose file system has to grow".to_owned()
             }
             ExpansionCause::NeedsDetach | ExpansionCause::FileSystemRefused => {
-                "replace the volume. With the larger `storage.size`, `etcdctl-stack plan FILE` shows how"
+                "if the driver's error names a cause that you can fix, such as a snapshot of the volume, fix that. \
+                 Otherwise replace the volume. With the larger `storage.size`, `etcdctl-stack plan FILE` shows how"
                     .to_owned()
             }
             ExpansionCause::Other => return None,
