@@ -159,7 +159,8 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let stuck = pvcs_where(&|claim| cannot_grow_to(live, claim, size));
     let large = pvcs_where(&|claim| claim.assured_size() > Some(size));
     let overstated = pvcs_where(&|claim| {
-        !has_expansion_recovery(live) && claim.assured_size() < Some(size) && claim.requested > Some(size)
+        let requests_more = claim.assured_size() < Some(size) && claim.requested > Some(size);
+        requests_more && request_to_lower(live, claim, size).is_none()
     });
     let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(given, size, &stuck));
     let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(given, size, &large));
@@ -212,13 +213,16 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
 
 fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Claim)]) -> Blocked {
     let names: Vec<String> = overstated.iter().map(|(_, claim)| format!("PVC `{}`", claim.name)).collect();
-    let reason = format!(
-        "`storage.size` is {size}, but more has been requested for {}: before version 1.32, Kubernetes does not let a \
-         request be lowered",
-        names.join(", ")
-    );
-    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, REVERT_SIZE, overstated))
-        .with_stack_key("storage.size")
+    let (why, help) = if has_expansion_recovery(&given.observed.live) {
+        let help = "wait until the expansion has finished or failed, and plan again".to_owned();
+        ("the storage driver is still working on that request", help)
+    } else {
+        let help = with_replace_advice(given, REVERT_SIZE, overstated);
+        ("before version 1.32, Kubernetes does not let a request be lowered", help)
+    };
+    let reason =
+        format!("`storage.size` is {size}, but more has been requested for {}: {why}", names.join(", "));
+    Blocked::because(Code::VolumeCannotGrow, reason, help).with_stack_key("storage.size")
 }
 
 fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {

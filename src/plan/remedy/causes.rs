@@ -215,7 +215,9 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         why.push(format!("{name} runs out of memory"));
     }
     let has_no_room = |known: &&Known<'_>| {
-        let has_wanted_size = known.claim.and_then(|claim| claim.requested) >= Some(stack.storage.size);
+        let has_wanted_size = known
+            .claim
+            .is_some_and(|claim| claim.requested >= Some(stack.storage.size) && !claim.is_expanding());
         known.is_out_of_disk() && !known.is_full_and_unexpandable() && has_wanted_size
     };
     if let Some(known) = roster.members().find(has_no_room) {

@@ -121,6 +121,14 @@ fn unmet_request_is_lowered_only_where_kubernetes_allows_it() {
 }
 
 #[test]
+fn request_is_not_lowered_while_the_resizer_is_working_on_it() {
+    let mut world = larger();
+    fails(&mut world, 0, "80Gi", ExpansionCause::Other);
+    world.claims()[0].expansion_failure = None;
+    assert!(help(&world.plan()).starts_with("wait until the expansion has finished"));
+}
+
+#[test]
 fn request_is_not_lowered_once_the_volume_has_that_size() {
     let mut world = larger();
     fails(&mut world, 0, "80Gi", ExpansionCause::NeedsRemount);

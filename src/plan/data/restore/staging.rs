@@ -19,7 +19,7 @@ use crate::{
         objects::dry_runs::changed_cron_jobs,
     },
     value::{
-        object::{Object, ObjectKey},
+        object::{Kind, Object, ObjectKey},
         quantity::Quantity,
         shell::quoted,
     },
@@ -100,10 +100,12 @@ impl Delivery {
             if !admission_help::is_resource_limit_error(message) {
                 return Some(refused);
             }
-            return Some(Blocked {
-                help: Some(format!("{}. {STOP_FIRST_HINT}", self.resource_limit_help(message))),
-                ..refused
-            });
+            let help = if key.kind == Kind::PersistentVolumeClaim {
+                "ask for a quota or LimitRange that allows one more PVC, which is at least as large as a member's".to_owned()
+            } else {
+                self.resource_limit_help(message)
+            };
+            return Some(Blocked { help: Some(format!("{help}. {STOP_FIRST_HINT}")), ..refused });
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);

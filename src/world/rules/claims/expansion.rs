@@ -63,9 +63,12 @@ pub fn needs_remount(live: &Live, claim: &Claim) -> bool {
 }
 
 /// Returns the PVC's request if that is larger than `size`, and can be lowered to `size`. Kubernetes only allows this
-/// for a request that stays above the volume's capacity.
+/// for a request that stays above the volume's capacity. A resizer that has begun to expand the volume ignores the lower
+/// request, unless its attempt fails.
 pub fn request_to_lower(live: &Live, claim: &Claim, size: Quantity) -> Option<Quantity> {
-    let may_lower =
-        has_expansion_recovery(live) && claim.assured_size().is_some_and(|assured| assured < size);
+    let is_resizing = claim.growing.is_some() && claim.expansion_cause().is_none();
+    let may_lower = has_expansion_recovery(live)
+        && !is_resizing
+        && claim.assured_size().is_some_and(|assured| assured < size);
     claim.requested.filter(|requested| may_lower && *requested > size)
 }
