@@ -168,29 +168,15 @@ impl Bucket {
         self.upload_snapshot_to(file, &to, &marks).await?;
         let decryption = self.decryption_of_new_snapshots(below);
         if snapshot::proof_of(file).exists() && decryption != Some(Decryption::Failed) {
-            self.upload_proof(&to, file, decryption).await?;
+            self.put_patiently(&prepare_proof(file, decryption)?, &metadata_address(&to, PROOF)).await?;
         }
         Ok(to)
     }
 
     /// Uploads a proof for `snapshot`. `copy` is the download of that snapshot which passed the drill.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
-        self.require_reachable(&metadata_address(snapshot, PROOF)).await?;
-        self.upload_proof(snapshot, copy, is_encrypted(snapshot).then_some(Decryption::Tested)).await
-    }
-
-    async fn upload_proof(
-        &self,
-        snapshot: &Address,
-        copy: &Path,
-        decryption: Option<Decryption>,
-    ) -> Result<(), Error> {
-        let proof = snapshot::proof_of(copy);
-        if let Some(decryption) = decryption {
-            snapshot::record_decryption(copy, decryption)
-                .map_err(|reason| Error::File { path: proof.clone(), reason })?;
-        }
-        self.put_patiently(&proof, &metadata_address(snapshot, PROOF)).await
+        let proof = prepare_proof(copy, is_encrypted(snapshot).then_some(Decryption::Tested))?;
+        self.put(&proof, &metadata_address(snapshot, PROOF)).await
     }
 
     /// Lists a stack's snapshots, newest first, and reads their proofs. Also mentions the objects that only look like
@@ -289,6 +275,16 @@ impl Bucket {
         });
         Ok(snapshot::receive(file, pieces).await?)
     }
+}
+
+/// Records `decryption` in the proof of the local snapshot `copy`, and returns the path of that proof.
+fn prepare_proof(copy: &Path, decryption: Option<Decryption>) -> Result<PathBuf, Error> {
+    let proof = snapshot::proof_of(copy);
+    if let Some(decryption) = decryption {
+        snapshot::record_decryption(copy, decryption)
+            .map_err(|reason| Error::File { path: proof.clone(), reason })?;
+    }
+    Ok(proof)
 }
 
 /// The name of an object once it is decrypted and decompressed.
