@@ -5,8 +5,9 @@
 //! Also covers hibernation, maintenance and the replacement of lost CAs.
 
 use etcdctl_stack::{
-    plan::{Intent, Restore},
+    plan::{Intent, PlanInputs, Restore, plan},
     value::certificate::Side,
+    world::observed::Lookup,
 };
 
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
     drive::{Goal, founded, stack, survives_faults},
     ending::{destroy, ended},
     incidents::{Incident, Part},
-    simulator::Simulator,
+    simulator::{Fault, Simulator},
 };
 
 pub fn restoring(restore: Restore, members: usize) -> Goal {
@@ -157,6 +158,36 @@ fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
     let recovered = all("recover onto larger volumes", &world, &Goal { data_loss: true, ..goal });
     assert_eq!(recovered.read().acknowledged[..before.len()], before);
     assert!(recovered.read().claims.values().all(|claim| claim.capacity.to_string() == "16Gi"));
+}
+
+#[test]
+fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable() {
+    const LARGER: &str = "[storage]\nsize = '16Gi'\n";
+    let mut world = founded(3);
+    [0, 1].into_iter().for_each(|ordinal| Incident::Hung(ordinal).befalls(&world));
+    world.let_time_pass(130);
+    world.state.borrow_mut().ailments.are_full = true;
+    world.desired = stack(3, LARGER);
+    world.begin();
+    let intent = restoring(Restore::Survivors, 3).intent;
+    let approved = world.plan_with(&intent);
+    let whole = world.clone();
+    whole.run(&approved);
+    let stop = whole.history().iter().position(|call| call.starts_with("apply StatefulSet"));
+    world.fault(stop.expect("the members are stopped"), Fault::CrashAfter);
+    world.run(&approved);
+
+    let is_applicable_after = |settings: &str| {
+        let mut observed = world.observed(&Intent::default());
+        let Lookup::Found(journal) = &mut observed.live.journal else { panic!("there is no journal") };
+        journal.run.as_mut().expect("a run").stack =
+            format!("[stack]\nname = 'orders'\nnamespace = 'ns'\n{settings}");
+        // Without a list of StorageClasses, nothing shows that the volumes cannot grow.
+        observed.live.storage_classes = Lookup::Failed("forbidden".into());
+        plan(PlanInputs::new(&world.desired, &observed, &Intent::default(), world.read().now)).is_applicable()
+    };
+    assert!(is_applicable_after(LARGER));
+    assert!(!is_applicable_after(""), "a size that was raised later must not delete the PVCs");
 }
 
 #[test]

@@ -10,6 +10,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
+    desired::parse_applied_stack,
     plan::{Blocked, Code, model::given::Given},
     value::quantity::Quantity,
     world::{
@@ -22,11 +23,23 @@ use crate::{
 /// Returns the ordinals of members whose PVCs are assured less than `storage.size` and cannot be expanded. Unlike
 /// `members::volumes`, this ignores any capacity beyond the request, and includes PVCs that are not bound.
 pub fn ordinals_with_undersized_pvcs(given: Given<'_>) -> BTreeSet<usize> {
+    let is_resumed = resumes_recovery_with_this_size(given);
     let is_small = |claim: &Claim| {
         claim.assured_size() < Some(given.desired.stack.storage.size)
-            && !may_allow_expansion(&given.observed.live, claim)
+            && (is_resumed || !may_allow_expansion(&given.observed.live, claim))
     };
     given.ordinals_where(|member| member.claim.is_some_and(is_small))
+}
+
+/// Whether an unfinished recovery was approved with the same `storage.size`. That run has already found that the
+/// smaller PVCs cannot be expanded. The evidence may be gone, because stopping the members detaches their volumes.
+fn resumes_recovery_with_this_size(given: Given<'_>) -> bool {
+    let Some(run) = given.observed.live.journal.found().and_then(|journal| journal.unfinished()) else {
+        return false;
+    };
+    run.intended.restore.as_ref().is_some_and(Restored::is_recovery)
+        && parse_applied_stack(&run.stack)
+            .is_some_and(|stack| stack.storage.size == given.desired.stack.storage.size)
 }
 
 /// Returns the ordinals of members whose PVCs the restore replaces with larger ones. There are none unless the plan
