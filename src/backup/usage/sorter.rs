@@ -1,7 +1,8 @@
 //! Sorts a snapshot's changes by key, without holding them all in memory. A snapshot has them in revision order.
 //!
 //! This is an external merge sort. Each batch is sorted in memory and appended to a file that has no name, and the
-//! batches are merged as they are read back. The changes of one key keep their order.
+//! batches are merged as they are read back. The changes of one key keep their order. Another thread sorts each batch
+//! while the next one is collected.
 //!
 //! In the file, a change is the length of its key, the length of its value or [`DELETED`], and the key.
 
@@ -13,12 +14,13 @@ use std::{
     ops::Range,
     os::unix::fs::FileExt as _,
     path::Path,
+    thread::{self, JoinHandle},
 };
 
 use crate::clients::progress::Meter;
 
 /// The size at which a batch is written to the file.
-const BATCH_BYTES: usize = 8 << 20;
+const BATCH_BYTES: usize = 4 << 20;
 /// How much of a batch is written or read at a time.
 const BUFFER_BYTES: usize = 64 << 10;
 /// The size of the two lengths that precede a key.
@@ -37,17 +39,16 @@ pub enum Change {
 pub struct Sorter {
     sorted: Sorted,
     batch_bytes: usize,
-    /// The encoded changes of the current batch.
-    batch: Vec<u8>,
-    /// Where each of those changes is in `batch`.
-    spans: Vec<Range<usize>>,
+    batch: Batch,
+    /// The thread that sorts and writes the previous batch.
+    writer: Option<JoinHandle<io::Result<()>>>,
 }
 
 impl Sorter {
     /// Creates a sorter whose file is on the disk of `folder`.
     pub fn new(folder: &Path) -> io::Result<Self> {
         let sorted = Sorted { file: tempfile::tempfile_in(folder)?, batches: Vec::new() };
-        Ok(Sorter { sorted, batch_bytes: BATCH_BYTES, batch: Vec::new(), spans: Vec::new() })
+        Ok(Sorter { sorted, batch_bytes: BATCH_BYTES, batch: Batch::default(), writer: None })
     }
 
     pub fn add(&mut self, key: &[u8], change: Change) -> io::Result<()> {
@@ -56,33 +57,57 @@ impl Sorter {
             Change::Put { value_bytes } => value_bytes,
             Change::Delete => DELETED,
         };
-        let start = self.batch.len();
-        self.batch.extend_from_slice(&key_bytes.to_le_bytes());
-        self.batch.extend_from_slice(&value_bytes.to_le_bytes());
-        self.batch.extend_from_slice(key);
-        self.spans.push(start..self.batch.len());
-        if self.batch.len() >= self.batch_bytes { self.write_batch() } else { Ok(()) }
+        let Batch { bytes, spans } = &mut self.batch;
+        let start = bytes.len();
+        bytes.extend_from_slice(&key_bytes.to_le_bytes());
+        bytes.extend_from_slice(&value_bytes.to_le_bytes());
+        bytes.extend_from_slice(key);
+        spans.push(start..bytes.len());
+        if bytes.len() >= self.batch_bytes { self.start_writing_batch() } else { Ok(()) }
     }
 
     pub fn finish(mut self) -> io::Result<Sorted> {
-        self.write_batch()?;
+        self.start_writing_batch()?;
+        self.wait_for_writer()?;
         Ok(self.sorted)
     }
 
-    fn write_batch(&mut self) -> io::Result<()> {
-        let split = |span: Range<usize>| self.batch[span].split_at(HEADER_BYTES);
-        let mut changes: Vec<(&[u8], &[u8])> = self.spans.drain(..).map(split).collect();
+    fn start_writing_batch(&mut self) -> io::Result<()> {
+        self.wait_for_writer()?;
+        let batch = std::mem::take(&mut self.batch);
+        let start = self.sorted.bytes();
+        self.sorted.batches.push(start..start + batch.bytes.len() as u64);
+        let file = self.sorted.file.try_clone()?;
+        self.writer = Some(thread::Builder::new().spawn(move || batch.append_sorted(file))?);
+        Ok(())
+    }
+
+    fn wait_for_writer(&mut self) -> io::Result<()> {
+        let Some(writer) = self.writer.take() else { return Ok(()) };
+        writer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    }
+}
+
+/// Changes that are sorted together in memory.
+#[derive(Default)]
+struct Batch {
+    /// The encoded changes.
+    bytes: Vec<u8>,
+    /// Where each change is in `bytes`.
+    spans: Vec<Range<usize>>,
+}
+
+impl Batch {
+    fn append_sorted(self, file: File) -> io::Result<()> {
+        let split = |span: Range<usize>| self.bytes[span].split_at(HEADER_BYTES);
+        let mut changes: Vec<(&[u8], &[u8])> = self.spans.into_iter().map(split).collect();
         changes.sort_by_key(|(_, key)| *key);
-        let mut writer = BufWriter::with_capacity(BUFFER_BYTES, &self.sorted.file);
+        let mut writer = BufWriter::with_capacity(BUFFER_BYTES, file);
         for (header, key) in changes {
             writer.write_all(header)?;
             writer.write_all(key)?;
         }
-        writer.flush()?;
-        let start = self.sorted.bytes();
-        self.sorted.batches.push(start..start + self.batch.len() as u64);
-        self.batch.clear();
-        Ok(())
+        writer.flush()
     }
 }
 
