@@ -31,7 +31,11 @@ fn plan_writes_nothing_and_repeated_apply_writes_only_the_lease_and_journal() {
     let start = lines(&log);
     let (link, kubeconfig) = Link::to_api_server(&place, 0);
     place.tool("plan", &["--kubeconfig", &kubeconfig]).expect(0);
-    assert_eq!(link.connections(), 2, "all requests share one connection, and the member gets the spare");
+    assert_eq!(
+        link.connections(),
+        3,
+        "all requests share one connection, and each of the member's ports gets one"
+    );
     // A plan without changes may skip the peer port, but `status` always checks it.
     assert!(place.status()["members"][0]["tls"]["peer"].is_object(), "{:#}", place.status());
     assert_eq!(
