@@ -2,15 +2,21 @@
 //!
 //! Other modules must use these functions, which `tests/cli/limits.rs` enforces. Oversized input is an error
 //! and is never truncated. The corresponding [`io::Error`] has the kind `FileTooLarge`.
+//!
+//! Text is UTF-8, or UTF-16 if it starts with a byte order mark. `encoding_rs` is used only here. It also removes the
+//! mark, so no parser needs to expect one.
 
 use std::{
+    collections::VecDeque,
     fs::{self, File},
     io::{self, BufRead, BufReader, Read},
+    iter, mem,
     path::Path,
     pin::pin,
 };
 
 use bytes::Bytes;
+use encoding_rs::{DecoderResult, Encoding, UTF_8};
 use http_body_util::BodyExt as _;
 use hyper::body::Body;
 use tokio::io::{AsyncRead, AsyncReadExt as _};
@@ -30,20 +36,21 @@ pub fn file(path: impl AsRef<Path>, limit: Limit) -> io::Result<Vec<u8>> {
 ///
 /// # Errors
 ///
-/// Fails if the input is unreadable, exceeds `limit` or is not UTF-8.
+/// Fails if the input is unreadable, exceeds `limit` or is not valid text.
 pub fn text(path: impl AsRef<Path>, limit: Limit) -> io::Result<String> {
-    decode(file(path, limit)?)
+    decode(&file(path, limit)?)
 }
 
-/// Reads a text file, choosing the limit from its first bytes.
+/// Reads a text file, choosing the limit from its first characters.
 ///
 /// # Errors
 ///
 /// As for [`text`].
-pub fn text_by_start(path: &Path, limit: impl FnOnce(&[u8]) -> Limit) -> io::Result<String> {
+pub fn text_by_start(path: &Path, limit: impl FnOnce(&str) -> Limit) -> io::Result<String> {
     let mut file = BufReader::new(File::open(path)?);
-    let limit = limit(file.fill_buf()?);
-    decode(all(file, limit)?)
+    let start = decode_pieces(file.fill_buf()?).next().transpose()?;
+    let limit = limit(&start.unwrap_or_default().text);
+    decode(&all(file, limit)?)
 }
 
 /// Reads a regular file as text. Returns `None` on any error, or for other file types.
@@ -98,24 +105,45 @@ pub async fn output(from: impl AsyncRead + Unpin, limit: Limit) -> io::Result<Ve
 ///
 /// # Errors
 ///
-/// Fails if the line is unreadable or exceeds `limit`.
+/// Fails if the line is unreadable, exceeds `limit` or is not valid text.
 pub fn line(from: impl BufRead, limit: Limit) -> io::Result<Option<String>> {
-    next_line(&mut from.take(limit.most + 1), limit)
+    let mut bytes = Vec::new();
+    from.take(limit.most + 1).read_until(b'\n', &mut bytes)?;
+    limit.admit(bytes.len() as u64)?;
+    if bytes.is_empty() {
+        return Ok(None);
+    }
+    decode(bytes.strip_suffix(b"\n").unwrap_or(&bytes)).map(Some)
 }
 
 /// Reads lines as they arrive. `limit` applies to their total size. Callers must stop at the first error.
+///
+/// Invalid bytes become U+FFFD. They may be in another program's log output, and an error would close the pipe.
 pub fn lines(from: impl Read, limit: Limit) -> impl Iterator<Item = io::Result<String>> {
-    let mut from = BufReader::new(from).take(limit.most + 1);
-    std::iter::from_fn(move || next_line(&mut from, limit).transpose())
-}
-
-fn next_line(from: &mut io::Take<impl BufRead>, limit: Limit) -> io::Result<Option<String>> {
-    let mut line = Vec::new();
-    from.read_until(b'\n', &mut line)?;
-    if from.limit() == 0 {
-        return Err(Exceeded(limit).into());
-    }
-    Ok((!line.is_empty()).then(|| String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(&line)).into()))
+    let mut pieces = decode_pieces(BufReader::new(from));
+    let mut bytes_read = 0;
+    let mut unfinished = String::new();
+    let mut finished = VecDeque::new();
+    let mut next_line = move || -> io::Result<Option<String>> {
+        while finished.is_empty() {
+            let Some(piece) = pieces.next().transpose()? else {
+                return Ok(Some(mem::take(&mut unfinished)).filter(|last| !last.is_empty()));
+            };
+            bytes_read += piece.bytes_read as u64;
+            limit.admit(bytes_read)?;
+            for (index, part) in piece.text.split('\n').enumerate() {
+                if index > 0 {
+                    finished.push_back(mem::take(&mut unfinished));
+                }
+                unfinished.push_str(part);
+            }
+            if piece.invalid_in.is_some() {
+                unfinished.push(char::REPLACEMENT_CHARACTER);
+            }
+        }
+        Ok(finished.pop_front())
+    };
+    iter::from_fn(move || next_line().transpose())
 }
 
 /// Why a response body could not be read completely.
@@ -144,27 +172,57 @@ pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8
     Ok(bytes)
 }
 
-/// Decodes UTF-8. Strips a byte order mark before a JSON object, because the JSON parser rejects it. The TOML
-/// and YAML parsers skip it themselves.
+/// Turns bytes into text.
 ///
 /// # Errors
 ///
-/// Returns `InvalidData` if the bytes are not UTF-8.
-pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
-    let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
-    let has_utf16_bom = matches!(bytes[..], [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..]);
-    let has_wide_ascii = matches!(bytes[..], [a, 0, b, 0, ..] | [0, a, 0, b, ..] if a != 0 && b != 0);
-    if has_utf16_bom || has_wide_ascii {
-        return Err(invalid("it is encoded as UTF-16, not UTF-8".to_owned()));
+/// Returns `InvalidData`, with the line and column, if any bytes are invalid.
+pub fn decode(bytes: &[u8]) -> io::Result<String> {
+    let mut text = String::with_capacity(bytes.len());
+    for piece in decode_pieces(bytes) {
+        let piece = piece?;
+        text.push_str(&piece.text);
+        if let Some(encoding) = piece.invalid_in {
+            let line = text.matches('\n').count() + 1;
+            let column = text.chars().rev().take_while(|character| *character != '\n').count() + 1;
+            let why = format!("line {line} is not valid {} in column {column}", encoding.name());
+            return Err(io::Error::new(io::ErrorKind::InvalidData, why));
+        }
     }
-    let text = String::from_utf8(bytes).map_err(|error| {
-        let offset = error.utf8_error().valid_up_to();
-        let line = error.as_bytes()[..offset].iter().filter(|byte| **byte == b'\n').count() + 1;
-        invalid(format!("byte {offset}, on line {line}, is not UTF-8"))
-    })?;
-    Ok(match text.strip_prefix('\u{feff}') {
-        Some(json) if json.starts_with('{') => json.to_owned(),
-        _ => text,
+    Ok(text)
+}
+
+/// A part of the decoded input.
+#[derive(Default)]
+struct Piece {
+    text: String,
+    /// How many bytes of the input were consumed for this piece.
+    bytes_read: usize,
+    /// The input's encoding, if `text` is followed by bytes that are invalid in that encoding.
+    invalid_in: Option<&'static Encoding>,
+}
+
+/// Decodes the input as it arrives, so that a pipe can be followed.
+fn decode_pieces(mut from: impl BufRead) -> impl Iterator<Item = io::Result<Piece>> {
+    const PIECE_BYTES: usize = 8192;
+    let mut decoder = UTF_8.new_decoder();
+    let mut is_finished = false;
+    iter::from_fn(move || {
+        if is_finished {
+            return None;
+        }
+        let bytes = match from.fill_buf() {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => return Some(Ok(Piece::default())),
+            Err(error) => return Some(Err(error)),
+        };
+        let is_last = bytes.is_empty();
+        let mut text = String::with_capacity(PIECE_BYTES);
+        let (result, bytes_read) = decoder.decode_to_string_without_replacement(bytes, &mut text, is_last);
+        from.consume(bytes_read);
+        is_finished = is_last && result == DecoderResult::InputEmpty;
+        let invalid_in = matches!(result, DecoderResult::Malformed(..)).then_some(decoder.encoding());
+        Some(Ok(Piece { text, bytes_read, invalid_in }))
     })
 }
 
@@ -225,5 +283,54 @@ mod tests {
         for path in [file.path(), Path::new("/dev/zero")] {
             assert_eq!(screen(path, FOUR_BYTES).unwrap_err().to_string(), LIMIT_ERROR);
         }
+    }
+
+    const ROOMY: Limit = Limit { what: "a test", most: 1 << 20, unit: None };
+
+    /// Returns `text` in UTF-8, and in each encoding that has a byte order mark.
+    fn encodings(text: &str) -> [Vec<u8>; 4] {
+        let marked = format!("\u{feff}{text}");
+        [
+            text.as_bytes().to_vec(),
+            marked.as_bytes().to_vec(),
+            marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        ]
+    }
+
+    #[test]
+    fn text_and_lines_are_the_same_in_every_encoding() {
+        // In UTF-16, one byte of `上` equals a line feed. The text is longer than any buffer.
+        let text = "café 上 🦀 \u{fffd}\n".repeat(3000) + "last";
+        for bytes in encodings(&text) {
+            assert_eq!(decode(&bytes).unwrap(), text);
+            let read = lines(&bytes[..], ROOMY).collect::<io::Result<Vec<_>>>().unwrap();
+            assert_eq!(read, text.lines().collect::<Vec<_>>());
+        }
+    }
+
+    #[test]
+    fn invalid_bytes_in_a_text_are_reported_with_their_position() {
+        let error = |bytes: &[u8]| decode(bytes).unwrap_err().to_string();
+        assert_eq!(error(b"\xef\xbf\xbd\n\xc3\xa9 caf\xe9\n"), "line 2 is not valid UTF-8 in column 6");
+        assert_eq!(error(b"a\xc3"), "line 1 is not valid UTF-8 in column 2");
+        assert_eq!(error(b"\xff\xfea\0\n\0\0\xd8b\0"), "line 2 is not valid UTF-16LE in column 1");
+    }
+
+    #[test]
+    fn invalid_bytes_in_one_line_do_not_hide_the_next_line() {
+        let read = lines(&b"caf\xe9\nnext\n\xc3"[..], ROOMY).collect::<io::Result<Vec<_>>>().unwrap();
+        assert_eq!(read, ["caf\u{fffd}", "next", "\u{fffd}"]);
+    }
+
+    #[test]
+    fn short_line_is_returned_before_any_more_input_is_read() {
+        struct Broken;
+        impl Read for Broken {
+            fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
+                Err(io::ErrorKind::BrokenPipe.into())
+            }
+        }
+        assert_eq!(lines(Read::chain(&b"2\n"[..], Broken), ROOMY).next().unwrap().unwrap(), "2");
     }
 }

@@ -113,7 +113,7 @@ pub(super) fn normalize_odd_characters(text: &str) -> String {
 
 /// Returns true if the line opens or closes a Markdown code block.
 pub(super) fn is_code_fence(line: &str) -> bool {
-    ["```", "~~~"].iter().any(|fence| line.trim_start_matches(['\u{feff}', ' ', '\t']).starts_with(fence))
+    ["```", "~~~"].iter().any(|fence| line.trim_start_matches([' ', '\t']).starts_with(fence))
 }
 
 /// Returns the byte offset of each carriage return that is not followed by a line feed.

@@ -179,22 +179,40 @@ fn empty_continuation_token_ends_a_bucket_listing() {
 }
 
 #[test]
-fn utf_16_input_is_rejected_and_a_utf_8_byte_order_mark_is_skipped() {
+fn files_with_a_byte_order_mark_give_the_same_result_as_plain_utf_8() {
     let folder = folder();
-    let text = fs::read_to_string(folder.path().join("good.toml")).expect("it is there");
-    for (mark, order) in [("\u{feff}", u16::to_le_bytes as fn(u16) -> [u8; 2]), ("", u16::to_be_bytes)] {
-        let bytes: Vec<u8> = format!("{mark}{text}").encode_utf16().flat_map(order).collect();
-        fs::write(folder.path().join("wide"), bytes).expect("written");
-        for command in ["tool check wide", "tool init a.toml --chart bitnami/etcd --from wide"] {
-            let (_, said) = script(folder.path(), command);
-            assert!(said.contains("`wide`: it is encoded as UTF-16, not UTF-8"), "{said}");
-        }
+    let comment = format!("comment '{SAVED}' --dry-run --on github --repository a/b --number 1 --events");
+    let events = r#"{"@level":"info","type":"apply_summary","outcome":"completed","done":9,"left":[]}"#;
+    let table = [
+        ("check input".to_owned(), fs::read_to_string(folder.path().join("good.toml")).expect("it is there")),
+        ("show input".to_owned(), fs::read_to_string(SAVED).expect("it is there")),
+        (
+            "init - --chart bitnami/etcd --from input".to_owned(),
+            "USER-SUPPLIED VALUES:\r\nreplicaCount: 5\r\n".to_owned(),
+        ),
+        (format!("{comment} input"), format!("{events}\r\n")),
+        (format!("{comment} - < input"), format!("{events}\r\n")),
+    ];
+    for (command, text) in table {
+        let result = |bytes: &[u8]| {
+            fs::write(folder.path().join("input"), bytes).expect("written");
+            script(folder.path(), &format!("tool {command}"))
+        };
+        let plain = result(text.as_bytes());
+        assert_eq!(plain.0, Some(0), "{command}: {}", plain.1);
+        let marked = format!("\u{feff}{text}");
+        let utf_16: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        assert_eq!(result(marked.as_bytes()), plain, "{command}");
+        assert_eq!(result(&utf_16), plain, "{command}");
     }
-    for (command, file) in [("check", "good.toml"), ("show", SAVED)] {
-        let marked = format!("tool {command} <(printf '\\xef\\xbb\\xbf'; cat '{file}')");
-        let (code, said) = script(folder.path(), &marked);
-        assert_eq!(code, Some(0), "{said}");
-    }
+}
+
+#[test]
+fn help_for_values_with_invalid_bytes_says_how_to_save_them() {
+    let command = r"printf 'a: caf\xe9' | tool init - --chart bitnami/etcd --from -";
+    let (code, said) = script(folder().path(), command);
+    let expected = "line 1 is not valid UTF-8 in column 7 help: save the values as UTF-8 text";
+    assert!(code == Some(1) && said.contains(expected), "{said}");
 }
 
 #[test]

@@ -278,7 +278,10 @@ fn an_unreadable_file_is_reported_with_the_reason() {
     fs::write(folder.path().join("latin.toml"), b"# a\n# caf\xe9\n").expect("written");
     let said = |arguments: &[&str]| one_line(&err(&run(folder.path(), arguments)));
     let latin = said(&["check", "latin.toml"]);
-    assert!(latin.contains("byte 9, on line 2, is not UTF-8"), "{latin}");
+    assert!(
+        latin.contains("line 2 is not valid UTF-8 in column 6 help: save the stack file as UTF-8"),
+        "{latin}"
+    );
     let history = said(&["history", "."]);
     assert!(history.contains("cannot read `.`: it is a folder help: name one stack file"), "{history}");
 }

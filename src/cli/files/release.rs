@@ -34,7 +34,7 @@ pub async fn read_from_stdin(
     global: &Global,
     output: &Output,
 ) -> Result<StackFile, Exit> {
-    let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(input::decode);
+    let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(|bytes| input::decode(&bytes));
     let text = text.map_err(|error| output.error(&format!("cannot read standard input: {error}"), None))?;
     let releases: Vec<Release> =
         Release::extract_stack_files(&text).iter().filter_map(|file| Release::of(file)).collect();

@@ -60,9 +60,8 @@ pub enum Wanted {
 /// Reads a file as text. On failure, prints the error and returns it as a JSON finding.
 pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Value> {
     // `apply` also accepts a saved plan where a stack file is expected, so check the contents as well.
-    let limit = |start: &[u8]| {
-        let start = String::from_utf8_lossy(start);
-        let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start.trim_start_matches('\u{feff}'));
+    let limit = |start: &str| {
+        let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start);
         if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
     };
     input::text_by_start(path, limit).map_err(|error| {

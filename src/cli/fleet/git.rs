@@ -71,7 +71,7 @@ impl Base {
     pub fn read_file(&self, file: &Path) -> Option<String> {
         let read = || {
             let name = format!("{}:{}", self.commit, file.strip_prefix(&self.root).ok()?.to_str()?);
-            input::decode(run_git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()
+            input::decode(&run_git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()
         };
         self.text_cache.borrow_mut().entry(file.to_owned()).or_insert_with(read).clone()
     }
@@ -95,7 +95,7 @@ pub fn commit_of(loaded: &StackFile) -> Option<Commit> {
     folder.ancestors().find(|above| above.join(".git").exists())?;
     let id = git_output_line(folder, &["rev-parse", "--verify", "--quiet", "HEAD"]).ok()?;
     let read = |path: &str| {
-        input::decode(run_git(folder, &["cat-file", "blob", &format!("{id}:./{path}")]).ok()?).ok()
+        input::decode(&run_git(folder, &["cat-file", "blob", &format!("{id}:./{path}")]).ok()?).ok()
     };
     let read_shared = |path: &str| {
         let name = normalized(&parent_directory(Path::new(&loaded.file)).join(path)).display().to_string();

@@ -48,8 +48,11 @@ fn read_values_file(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
         "-" => ("standard input".to_owned(), input::all(io::stdin(), limit::VALUES)),
         _ => (format!("`{}`", shell::plain(from)), input::file(from, limit::VALUES)),
     };
-    let text = bytes.and_then(input::decode).map_err(|error| {
-        let help = "write the values to a file: `helm get values RELEASE > values.yaml`";
+    let text = bytes.and_then(|bytes| input::decode(&bytes)).map_err(|error| {
+        let help = match error.kind() {
+            io::ErrorKind::InvalidData => "save the values as UTF-8 text",
+            _ => "write the values to a file: `helm get values RELEASE > values.yaml`",
+        };
         output.error(&format!("cannot read {name}: {}", describe_read_error(&error)), Some(help))
     })?;
     Ok(ValuesFile { name, text })

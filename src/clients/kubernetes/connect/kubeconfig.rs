@@ -84,7 +84,7 @@ fn read_file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
         piped.extend(bytes.map(|bytes| (path.to_owned(), bytes)));
     }
     match piped.get(path) {
-        Some(bytes) => Kubeconfig::from_yaml(&input::decode(bytes.clone()).map_err(unreadable)?),
+        Some(bytes) => Kubeconfig::from_yaml(&input::decode(bytes).map_err(unreadable)?),
         None => Kubeconfig::read_from(path),
     }
 }
