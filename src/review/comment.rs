@@ -25,7 +25,7 @@ pub use approved::{Approval, Unapproved, approved};
 pub(crate) use approved::{find_marker_for_file, is_same_file};
 pub use body::{Body, body};
 pub use decide::{Decision, Missing, What, decide, same};
-pub use follow::Followed;
+pub use follow::{Followed, UnreadableEvents};
 pub use marker::{Marker, Mentioned};
 pub use request::{Note, Request, Review, Verdict};
 

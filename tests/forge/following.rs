@@ -113,3 +113,17 @@ fn comment_dry_run_prints_the_apply_result_from_events_read_on_stdin() {
     assert_eq!(code, 0, "{stderr}");
     assert!(stdout.contains("applied, 9 steps"), "{stdout}");
 }
+
+#[test]
+fn output_without_events_leaves_the_comment_unchanged() {
+    let server = planned();
+    let here = folder(&[saved("orders.toml", 100)]);
+    let output = "Applied 9 steps.\n";
+    fs::write(here.path().join("events"), output).expect("written");
+    let command =
+        |events: &str| github(&server, here.path(), "writer", &["comment", "plans", "--events", events]);
+    for (code, _, stderr) in [ran(command("events")), fed(command("-"), output, || true, &[])] {
+        assert!(code == 1 && stderr.contains("it has no events"), "{code}: {stderr}");
+    }
+    assert_eq!(server.count(EDIT), 0);
+}

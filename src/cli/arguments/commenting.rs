@@ -31,7 +31,8 @@ pub struct Comment {
     /// Show the progress of an apply, from the output of `apply --json`
     ///
     /// With `-`, follows standard input and updates the comment at most every 15 seconds. If
-    /// the output does not say how the run ended, the run counts as failed.
+    /// the events do not say how the run ended, the run counts as failed. If there are no events,
+    /// or they cannot be read, no result is posted and the command fails.
     #[arg(long, value_name = "FILE", conflicts_with = "outdated")]
     pub events: Option<PathBuf>,
     /// Mark the plans as outdated, for this reason

@@ -1,6 +1,6 @@
 //! The `comment` command, which posts saved plans on a pull request.
 
-use std::{fs::File, io, path::Path};
+use std::{fmt::Display, fs::File, io, path::Path};
 
 use jiff::Timestamp;
 
@@ -15,7 +15,7 @@ use crate::{
     clients::input,
     output::{plan_file::Saved, render::Limit},
     review::{
-        comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, UnreadableEvents, body},
         forge::{Error, Forge},
     },
     value::limit::EVENTS,
@@ -44,7 +44,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     job.resolve(&mut forge, file, output).await?;
     let progress = if arguments.events.as_deref().is_some_and(is_stdin) {
-        follow::follow(&task, &forge).await
+        follow::follow(&task, &forge).await?
     } else {
         task.read_final_progress()?
     };
@@ -100,8 +100,8 @@ impl Progress {
         Progress { state: followed.state().clone(), snapshots: followed.snapshots().to_vec() }
     }
 
-    fn from_finished_apply(followed: Followed) -> Self {
-        Progress { snapshots: followed.snapshots().to_vec(), state: followed.end() }
+    fn from_finished_apply(followed: Followed) -> Result<Self, UnreadableEvents> {
+        Ok(Progress { snapshots: followed.snapshots().to_vec(), state: followed.end()? })
     }
 }
 
@@ -143,15 +143,25 @@ impl Task<'_> {
             return Ok(Progress { state: State::Outdated(reason.clone()), snapshots: Vec::new() });
         }
         let Some(path) = &self.arguments.events else { return Ok(Progress::default()) };
-        let failed =
-            |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
+        let failed = |error: io::Error| self.report_unreadable_events(&error);
         let events: Box<dyn io::Read> =
             if is_stdin(path) { Box::new(io::stdin()) } else { Box::new(File::open(path).map_err(failed)?) };
         let mut followed = Followed::default();
         for line in input::lines(events, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
-        Ok(Progress::from_finished_apply(followed))
+        Progress::from_finished_apply(followed).map_err(|error| self.report_unreadable_events(&error))
+    }
+
+    /// Reports that the result of the apply is unknown, because `--events` could not be read.
+    fn report_unreadable_events(&self, reason: &dyn Display) -> Exit {
+        let source = match self.arguments.events.as_deref() {
+            Some(path) if !is_stdin(path) => format!("`{}`", path.display()),
+            _ => "standard input".to_owned(),
+        };
+        let help = "no result was posted, so check the log of the apply. --events needs the unchanged output of \
+            `apply --json`";
+        self.output.error(&format!("cannot read {source}: {reason}"), Some(help))
     }
 
     /// Builds one comment per plan, or a single comment with `--combine`.

@@ -1,6 +1,7 @@
 //! Tracks a plan's state by reading the events of `apply --json` line by line.
 
 use serde_json::Value;
+use thiserror::Error;
 
 use super::State;
 use crate::{
@@ -15,15 +16,37 @@ pub struct Followed {
     /// The first error diagnostic. It is reported as the cause if the run exits without a summary.
     first_error: Option<String>,
     has_summary: bool,
+    has_events: bool,
+    lines_read: usize,
+    /// The number of the first line that looks like an event but could not be parsed. It may have been the summary.
+    damaged_line: Option<usize>,
     /// The paths or URLs of the snapshots that the run has saved.
     snapshots: Vec<String>,
+}
+
+/// The reason why the output does not show whether the run succeeded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum UnreadableEvents {
+    /// No line is an event.
+    #[error("it has no events")]
+    Missing,
+    /// The line with this number looks like an event, but could not be parsed.
+    #[error("the event on line {0} is damaged, or was written by a different version of this tool")]
+    Damaged(usize),
 }
 
 impl Followed {
     /// Processes one line of output, and returns true if the state changed. Lines that are not events are
     /// skipped, because log output may be mixed in.
     pub fn line(&mut self, line: &str) -> bool {
-        let Ok(value) = serde_json::from_str::<Value>(line) else { return false };
+        self.lines_read += 1;
+        let Ok(value) = serde_json::from_str::<Value>(line) else {
+            if line.contains("\"@level\"") {
+                self.damaged_line.get_or_insert(self.lines_read);
+            }
+            return false;
+        };
+        self.has_events |= value["@level"].is_string() && value["type"].is_string();
         let before = self.state.clone();
         match value["type"].as_str() {
             Some("diagnostic") if value["@level"] == "error" => {
@@ -34,6 +57,8 @@ impl Followed {
                 if let Ok(report) = serde_json::from_value::<Report>(value) {
                     self.has_summary = true;
                     self.state = final_state(report);
+                } else {
+                    self.damaged_line.get_or_insert(self.lines_read);
                 }
             }
             Some(_) => match serde_json::from_value(value) {
@@ -59,16 +84,26 @@ impl Followed {
     }
 
     /// Returns the final state after the last line of output. A run that printed no summary counts as failed.
-    pub fn end(mut self) -> State {
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run may have printed a summary that could not be read. Its result is then unknown.
+    pub fn end(mut self) -> Result<State, UnreadableEvents> {
         if self.has_summary {
-            return self.state;
+            return Ok(self.state);
+        }
+        if let Some(line) = self.damaged_line {
+            return Err(UnreadableEvents::Damaged(line));
+        }
+        if !self.has_events {
+            return Err(UnreadableEvents::Missing);
         }
         let step = match self.state {
             State::Applying { step, .. } => Some(step),
             _ => None,
         };
         let unknown = || "the run ended without a result: check its log".to_owned();
-        State::Failed { step, lines: vec![self.first_error.take().unwrap_or_else(unknown)] }
+        Ok(State::Failed { step, lines: vec![self.first_error.take().unwrap_or_else(unknown)] })
     }
 }
 
@@ -116,6 +151,10 @@ mod tests {
     }
 
     fn state_after(lines: &[String]) -> State {
+        result_after(lines).unwrap()
+    }
+
+    fn result_after(lines: &[String]) -> Result<State, UnreadableEvents> {
         let mut followed = Followed::default();
         for line in lines {
             followed.line(line);
@@ -131,7 +170,7 @@ mod tests {
         let applying = State::Applying { step: 2, of: 3, title: "restart".into() };
         assert_eq!(followed.state(), &applying);
         assert!(followed.line(&summary_line(Outcome::Completed)));
-        assert_eq!(followed.end(), State::Applied { steps: 2 });
+        assert_eq!(followed.end(), Ok(State::Applied { steps: 2 }));
     }
 
     #[test]
@@ -164,5 +203,25 @@ mod tests {
             r#"{"@level":"error","@message":"the plan cannot be applied","type":"diagnostic"}"#.to_owned();
         let lines = vec!["the plan cannot be applied".to_owned()];
         assert_eq!(state_after(&[first_error]), State::Failed { step: None, lines });
+    }
+
+    #[test]
+    fn output_without_events_is_not_a_failed_run() {
+        assert_eq!(result_after(&[]), Err(UnreadableEvents::Missing));
+        let other_output = ["Applied 9 steps.", r#"{"type":"log"}"#].map(str::to_owned);
+        assert_eq!(result_after(&other_output), Err(UnreadableEvents::Missing));
+    }
+
+    #[test]
+    fn unreadable_summary_is_not_a_failed_run() {
+        let summary = summary_line(Outcome::Completed);
+        let cut_off = summary[..summary.len() - 1].to_owned();
+        for damaged in [cut_off, format!("13:00 {summary}"), summary.replace("completed", "novel")] {
+            assert_eq!(
+                result_after(&[step_start_line(), damaged.clone()]),
+                Err(UnreadableEvents::Damaged(2))
+            );
+            assert_eq!(state_after(&[damaged, summary.clone()]), State::Applied { steps: 2 });
+        }
     }
 }

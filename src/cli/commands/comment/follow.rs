@@ -12,13 +12,14 @@ use tokio::{
 
 use super::{Progress, Task};
 use crate::{
+    cli::exit::Exit,
     clients::input,
     review::{comment::Followed, forge::Forge},
     value::limit,
 };
 
 /// Updates the comment from the events on stdin. Returns the final state, which the caller must post.
-pub async fn follow(task: &Task<'_>, forge: &Forge) -> Progress {
+pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<Progress, Exit> {
     let mut followed = Followed::default();
     let mut lines = stdin_lines();
     let mut needs_update = false;
@@ -27,10 +28,7 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Progress {
         tokio::select! {
             line = lines.recv() => match line {
                 Some(Ok(line)) => needs_update |= followed.line(&line),
-                Some(Err(error)) => {
-                    task.output.error(&format!("cannot read standard input: {error}"), None);
-                    break;
-                }
+                Some(Err(error)) => return Err(task.report_unreadable_events(&error)),
                 None => break,
             },
             () = sleep_until(next_update), if needs_update => {
@@ -42,7 +40,7 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Progress {
             }
         }
     }
-    Progress::from_finished_apply(followed)
+    Progress::from_finished_apply(followed).map_err(|error| task.report_unreadable_events(&error))
 }
 
 /// Reads lines from stdin on a separate thread, until the end of the input or the first error.
