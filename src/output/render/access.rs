@@ -1,5 +1,7 @@
 //! Renders a plan's changes to etcd users and roles.
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::style::{Style, padded};
 use crate::{
     plan::{AccessChange, Plan, Verb},
@@ -12,7 +14,7 @@ pub fn access(plan: &Plan, style: Style) -> String {
         return String::new();
     }
     let mut text = format!("{}\n", style.bold("Access"));
-    let longest = plan.access.iter().map(|change| change.of.to_string().chars().count()).max().unwrap_or(0);
+    let longest = plan.access.iter().map(|change| change.of.to_string().width()).max().unwrap_or(0);
     for AccessChange { of, verb, detail } in &plan.access {
         let symbol = match verb {
             Some(Verb::Create) => style.good(diff_symbol(*verb)),

@@ -1,5 +1,7 @@
 //! Renders the "Objects" section of a plan: new objects, deleted objects and changed fields.
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::{
     cost::{Deleted, badge, deleted_data},
     detail::Detail,
@@ -21,7 +23,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     }
     let mut text = format!("{}\n", style.bold("Objects"));
     let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
-    let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
+    let longest = keys.map(|key| key.to_string().width()).max().unwrap_or(0);
     // Labels such as "verified" form a column next to the names if there is room. Otherwise each label goes below its
     // name.
     let column = if longest + 15 <= style.width { Some(longest) } else { None };

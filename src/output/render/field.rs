@@ -3,6 +3,7 @@
 
 use serde_json::Value;
 use similar::{Algorithm, capture_diff_slices};
+use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     detail::Detail,
@@ -79,7 +80,7 @@ fn render_labelled_field(
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
     let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
-    let is_too_wide = visible_width(&first) + line.chars().count() > style.width;
+    let is_too_wide = visible_width(&first) + line.width() > style.width;
     match (before, after) {
         (Some(Value::String(before)), Some(Value::String(after)))
             if before.contains('\n') || after.contains('\n') =>
@@ -204,7 +205,7 @@ pub fn format_as_tree(value: &Value, room: usize) -> Vec<Line> {
         Value::Object(fields) => fields
             .iter()
             .flat_map(|(name, value)| {
-                if fits_on_one_line(value, room.saturating_sub(name.chars().count() + 2)) {
+                if fits_on_one_line(value, room.saturating_sub(name.width() + 2)) {
                     return vec![Line { indent: 0, text: format!("{name}: {value}") }];
                 }
                 let head = Line { indent: 0, text: format!("{name}:") };
@@ -230,7 +231,7 @@ pub fn format_as_tree(value: &Value, room: usize) -> Vec<Line> {
 /// Returns true if the value is shown on one line. Scalars always are, and so are short lists of scalars.
 fn fits_on_one_line(value: &Value, room: usize) -> bool {
     match value {
-        Value::Array(items) => !items.iter().any(is_nested) && value.to_string().chars().count() <= room,
+        Value::Array(items) => !items.iter().any(is_nested) && value.to_string().width() <= room,
         value => !is_nested(value),
     }
 }

@@ -2,6 +2,8 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::{
     detail::Detail,
     style::{Style, bytes, count, padded, plain},
@@ -26,7 +28,7 @@ pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
     let head = [style.bold(&title), plain(source), format!("compared with revision {compared_with}")];
     let mut text = format!("{}\n", style.join(2, &head));
     let groups = group_keys(changes, detail);
-    let width = groups.keys().map(|(_, name)| name.chars().count()).max().unwrap_or(0).min(48);
+    let width = groups.keys().map(|(_, name)| name.width()).max().unwrap_or(0).min(48);
     for fate in [Fate::Create, Fate::Reset, Fate::Delete, Fate::Stays, Fate::Leased] {
         let (sign, suffix) = match fate {
             Fate::Create => (style.good("+"), ""),

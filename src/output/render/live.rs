@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::{
     event::format_duration,
     status::member_cells,
@@ -42,7 +44,8 @@ fn truncate_line(line: &str, columns: usize) -> String {
         return line.to_owned();
     }
     let bare = anstream::adapter::strip_str(line).to_string();
-    let kept: String = bare.chars().take(columns.saturating_sub(1)).collect();
+    let prefixes = bare.char_indices().map(|(end, _)| &bare[..end]);
+    let kept = prefixes.take_while(|prefix| prefix.width() < columns).last().unwrap_or_default();
     format!("{}…", kept.trim_end())
 }
 
@@ -96,5 +99,10 @@ mod tests {
     #[test]
     fn redrawing_with_empty_text_only_erases_the_display() {
         assert_eq!(redraw("", 0, 0), ERASE);
+    }
+
+    #[test]
+    fn wide_characters_are_truncated_by_their_columns() {
+        assert_eq!(truncate_line("注文注文", 6), "注文…");
     }
 }

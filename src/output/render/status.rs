@@ -3,6 +3,8 @@
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::{
     path::{self, Problem},
     performance::performance_section,
@@ -78,7 +80,7 @@ pub(super) fn health_label(status: &ClusterStatus, style: Style) -> String {
 
 /// Renders one line per cluster, each followed by that cluster's problems and warnings.
 pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) -> String {
-    let widest = all.iter().map(|(file, _)| file.chars().count()).max().unwrap_or(0);
+    let widest = all.iter().map(|(file, _)| file.width()).max().unwrap_or(0);
     let mut text = String::new();
     for (file, status) in all {
         let name = style.bold(&padded(&plain(file), widest));
@@ -186,7 +188,7 @@ fn member_table(members: &[MemberStatus], style: Style) -> String {
     }
     let rows: Vec<[String; 8]> = members.iter().map(member_cells).collect();
     let widest = |column: usize| {
-        let cells = rows.iter().map(|row| row[column].chars().count());
+        let cells = rows.iter().map(|row| row[column].width());
         cells.chain([TITLES[column].len()]).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..TITLES.len()).map(widest).collect();

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
+use unicode_width::UnicodeWidthStr as _;
 
 use crate::value::shell::looks_like_suggested_command;
 pub use crate::value::{
@@ -68,7 +69,7 @@ impl Style {
                 column = start_indented_line(&mut text, indent);
             }
             for word in split_words(line).into_iter().map(plain) {
-                let length = word.chars().count();
+                let length = word.width();
                 let space = usize::from(!is_first_word);
                 let would_fit_below = column > indent && indent + length <= self.width;
                 if column + space + length > self.width && (!is_first_word || would_fit_below) {
@@ -149,9 +150,9 @@ pub fn target(file: &str, context: Option<&str>, kubeconfig: Option<&Path>) -> S
     format!("{}{context}{kubeconfig}", quoted(file))
 }
 
-/// Counts the characters in `text`, ignoring colour codes.
+/// Counts the terminal columns that `text` takes, ignoring colour codes.
 pub fn visible_width(text: &str) -> usize {
-    anstream::adapter::strip_str(text).to_string().chars().count()
+    anstream::adapter::strip_str(text).to_string().width()
 }
 
 /// Pads `text` with trailing spaces to `width` columns.
@@ -220,5 +221,11 @@ mod tests {
     #[test]
     fn bytes_are_shown_with_a_unit_that_fits() {
         assert_eq!([0, 1023, 20480, 1_288_490_189].map(bytes), ["0 B", "1023 B", "20 KiB", "1.2 GiB"]);
+    }
+
+    #[test]
+    fn wide_and_combining_characters_are_measured_in_columns() {
+        assert_eq!([padded("注文", 6), padded("e\u{301}", 2)], ["注文  ", "e\u{301} "]);
+        assert_eq!(Style { color: false, width: 8 }.wrap("", 0, "注文 注文"), "注文\n注文");
     }
 }

@@ -1,5 +1,7 @@
 //! Summarizes several plans on one line each, most dangerous first.
 
+use unicode_width::UnicodeWidthStr as _;
+
 use super::{
     danger::{Danger, count_by_level},
     style::{Style, count, padded},
@@ -19,7 +21,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
     };
     let mut rows: Vec<(Danger, String, String)> = plans.iter().map(row).collect();
     rows.sort();
-    let longest = plans.iter().map(|(file, _)| file.chars().count()).max().unwrap_or(0);
+    let longest = plans.iter().map(|(file, _)| file.width()).max().unwrap_or(0);
     let column = longest.min(style.width / 2);
     let mut text = format!("{}\n", style.bold("Summary"));
     for (danger, file, line) in &rows {

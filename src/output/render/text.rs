@@ -9,6 +9,7 @@
 use std::ops::Range;
 
 use similar::{Algorithm, DiffTag, capture_diff_slices};
+use unicode_width::UnicodeWidthStr as _;
 
 use super::style::{Style, plain, visible_width};
 
@@ -38,7 +39,7 @@ fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) 
     let split = |text| str::split_inclusive(text, SEPARATORS).collect::<Vec<&str>>();
     let old = split(before);
     let new = split(after);
-    let fits = before.chars().count().max(after.chars().count()) <= room;
+    let fits = before.width().max(after.width()) <= room;
     let mut minus = Vec::new();
     let mut plus = Vec::new();
     for (tag, old_range, new_range) in diff_operations(&old, &new) {
@@ -91,13 +92,13 @@ fn render_parts(
     let mut column = visible_width(label);
     for Part { text: part, differs } in parts {
         let part = plain(part);
-        let length = part.trim_end().chars().count();
+        let length = part.trim_end().width();
         if column + length > style.width && column > indent {
             text = format!("{}\n{}", text.trim_end(), " ".repeat(indent));
             column = indent;
         }
         text.push_str(&if *differs { paint(&part) } else { part.clone() });
-        column += part.chars().count();
+        column += part.width();
     }
     text
 }

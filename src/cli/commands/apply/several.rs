@@ -17,6 +17,7 @@ use std::{
 
 use serde_json::json;
 use tokio::sync::watch;
+use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
     cli::{
@@ -167,7 +168,7 @@ impl Rollout<'_> {
         let Rollout { arguments, global, output, .. } = *self;
         let ready: Vec<&Stack> =
             wave.iter().filter(|stack| matches!(stack.stage(), Stage::Approved(_))).collect();
-        let width = ready.iter().map(|stack| stack.label.chars().count()).max().unwrap_or(0);
+        let width = ready.iter().map(|stack| stack.label.width()).max().unwrap_or(0);
         if let Some(first) = ready.first()
             && self.stacks.iter().any(|stack| matches!(stack.wave, Wave::Number(_)))
         {

@@ -15,6 +15,7 @@ use tokio::{
     process::Command,
     sync::watch,
 };
+use unicode_width::UnicodeWidthStr as _;
 
 use super::stacks::Terms;
 use crate::cli::{
@@ -104,7 +105,7 @@ pub async fn apply(
     output: &Output,
     on_event: impl FnMut(String),
 ) -> io::Result<Exit> {
-    let columns = output.progress.width.saturating_sub(label.chars().count() + 2);
+    let columns = output.progress.width.saturating_sub(label.width() + 2);
     let mut child = command?.env("COLUMNS", columns.to_string()).spawn()?;
     let progress = for_each_line(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
     let events = for_each_line(child.stdout.take(), on_event);
