@@ -4,9 +4,10 @@
 //! therefore pass on what a server or the network reported. For a setting, we name the variable and the form that it
 //! needs.
 
-use std::{error::Error, iter};
+use std::{borrow::Cow, error::Error, iter};
 
 use object_store::client::HttpError;
+use quick_xml::{Reader, escape::unescape, events::Event};
 
 use crate::value::{object::NOT_SHOWN, shell::sanitize_untrusted, url::without_logins};
 
@@ -89,14 +90,26 @@ pub fn describe_failed_request(error: &object_store::Error) -> String {
 
 /// Extracts the server's error code and message. The rest of the response may contain the string that was signed.
 fn server_message(response: &str) -> String {
-    let part = |name: &str| {
-        let (_, rest) = response.split_once(&format!("<{name}>"))?;
-        rest.split_once(&format!("</{name}>")).map(|(inner, _)| unescape_xml(inner))
-    };
-    match (part("Code"), part("Message")) {
+    match (element_text(response, "Code"), element_text(response, "Message")) {
         (Some(code), Some(message)) => format!("{code}: {}", first_line(&message)),
         (Some(code), None) => code,
         _ => first_line(response).to_owned(),
+    }
+}
+
+/// Returns the text of the first XML element with this name. Other text may come before the XML.
+fn element_text(response: &str, name: &str) -> Option<String> {
+    let mut reader = Reader::from_str(response);
+    reader.config_mut().allow_dangling_amp = true;
+    loop {
+        match reader.read_event().ok()? {
+            Event::Start(tag) if tag.name().as_ref() == name.as_bytes() => {
+                let escaped = reader.read_text(tag.name()).ok()?.decode().ok()?;
+                return Some(unescape(&escaped).map_or_else(|_| escaped.to_string(), Cow::into_owned));
+            }
+            Event::Eof => return None,
+            _ => {}
+        }
     }
 }
 
@@ -111,21 +124,6 @@ fn without_quoted_text(message: &str) -> String {
 
 fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or_default()
-}
-
-/// Replaces XML's five predefined entities. Servers written in Go use numbers for the two quotation marks.
-fn unescape_xml(text: &str) -> String {
-    // `&amp;` comes last, so that its result is not unescaped again.
-    let entities = [
-        ("&quot;", "\""),
-        ("&#34;", "\""),
-        ("&apos;", "'"),
-        ("&#39;", "'"),
-        ("&lt;", "<"),
-        ("&gt;", ">"),
-        ("&amp;", "&"),
-    ];
-    entities.into_iter().fold(text.to_owned(), |text, (entity, character)| text.replace(entity, character))
 }
 
 #[cfg(test)]
@@ -148,5 +146,12 @@ mod tests {
     #[test]
     fn unknown_error_of_the_library_is_shown_without_the_value_that_it_quotes() {
         assert_eq!(describe("cannot parse \"hunter2\" as a key"), "cannot parse (not shown)");
+    }
+
+    #[test]
+    fn nested_error_is_shown_without_the_rest_of_the_response() {
+        let reply = "<?xml version=\"1.0\"?><ErrorResponse><Error><Code>Denied</Code>\
+            <Message>caf&#xE9;&#xA;more</Message><StringToSign>hunter2</StringToSign></Error></ErrorResponse>";
+        assert_eq!(describe(&format!("Server returned 403 for ?a=1&b=2: {reply}")), "Denied: café");
     }
 }
