@@ -4,6 +4,8 @@
 //! of exhausting memory. The `input` module enforces them, and `docs/commands.md` and `.github/internals/limits.md`
 //! list them.
 
+pub mod yaml;
+
 use std::{fmt, io};
 
 use thiserror::Error;
@@ -43,6 +45,14 @@ limits! {
     RECORDING = 256 * MIB, None, "a recording";
     /// Helm keeps a whole release, compressed, in a Secret of 1 MiB.
     VALUES = 16 * MIB, None, "the values of a chart";
+    /// `kustomize build` prints a few thousand documents for a large cluster.
+    YAML_DOCUMENTS = 10_000, Some("documents"), "a YAML file";
+    /// Ordinary values reach `VALUES` first. An alias counts as a copy of what it refers to.
+    YAML_NODES = 4_000_000, Some("keys and values"), "a YAML file";
+    /// The parser is recursive, so this limit protects the stack.
+    YAML_DEPTH = 64, Some("levels of nesting"), "a YAML file";
+    /// Aliases can repeat a long string many times.
+    YAML_TEXT = 64 * MIB, None, "a YAML file with its aliases expanded";
     /// A decompressed Helm release also includes the chart and the rendered manifest.
     HELM_RELEASE = 256 * MIB, None, "a revision of a Helm release";
     /// An apply prints a few lines for each step.

@@ -7,7 +7,7 @@ use serde_saphyr::DuplicateKeyPolicy;
 
 use crate::{
     desired::Names,
-    value::{object::items, references},
+    value::{limit, object::items, references},
 };
 
 /// Kinds that are not workloads, and so need no upgrades of their own.
@@ -92,7 +92,8 @@ impl<'a> Manifest<'a> {
         let document = |bounds: &[usize]| {
             let text = &whole[bounds[0]..bounds[1]];
             // Helm accepts duplicate keys, and some charts render them.
-            let options = serde_saphyr::options! { duplicate_keys: DuplicateKeyPolicy::LastWins };
+            let mut options = limit::yaml::options();
+            options.duplicate_keys = DuplicateKeyPolicy::LastWins;
             let is_empty =
                 text.lines().map(str::trim).all(|line| ["", "---"].contains(&line) || line.starts_with('#'));
             let body = if is_empty {

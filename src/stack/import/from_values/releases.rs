@@ -50,7 +50,7 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     let mut documents = Vec::new();
     let mut notes = Vec::new();
     for (file, ValuesFile { name, text }) in files.iter().enumerate() {
-        let yaml = yaml::parse(text).map_err(|reason| file_error(name, reason))?;
+        let yaml = yaml::parse(text).map_err(|error| UnusableValues { file: Some(name.clone()), ..error })?;
         notes.extend(yaml.duplicate_key_line.map(|line| {
             format!("Line {line} of {name} repeats a key. As in Helm, only its last value counts.")
         }));

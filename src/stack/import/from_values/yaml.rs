@@ -1,12 +1,10 @@
 //! Parses YAML the way Helm does, and explains common mistakes.
-//!
-//! `serde-saphyr` is used only here.
 
 use serde_json::{Map, Value};
 use serde_saphyr::DuplicateKeyPolicy;
 
-use super::values::merge;
-use crate::stack::invisible;
+use super::{NOT_VALUES_HELP, UnusableValues, values::merge};
+use crate::{stack::invisible, value::limit};
 
 /// A parsed YAML file.
 pub struct Yaml {
@@ -19,42 +17,61 @@ pub struct Yaml {
 /// The headings that `helm get values` prints above the values.
 const HELM_HEADINGS: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 
-/// Parses all documents in `text`. Fails if the YAML is invalid or a document is not a table.
-pub fn parse(text: &str) -> Result<Yaml, String> {
-    let text = text.trim_start_matches('\u{feff}');
+/// Parses all documents in `text`. Fails if the YAML is invalid or exceeds a limit, or if a document is not a table.
+pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     let text = HELM_HEADINGS.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
     let read = |policy| {
+        let mut options = limit::yaml::options();
+        options.duplicate_keys = policy;
         // Helm reads YAML 1.1, where a `defaultMode` of 0400 is octal.
-        let options = serde_saphyr::options! { duplicate_keys: policy, legacy_octal_numbers: true };
+        options.legacy_octal_numbers = true;
         serde_saphyr::from_multiple_with_options::<Value>(text, options)
     };
     let (documents, duplicate_key_line) = match read(DuplicateKeyPolicy::Error) {
-        Ok(documents) => (Ok(documents), None),
-        Err(error) => (read(DuplicateKeyPolicy::LastWins), error.location().map(|place| place.line())),
+        Err(error) if limit::yaml::exceeded_limit(&error).is_none() => {
+            (read(DuplicateKeyPolicy::LastWins), error.location().map(|place| place.line()))
+        }
+        documents => (documents, None),
     };
+    if let Some(error) = documents.as_ref().err().and_then(limit_error) {
+        return Err(error);
+    }
     // YAML treats a no-break space as part of a key, so text indented with it can parse without an error.
     let is_well_formed = |document: &Value| document.is_object() && !has_invisible_in_key(document);
     let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_well_formed));
     if let Some(cause) = find_paste_artifact(text).or_else(|| find_template_syntax(text))
         && is_misread
     {
-        return Err(cause);
+        return Err(UnusableValues::new(cause, NOT_VALUES_HELP));
     }
-    // Omit the source snippet, because it could show a password.
-    let mut documents = documents.map_err(|error| error.without_snippet().to_string())?;
+    let mut documents = documents.map_err(|error| {
+        let help = "correct the YAML at that position, or pass the output of `helm get values RELEASE`";
+        // Omit the source snippet, because it could show a password.
+        UnusableValues::new(error.without_snippet().to_string(), help)
+    })?;
     documents.retain(|document| !document.is_null());
     let Some(index) = documents.iter().position(|document| !document.is_object()) else {
         return Ok(Yaml { documents, duplicate_key_line });
     };
     let which = if documents.len() == 1 { "it".to_owned() } else { format!("document {}", index + 1) };
     let what = if documents[index].is_array() { "a list" } else { "a single value" };
-    Err(format!("{which} is {what}, not a table of values"))
+    Err(UnusableValues::new(format!("{which} is {what}, not a table of values"), NOT_VALUES_HELP))
+}
+
+/// Explains which limit the YAML exceeds. Returns `None` if `error` has another cause.
+fn limit_error(error: &serde_saphyr::Error) -> Option<UnusableValues> {
+    let exceeded = limit::yaml::exceeded_limit(error)?;
+    let line = error.location().map(|place| format!(", at line {}", place.line())).unwrap_or_default();
+    let help =
+        "copy only etcd's values, or the resource that contains them, to a new file, and pass that file";
+    Some(UnusableValues::new(format!("{exceeded}{line}"), help))
 }
 
 /// Parses plain values, merging all documents into one table.
 pub fn parse_merged_table(text: &str) -> Result<Value, String> {
     let mut table = Value::from(Map::new());
-    parse(text)?.documents.into_iter().for_each(|document| merge(&mut table, document));
+    let yaml = parse(text).map_err(|error| error.reason)?;
+    yaml.documents.into_iter().for_each(|document| merge(&mut table, document));
     Ok(table)
 }
 
@@ -111,4 +128,45 @@ fn find_template_syntax(text: &str) -> Option<String> {
         };
         Some(format!("line {number} {what}; use the output of `helm get values RELEASE`"))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn count_documents(text: &str) -> Result<usize, String> {
+        parse(text).map(|yaml| yaml.documents.len()).map_err(|error| error.reason)
+    }
+
+    #[test]
+    fn ordinary_files_that_exceed_the_default_limits_of_the_parser_are_read() {
+        assert_eq!(count_documents(&"---\na: 1\n".repeat(1100)), Ok(1100));
+        let long_comment = format!("a:\n{}  - b\n", "  # comment\n".repeat(60));
+        let shared_anchor = format!("a: &a {{b: c}}\nd:\n{}", "- <<: *a\n".repeat(150));
+        let many_nodes = format!("a: &a [{}]\nb: [{}]", "x, ".repeat(1000), "*a, ".repeat(260));
+        for text in [long_comment, shared_anchor, many_nodes] {
+            assert_eq!(count_documents(&text), Ok(1));
+        }
+    }
+
+    #[test]
+    fn exceeded_limit_is_named_in_plain_words() {
+        let table = [
+            ("---\na: 1\n".repeat(10_001), "10000 documents for a YAML file, at line 20001"),
+            (
+                format!("a: {}{}", "[".repeat(300), "]".repeat(300)),
+                "64 levels of nesting for a YAML file, at line 1",
+            ),
+            (
+                format!("a: &a {}\nb: [{}]", "x".repeat(1 << 16), "*a, ".repeat(1100)),
+                "64 MiB for a YAML file with its aliases expanded",
+            ),
+        ];
+        for (text, limit) in table {
+            // In a debug build, the deepest allowed nesting nearly fills the stack of a test thread.
+            let thread = std::thread::Builder::new().stack_size(8 << 20);
+            let reason = thread.spawn(move || count_documents(&text)).unwrap().join().unwrap().unwrap_err();
+            assert!(reason.starts_with(&format!("it exceeds the limit of {limit}")), "{reason}");
+        }
+    }
 }
