@@ -28,7 +28,7 @@ mod shapes;
 mod sizes;
 mod tls;
 
-pub(super) use etcd::min_volume_size_for_quota;
+pub(super) use etcd::{max_quota_for_volume, min_volume_size_for_quota};
 
 use std::collections::BTreeMap;
 

@@ -3,7 +3,7 @@
 //! work.
 
 use etcdctl_stack::stack::{
-    CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
+    CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values, parse_and_check,
 };
 use serde_json::{Value, json};
 
@@ -650,4 +650,58 @@ fn load_balancer_is_left_out_with_any_setting_that_may_keep_it_private() {
             "{settings}{omissions}"
         );
     }
+}
+
+#[test]
+fn unused_password_is_not_said_to_be_replaced_by_a_certificate() {
+    for switch in ["create", "enabled"] {
+        let values =
+            format!("auth: {{rbac: {{{switch}: false, rootPassword: hunter2}}, token: {{ttl: 1h}}}}");
+        let text = made(&[&values], "").text;
+        for path in ["auth.rbac.rootPassword", "auth.token.ttl"] {
+            let note = format!("{path}: has no effect, because `auth.rbac.{switch}` is false");
+            assert!(text.contains(&note) && !text.contains("hunter2"), "{text}");
+        }
+    }
+    let text = made(&["auth: {rbac: {rootPassword: hunter2}}"], "").text;
+    assert!(text.contains("rootPassword: clients authenticate with a certificate"), "{text}");
+}
+
+#[test]
+fn parent_values_without_etcd_lead_to_the_defaults_of_the_parent() {
+    let values = "{apisix: {ssl: {enabled: true}}, metrics: {serviceMonitor: {enabled: true}}}";
+    for flags in ["", "--values-path etcd", "--values-path .", "--values-path apisix"] {
+        let UnusableValues { help, .. } = init(&[values], flags).expect_err(flags);
+        assert!(
+            help.contains("`helm show values`, and pass that file as the first --from"),
+            "{flags}: {help}"
+        );
+    }
+    same_stack(&["{apisix: {ssl: {enabled: false}}, etcd: ETCD}", values], "ETCD");
+}
+
+#[test]
+fn default_quota_that_does_not_fit_the_volume_is_reported_with_the_real_quota() {
+    let convert = |size: &str| {
+        made(&[&format!("{{persistence: {{size: {size}}}, resources: {{limits: {{memory: 1Gi}}}}}}")], "")
+            .text
+    };
+    let text = convert("2Gi");
+    let note = "#   the chart's default (a quota of 2Gi): with a volume of 2Gi, this stack's quota is 921Mi; raise \
+                `storage.size` to 5Gi to keep at least 2Gi\n";
+    assert!(text.contains(note) && !text.contains("quota ="), "{text}");
+    assert_eq!(parse_and_check("a", &text).expect("valid").stack.etcd.quota, 921 << 20);
+    assert!(convert("5Gi").contains("quota = \"2Gi\""));
+}
+
+#[test]
+fn wrapper_that_is_named_after_etcd_is_not_mistaken_for_etcd() {
+    for etcd in [ETCD, "{persistence: {size: 20Gi}}"] {
+        let values = format!("orders-etcd-base: {{nameOverride: orders, etcd: {etcd}}}");
+        same_stack(&[&values], etcd);
+        let notes = made(&[&values], "--values-path orders-etcd-base").notes.concat();
+        assert!(notes.contains("use `--values-path orders-etcd-base.etcd`"), "{notes}");
+    }
+    let both = "orders-etcd: {replicaCount: 3, etcd: ETCD}";
+    assert!(init(&[both], "").expect_err(both).reason.contains("could be under"));
 }

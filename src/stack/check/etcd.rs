@@ -60,11 +60,9 @@ pub(super) fn validate_etcd_section(
 
 fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Origin) -> u64 {
     let key = "etcd.quota";
-    let room = u64::try_from(u128::from(size.bytes()) * QUOTA_PERCENT / 100).unwrap_or(u64::MAX);
-    // Whole mebibytes are easier to read, unless the volume is tiny.
-    let max_quota = if room > 64 * MEBI { room / MEBI * MEBI } else { room };
+    let max_quota = max_quota_for_volume(size);
     let Some(quota) = parse_bytes(f, key, value) else { return max_quota.min(MAX_RECOMMENDED_QUOTA) };
-    if quota.bytes() > room && f.has_no_errors_at(&["storage.size"]) {
+    if quota.bytes() > room_for_quota(size) && f.has_no_errors_at(&["storage.size"]) {
         let needed = Quantity::from_bytes(min_volume_size_for_quota(quota.bytes()));
         let max_quota = Quantity::from_bytes(max_quota);
         // For an adopted cluster, this is only a warning. The cluster might already use this quota, and its database
@@ -90,6 +88,18 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
         .label("member startup and snapshots will be slow");
     }
     quota.bytes()
+}
+
+/// Returns how many bytes of a volume the database may take.
+fn room_for_quota(size: Quantity) -> u64 {
+    u64::try_from(u128::from(size.bytes()) * QUOTA_PERCENT / 100).unwrap_or(u64::MAX)
+}
+
+/// Returns the largest quota that fits a volume, in bytes.
+pub(in crate::stack) fn max_quota_for_volume(size: Quantity) -> u64 {
+    let room = room_for_quota(size);
+    // Whole mebibytes are easier to read, unless the volume is tiny.
+    if room > 64 * MEBI { room / MEBI * MEBI } else { room }
 }
 
 /// Returns the smallest volume size that fits a quota, in bytes, rounded up to a whole GiB.

@@ -192,7 +192,10 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
     }
     let disabled_by = |section: &Section| switched_off::describe_disabling_value(tree, &section.path);
     let places = || candidates.iter().copied().filter(|section| section.looks_like_etcd_values(known));
-    match places().filter(|section| disabled_by(section).is_none()).collect::<Vec<_>>().as_slice() {
+    let is_wrapper = |section: &Section| places().any(|inner| section.is_wrapper_of(inner, known));
+    let usable: Vec<&Section> =
+        places().filter(|section| disabled_by(section).is_none() && !is_wrapper(section)).collect();
+    match usable.as_slice() {
         [only] => Ok(only.path.clone()),
         [] => {
             let disabled = places()
@@ -300,6 +303,19 @@ fn collect_sections<'v>(known: &KnownValues, parent: &Section<'v>) -> Vec<Sectio
 impl Section<'_> {
     fn is_named_after_etcd(&self) -> bool {
         !self.is_chart_value && is_etcd_name(self.path.name())
+    }
+
+    /// Returns true if this table belongs to a chart that wraps etcd's chart, whose values are in `inner`. A wrapper may
+    /// be named after etcd and have common values such as `nameOverride`, but it leaves the members to its subchart.
+    fn is_wrapper_of(&self, inner: &Section<'_>, known: &KnownValues) -> bool {
+        let has_only_names = || {
+            known.keys(self.table).known.iter().all(|key| ["nameOverride", "fullnameOverride"].contains(key))
+        };
+        inner.path.parents().any(|parent| parent == self.path)
+            && !known.is_etcd_specific(self.table)
+            && !known.has_member_count(self.table)
+            && (known.has_member_count(inner.table)
+                || !known.keys(inner.table).known.is_empty() && has_only_names())
     }
 
     fn could_be_aliased_subchart(&self, known: &KnownValues) -> bool {

@@ -64,12 +64,13 @@ pub fn search_error(
                 Rejection::OtherChart if release.unread.is_empty() => {
                     format!("if that chart runs etcd with its defaults, {PARENT_DEFAULTS_HELP}. Otherwise, ")
                 }
-                Rejection::MostlyUnknownKeys(path)
-                | Rejection::OtherEtcdChart(path, _)
-                | Rejection::UnusedStorage(path, _) => {
+                Rejection::MostlyUnknownKeys(path) => suggest_other_chart(known, release, path)
+                    .unwrap_or_else(|| suggest_parent_defaults(release)),
+                Rejection::OtherEtcdChart(path, _) | Rejection::UnusedStorage(path, _) => {
                     suggest_other_chart(known, release, path).unwrap_or_default()
                 }
-                _ => String::new(),
+                Rejection::ParentKey(_) | Rejection::OtherImage => suggest_parent_defaults(release),
+                Rejection::OtherChart => String::new(),
             };
             let last = if matches!(why, Rejection::OtherEtcdChart(..) | Rejection::UnusedStorage(..)) {
                 ADOPT_HELP.to_owned()
@@ -162,6 +163,17 @@ fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath)
     Some(format!("if the values are for a different chart, try `--chart {}`. Otherwise, ", other.chart.name))
 }
 
+/// Returns the start of the advice for a parent chart's values that do not mention etcd, where no `--values-path` can
+/// work. Empty if the release has unread values, which may mention etcd, or if it is not a Helm release.
+pub fn suggest_parent_defaults(release: &Release) -> String {
+    if release.is_other_object || !release.unread.is_empty() {
+        return String::new();
+    }
+    format!(
+        "if these values are for a parent chart that runs etcd with its defaults, {PARENT_DEFAULTS_HELP}. Otherwise, "
+    )
+}
+
 /// Returns advice to pass `--values-path`, suggesting `guesses` if there are any.
 pub fn values_path_help(guesses: &[ValuePath], flags: &str) -> String {
     match guesses {
@@ -172,7 +184,8 @@ pub fn values_path_help(guesses: &[ValuePath], flags: &str) -> String {
     }
 }
 
-fn suggest_path_flags(places: &[ValuePath], flags: &str) -> String {
+/// Formats a `--values-path` for each path, as alternatives. `flags` is prepended to each.
+pub fn suggest_path_flags(places: &[ValuePath], flags: &str) -> String {
     let suggestion =
         |place: &ValuePath| format!("`{flags}--values-path {}`", shell::quoted(&place.to_string()));
     join_list(places.iter().map(suggestion), "or")

@@ -141,9 +141,13 @@ fn release_with_path<'r>(
     }
 }
 
-/// Returns advice to pass `--values-path`, suggesting the paths that a search finds.
+/// Returns advice to pass `--values-path`, suggesting the paths that a search finds. If the search finds no nested
+/// values, the advice starts with the parent chart's defaults.
 fn values_path_help(known: &KnownValues, release: &Release) -> String {
-    refusal::values_path_help(&suggested_paths(known, release), "")
+    let paths = suggested_paths(known, release);
+    let has_nested_values = paths.iter().any(|path| path.depth() > 0);
+    let hint = if has_nested_values { String::new() } else { refusal::suggest_parent_defaults(release) };
+    format!("{hint}{}", refusal::values_path_help(&paths, ""))
 }
 
 fn suggested_paths(known: &KnownValues, release: &Release) -> Vec<ValuePath> {
@@ -238,6 +242,15 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
     }
     if let Some(cause) = switched_off::describe_disabling_value(&release.values, path) {
         notes.push(format!("In these values, etcd is switched off: {cause}."));
+    }
+    let mut nested = suggested_paths(known, release);
+    nested.retain(|inner| inner.parents().any(|parent| parent == *path));
+    if !nested.is_empty() {
+        notes.push(format!(
+            "The values {} may also be etcd's, and were not carried over. To read them instead, use {}.",
+            join_list(nested.iter().map(ValuePath::describe), "and"),
+            refusal::suggest_path_flags(&nested, "")
+        ));
     }
     if keys.is_empty() {
         notes.push("No values are set at that path, so the chart's defaults are used.".to_owned());

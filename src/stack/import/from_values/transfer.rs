@@ -12,10 +12,11 @@ use super::{
 };
 use crate::{
     stack::{
-        draft::{Draft, Options, Row, convert_remaining_options, take_etcd_rows, to_inline_toml},
+        check::{max_quota_for_volume, min_volume_size_for_quota},
+        draft::{Draft, Options, Row, convert_remaining_options, quoted, take_etcd_rows, to_inline_toml},
         places::join_key_path,
     },
-    value::version::Version,
+    value::{quantity::Quantity, version::Version},
 };
 
 /// A conversion in progress: the values that have not been consumed yet, and the stack file so far.
@@ -37,6 +38,8 @@ pub struct Transfer {
     defaulted: BTreeSet<String>,
     /// The values that the user set under an old name, as (old path, new path).
     renamed: Vec<(&'static str, &'static str)>,
+    /// The paths that another value has switched off, each with the reason to report.
+    switched_off: Vec<(&'static str, String)>,
 }
 
 const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
@@ -46,9 +49,8 @@ pub const WRONG_FORM: &str = "the chart expects a different type or format";
 
 /// Settings whose default in a stack differs from that of every chart. Each entry is (table, key, chart's behaviour,
 /// stack's behaviour). The difference is reported unless the stack file sets the key.
-const DIFFERENT_DEFAULTS: [(&str, &str, &str, &str); 4] = [
+const DIFFERENT_DEFAULTS: [(&str, &str, &str, &str); 3] = [
     ("etcd", "auto_compaction", "no compaction", "a stack keeps 1h of history; see `etcd.auto_compaction`"),
-    ("etcd", "quota", "a quota of 2Gi", "a stack derives the quota from `storage.size`; see `etcd.quota`"),
     (
         "resources",
         "requests",
@@ -73,6 +75,7 @@ impl Transfer {
             default_label: chart.default_label,
             defaulted: BTreeSet::new(),
             renamed: Vec::new(),
+            switched_off: Vec::new(),
         };
         chart.renamed.iter().for_each(|(older, newer)| transfer.move_renamed_value(older, newer));
         transfer
@@ -276,23 +279,21 @@ impl Transfer {
         self.draft.left.push(format!("{}: {why}", self.original_path(from)));
     }
 
+    /// Records that the values at `paths` have no effect, because the value at `switch` is false. If the user set any
+    /// of them, this reason is reported instead of the one in the chart's `unsupported` list.
+    pub fn switch_off(&mut self, paths: &[&'static str], switch: &str) {
+        let why = format!("has no effect, because `{switch}` is false");
+        self.switched_off.extend(paths.iter().map(|path| (*path, why.clone())));
+    }
+
     /// Renders the stack file, listing the unconsumed values as not carried over.
     pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
-        // If memory is limited, keep etcd's default quota, which the members probably ran with. A stack would derive
-        // its quota from the volume size, so the database could outgrow the memory limit.
-        let limits = self.draft.get("resources", "limits");
-        if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
-            let default = (
-                "2147483648".to_owned(),
-                "assumed to be etcd's default; raise it if the database is larger".to_owned(),
-            );
-            self.options.entry("quota-backend-bytes".to_owned()).or_insert(default);
-        }
         self.draft.add("etcd", take_etcd_rows(&mut self.options));
         let (extra, left) = convert_remaining_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
         self.draft.left.extend(left);
         self.report_unconsumed_values(chart, has_parent);
+        self.convert_default_quota();
         for (table, key, chart_behaviour, stack_behaviour) in DIFFERENT_DEFAULTS {
             if self.draft.get(table, key).is_none() {
                 self.report_not_carried_over(
@@ -308,6 +309,40 @@ impl Transfer {
         })
     }
 
+    /// If the values set no quota, the members probably ran with etcd's default. Keeps that quota, or reports how the
+    /// stack's quota differs.
+    fn convert_default_quota(&mut self) {
+        const DEFAULT_QUOTA: Quantity = Quantity::mebi(2048);
+        if self.draft.get("etcd", "quota").is_some() {
+            return;
+        }
+        let from = format!("the chart's default (a quota of {DEFAULT_QUOTA})");
+        let size = self.draft.get("storage", "size");
+        let size = size.and_then(|row| row.value.trim_matches('"').parse::<Quantity>().ok());
+        let limits = self.draft.get("resources", "limits");
+        let is_memory_limited =
+            limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\""));
+        if let Some(size) = size.filter(|size| max_quota_for_volume(*size) < DEFAULT_QUOTA.bytes()) {
+            let quota = Quantity::from_bytes(max_quota_for_volume(size));
+            let needed = Quantity::from_bytes(min_volume_size_for_quota(DEFAULT_QUOTA.bytes()));
+            let why = format!(
+                "with a volume of {size}, this stack's quota is {quota}; raise `storage.size` to {needed} to keep at \
+                 least {DEFAULT_QUOTA}"
+            );
+            self.report_not_carried_over(&from, &why);
+        } else if is_memory_limited {
+            // A stack would derive its quota from the volume size, so the database could outgrow the memory limit.
+            let value = quoted(&DEFAULT_QUOTA.to_string());
+            let note = "assumed; raise it if the database is larger".to_owned();
+            self.draft.add("etcd", [Row { key: "quota".to_owned(), value, from, note }]);
+        } else {
+            self.report_not_carried_over(
+                &from,
+                "a stack derives the quota from `storage.size`; see `etcd.quota`",
+            );
+        }
+    }
+
     fn report_unconsumed_values(&mut self, chart: &Chart, has_parent: bool) {
         for name in self.given.take_dotted_keys() {
             self.report_not_carried_over(&name, "the chart ignores a key with dots; write it as nested keys");
@@ -321,8 +356,11 @@ impl Transfer {
             }
         }
         let mut rest = self.given.remaining_non_defaults(&self.defaults);
-        let tables = chart.unsupported.iter();
-        for (table, why) in tables.flat_map(|(tables, why)| tables.iter().map(move |table| (table, why))) {
+        let switched_off = std::mem::take(&mut self.switched_off);
+        let unsupported =
+            chart.unsupported.iter().flat_map(|(tables, why)| tables.iter().map(move |table| (*table, *why)));
+        for (table, why) in switched_off.iter().map(|(table, why)| (*table, why.as_str())).chain(unsupported)
+        {
             let below: Vec<String> = rest
                 .extract_if(.., |(path, _)| is_within(path, table))
                 .filter(|(_, value)| *value != false)

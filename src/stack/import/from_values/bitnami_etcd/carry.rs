@@ -202,7 +202,15 @@ fn take_password_auth_setting(values: &mut Transfer) -> Option<&'static str> {
             )),
         }
     }
-    if newer_enabled && !is_older { Some(newer) } else { older_enabled.then_some(older) }
+    if newer_enabled && !is_older {
+        return Some(newer);
+    }
+    if older_enabled {
+        return Some(older);
+    }
+    let login_values = ["auth.rbac", "auth.token", "auth.existingSecret", "usePasswordFiles"];
+    values.switch_off(&login_values, if is_older { older } else { newer });
+    None
 }
 
 /// Carries over client authentication.
