@@ -105,10 +105,7 @@ impl<'t> MalformedFile<'t> {
 
     /// Reports a code fence or a lookalike character on this line. Returns true if it found either.
     fn report_paste_artifact(&self, line: usize, f: &mut Finder) -> bool {
-        // The parser skips a byte order mark at the start of the file.
-        let bom_length =
-            if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-        let start = self.lines.line_start(line).unwrap_or_default() + bom_length;
+        let start = self.lines.line_start(line).unwrap_or_default();
         let raw_line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
         if invisible::is_code_fence(raw_line) {
             f.add_syntax_error(start..start + raw_line.len(), "this line is a Markdown code fence, not TOML")

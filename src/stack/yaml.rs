@@ -9,7 +9,7 @@ use super::{
 
 /// Returns a `Finder` with a single error if the text starts with a YAML key and has no TOML table header.
 pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
-    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).enumerate();
+    let mut lines = text.lines().map(str::trim).enumerate();
     let (number, first) =
         lines.find(|(_, line)| !line.is_empty() && !line.starts_with(['#', '%']) && *line != "---")?;
     let key =
