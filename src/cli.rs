@@ -24,7 +24,7 @@ use crate::{
         kubernetes::Connect,
     },
     desired::SCHEDULED,
-    value::{limit, object::NOT_SHOWN, url::without_logins},
+    value::{limit, message::message, object::NOT_SHOWN, url::without_logins},
 };
 use arguments::{
     Arguments, Attached, Command,
@@ -101,9 +101,10 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         global.kubeconfig = Some(NOT_SHOWN.into());
     }
     if global.namespace.is_some() && !command.takes_namespace() {
-        return Err(
-            output.error("this command cannot look up a stack by namespace", Some("leave out `--namespace`"))
-        );
+        return Err(output.error(
+            "this command cannot look up a stack by namespace",
+            Some(message!("leave out `--namespace`")),
+        ));
     }
     match command {
         Command::Check(arguments) => check::check(&arguments, output),
@@ -119,7 +120,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
             let written = std::fs::create_dir_all(&folder)
                 .and_then(|()| clap_mangen::generate_to(Arguments::command(), &folder));
             written.map(|()| Exit::Success).map_err(|error| {
-                output.error(&format!("cannot write to `{}`: {error}", folder.display()), None)
+                output.error(format!("cannot write to `{}`: {error}", folder.display()), None)
             })
         }
         Command::Completions { shell } => {
@@ -171,7 +172,7 @@ fn run_on_new_runtime(
 ) -> Result<Exit, Exit> {
     check_credential_files(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
-    let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;
+    let runtime = runtime.map_err(|error| output.error(format!("cannot start: {error}"), None))?;
     let result = runtime.block_on(command);
     crate::backup::snapshot::scratch::delete_all();
     for user in Connect::users_with_unsaved_tokens() {
@@ -180,7 +181,7 @@ fn run_on_new_runtime(
              token may no longer be valid"
         );
         output.warning(
-            &what,
+            what,
             "make the kubeconfig a writable file. If the next command fails to authenticate, log in again",
         );
     }
@@ -205,9 +206,8 @@ fn check_credential_files(output: &Output) -> Result<(), Exit> {
             Err(error) if error.kind() == io::ErrorKind::FileTooLarge => error.to_string(),
             _ => continue,
         };
-        return Err(
-            output.error(&format!("cannot read the file in {name}: {why}"), Some("name a regular file"))
-        );
+        return Err(output
+            .error(format!("cannot read the file in {name}: {why}"), Some(message!("name a regular file"))));
     }
     Ok(())
 }

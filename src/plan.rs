@@ -46,6 +46,7 @@ use crate::{
     value::{
         field::takeover::Predecessor,
         member::{Alarm, Id, Member},
+        message::Message,
         object::ObjectKey,
         put_back::KeyChanges,
     },
@@ -59,7 +60,7 @@ use crate::{
 mod actions;
 mod approval;
 mod check;
-pub(crate) mod commands;
+pub mod commands;
 mod compare;
 mod data;
 pub mod destination;
@@ -83,6 +84,7 @@ pub(crate) mod rollback;
 pub(crate) mod stops;
 mod trust;
 
+pub(crate) use crate::value::command::Command;
 pub use crate::world::observed::journal::Ending;
 pub use crate::world::step::{
     Action, Cost, Expects, Fill, IssueReason, MovePart, NewestSnapshot, Precondition, RestartReason,
@@ -110,10 +112,10 @@ pub use model::allowances::{Allowances, Which};
 pub use model::blocked::{Blocked, Check, Contested, Fact, Outcome};
 pub use model::change::{FieldIndex, broken_at, differences, stable};
 pub use model::code::Code;
-pub(crate) use model::command::Command;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
 pub(crate) use model::finished::CompactPlan;
 pub use model::finished::Plan;
+pub use model::help::{ConditionalStep, Help};
 pub use model::intent::{Intent, Restore, Scope};
 pub use model::known_after_apply::unknown;
 pub use model::needs::{Consent, Counts, Needs, needed};
@@ -358,10 +360,11 @@ impl Draft {
         self.checks.iter().cloned().chain(self.rollback.map(Rollback::to_check)).collect()
     }
 
-    /// Returns the warnings, and the help of each blocker.
-    fn texts_with_commands(&mut self) -> impl Iterator<Item = &mut String> {
-        let helps = self.blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
-        helps.chain(self.warnings.iter_mut().map(|warning| &mut warning.message))
+    /// Returns the messages that may suggest commands.
+    fn advice_mut(&mut self) -> impl Iterator<Item = &mut Message> {
+        let blockers = self.blocked.iter_mut().flat_map(Blocked::messages_mut);
+        let warnings = self.warnings.iter_mut().map(|warning| &mut warning.message);
+        blockers.chain(warnings).chain(self.keys.iter_mut().map(|keys| &mut keys.source))
     }
 
     /// Orders the warnings, and adds the basis and the digest that an approval is bound to. `dry_runs` are the checks of

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::{Counts, Ending, Plan},
-    value::{quantity::count, transfer::Transfer},
+    value::{message::Message, quantity::count, transfer::Transfer},
 };
 
 mod action;
@@ -69,7 +69,7 @@ pub enum Event {
         /// The step number.
         number: usize,
         /// What the step does instead, and why.
-        text: String,
+        text: Message,
     },
     /// A step has saved and verified a snapshot.
     StepSaved {
@@ -92,7 +92,7 @@ pub enum Event {
         /// A machine-readable code for the warning.
         code: String,
         /// The problem and what to do about it.
-        text: String,
+        text: Message,
     },
     /// The run stopped early and left the cluster unavailable.
     ClusterDown {
@@ -152,9 +152,9 @@ pub enum Outcome {
         /// The step's title.
         title: String,
         /// Why the step failed.
-        reason: String,
+        reason: Message,
         /// Further lines of detail about the pod, its Events and the members.
-        details: Vec<String>,
+        details: Vec<Message>,
     },
     /// Another run took the lock.
     LockLost(String),

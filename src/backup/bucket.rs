@@ -34,9 +34,11 @@ use crate::{
     clients::new_pod::retry_until_admitted,
     stack::{Address, Backup},
     value::{
+        backup_trouble::full_pvc_advice,
         limit,
+        message::{Message, message},
         recipient::VARIABLE,
-        shell::{backquoted, quoted},
+        shell::quoted,
         snapshot_name::Encoding,
     },
 };
@@ -71,11 +73,16 @@ pub enum Error {
         /// The server's error message.
         reason: String,
     },
+    /// A write failed because the backup PVC is full.
+    #[error("{what} failed: {}", describe_full_pvc().text())]
+    PvcFull {
+        /// The operation that failed.
+        what: String,
+    },
     /// The server's address comes from a stack file stored in the cluster, and the user has not confirmed it.
     #[error(
-        "refusing to send {what} to {}, because the address comes from the stack file stored in \
+        "refusing to send {what} to `{value}`, because the address comes from the stack file stored in \
          the cluster, which other users may have edited. If you trust that server, set {variable}={}",
-        backquoted(value),
         quoted(value)
     )]
     Unconfirmed {
@@ -106,6 +113,20 @@ pub enum Error {
         /// The I/O error.
         reason: std::io::Error,
     },
+}
+
+impl Error {
+    /// Describes the error for the user.
+    pub fn message(&self) -> Message {
+        match self {
+            Error::PvcFull { what } => message!("{what} failed: {why}", what, why = describe_full_pvc()),
+            other => other.to_string().into(),
+        }
+    }
+}
+
+fn describe_full_pvc() -> Message {
+    message!("the PVC is full; {advice}", advice = full_pvc_advice())
 }
 
 /// A client for one bucket.

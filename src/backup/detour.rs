@@ -1,6 +1,12 @@
 //! Tracks the attempts to upload a local snapshot that the plan expects to be in the bucket.
 
-use crate::{stack::Stack, value::route::Fallback};
+use crate::{
+    stack::Stack,
+    value::{
+        message::{Message, message},
+        route::Fallback,
+    },
+};
 
 /// What uploads a local snapshot to the bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,7 +24,7 @@ pub struct Detour {
     carriers: Vec<Carrier>,
     fallback: Fallback,
     /// Why each attempt has failed.
-    reasons: Vec<String>,
+    reasons: Vec<Message>,
     /// The quoted paths of the snapshots that could not be uploaded.
     local_only: Vec<String>,
 }
@@ -35,7 +41,7 @@ impl Detour {
     /// Records that a pod could not get the snapshot from a member. An upload pod could fail too, and only after a long
     /// wait. `first`, the carrier to try first, should therefore be this machine if it has credentials.
     pub fn after_download_failure(mut self, why: &str, first: Carrier) -> Self {
-        self.reasons.push(format!("a pod could not download the snapshot from a member: {why}"));
+        self.reasons.push(format!("a pod could not download the snapshot from a member: {why}").into());
         if first == Carrier::Machine {
             self.carriers.reverse();
         }
@@ -56,16 +62,17 @@ impl Detour {
         self.carriers.first().copied()
     }
 
-    pub fn record_failure(&mut self, carrier: Carrier, why: &str) {
+    pub fn record_failure(&mut self, carrier: Carrier, why: impl Into<Message>) {
+        let why = why.into();
         self.carriers.retain(|remaining| *remaining != carrier);
         self.reasons.push(match carrier {
-            Carrier::Pod => format!("no pod can store it: {why}"),
-            Carrier::Machine => format!("this machine cannot store it: {why}"),
+            Carrier::Pod => message!("no pod can store it: {why}", why),
+            Carrier::Machine => message!("this machine cannot store it: {why}", why),
         });
     }
 
     /// Returns the error that stops the run, if every carrier has failed and a local snapshot is not enough.
-    pub fn fatal_error(&self) -> Option<String> {
+    pub fn fatal_error(&self) -> Option<Message> {
         let caveat = match self.fallback {
             _ if self.next_carrier().is_some() => return None,
             Fallback::Folder | Fallback::Upload => return None,
@@ -76,10 +83,11 @@ impl Detour {
                  nodes that hold the members' data"
             }
         };
-        Some(format!(
-            "the snapshot cannot be uploaded to the bucket: {}. Fix one of these problems, or save the \
-             snapshot on this machine with `--snapshot-dir`{caveat}",
-            self.describe_failures()
+        Some(message!(
+            "the snapshot cannot be uploaded to the bucket: {failures}. Fix one of these problems, or save \
+             the snapshot on this machine with `--snapshot-dir`{caveat}",
+            failures = self.describe_failures(),
+            caveat
         ))
     }
 
@@ -88,21 +96,21 @@ impl Detour {
     }
 
     /// Returns a warning for the run's result if any snapshot could not be uploaded.
-    pub fn warning(&self) -> Option<String> {
+    pub fn warning(&self) -> Option<Message> {
         (!self.local_only.is_empty()).then(|| {
-            format!(
-                "the snapshot is stored only on this machine, in {}, because the upload to the bucket \
-                 failed: {}. Copy the snapshot elsewhere if this machine is temporary. To make future \
-                 runs stop when the upload fails, pass `--strict-snapshot`",
-                self.local_only.join(" and "),
-                self.describe_failures()
+            message!(
+                "the snapshot is stored only on this machine, in {paths}, because the upload to the bucket \
+                 failed: {failures}. Copy the snapshot elsewhere if this machine is temporary. To make \
+                 future runs stop when the upload fails, pass `--strict-snapshot`",
+                paths = self.local_only.join(" and "),
+                failures = self.describe_failures()
             )
         })
     }
 
     /// Lists the failures so far. Empty if the detour was planned and nothing has failed.
-    pub fn describe_failures(&self) -> String {
-        Vec::from_iter(self.reasons.iter().map(|why| why.trim_end_matches('.'))).join("; ")
+    pub fn describe_failures(&self) -> Message {
+        Message::join(self.reasons.iter().cloned().map(Message::without_final_period), "; ")
     }
 }
 
@@ -174,11 +182,11 @@ mod tests {
         }
         let reasons = "a pod could not download the snapshot from a member: refused; no pod can store it: denied; \
              this machine cannot store it: denied. ";
-        assert!(strict.fatal_error().unwrap().contains(reasons));
+        assert!(strict.fatal_error().unwrap().text().contains(reasons));
         assert_eq!((lenient.fatal_error(), lenient.warning()), (None, None));
         lenient.record_local_only("/a.db");
         let warning =
             format!("only on this machine, in `/a.db`, because the upload to the bucket failed: {reasons}");
-        assert!(lenient.warning().unwrap().contains(&warning));
+        assert!(lenient.warning().unwrap().text().contains(&warning));
     }
 }

@@ -9,7 +9,12 @@ use super::{Error, bucket, snapshot, store};
 use crate::{
     clients::etcd,
     desired::{DISK, SHARED},
-    value::{backup_trouble::KeptForever, recipient::VARIABLE},
+    value::{
+        backup_trouble::KeptForever,
+        command::Command,
+        message::{Message, message},
+        recipient::VARIABLE,
+    },
 };
 
 /// A failure of `backup`, `drill` or one of their pods.
@@ -65,8 +70,21 @@ impl Failure {
         }
     }
 
+    /// Describes the failure for the user.
+    pub fn message(&self) -> Message {
+        match self {
+            Failure::Store(error) => error.message(),
+            Failure::Bucket(error) => error.message(),
+            Failure::PvcFull(error, kept) => message!("{error}{kept}", error = error.message(), kept),
+            Failure::NotSaved(Error::Cluster(error))
+            | Failure::InPod(Error::Cluster(error))
+            | Failure::NotProven(Error::Cluster(error), _) => error.message(),
+            other => other.to_string().into(),
+        }
+    }
+
     /// Returns advice for the user.
-    pub fn help(&self) -> Option<String> {
+    pub fn help(&self) -> Option<Message> {
         let (error, extra_help) = match self {
             Failure::NotSaved(error) => (error, None),
             Failure::InPod(error) => {
@@ -74,10 +92,13 @@ impl Failure {
             }
             Failure::NotProven(error, file) => (error, file.as_deref().map(file_kept_message)),
             Failure::Differs(_) => {
-                return Some("check the members with `status`, then save another snapshot".to_owned());
+                return Some("check the members with `status`, then save another snapshot".into());
             }
             Failure::Damaged(_) => {
-                return Some("`etcdctl-stack backups FILE` lists the other snapshots".to_owned());
+                return Some(message!(
+                    "{backups} lists the other snapshots",
+                    backups = Command::tool("backups")
+                ));
             }
             Failure::Store(error) => return error.help(),
             _ => return None,
@@ -89,9 +110,13 @@ impl Failure {
                  raise the namespace's LimitRange or ResourceQuota"
             }
             _ if let Some(help) = bucket::help_for_wrong_setting(&error.to_string()) => help,
-            _ => return extra_help,
+            _ => return extra_help.map(Message::from),
         };
-        Some(extra_help.map_or(cause_help.to_owned(), |extra_help| format!("{cause_help}; {extra_help}")))
+        Some(
+            extra_help
+                .map_or(cause_help.to_owned(), |extra_help| format!("{cause_help}; {extra_help}"))
+                .into(),
+        )
     }
 }
 
@@ -114,6 +139,6 @@ mod tests {
     #[test]
     fn wrong_region_in_a_pod_gets_the_advice_to_set_the_region() {
         let error = Error::NotStored("listing s3://a failed: AuthorizationHeaderMalformed".to_owned());
-        assert!(Failure::InPod(error).help().unwrap().starts_with("set `backup.region`"));
+        assert!(Failure::InPod(error).help().unwrap().text().starts_with("set `backup.region`"));
     }
 }

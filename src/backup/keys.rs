@@ -19,6 +19,7 @@ use crate::{
         key::Key,
         limit,
         member::Id,
+        message::{Message, message},
         point::Point,
         put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack},
     },
@@ -50,20 +51,20 @@ impl From<etcd::Error> for NotCompared {
         if error.is_transient() || error.is_ambiguous() {
             NotCompared::NoAnswer(error.to_string())
         } else {
-            NotCompared::Failed(error.to_string(), None)
+            NotCompared::Failed(error.message(), None)
         }
     }
 }
 
 impl From<store::Error> for NotCompared {
     fn from(error: store::Error) -> Self {
-        NotCompared::Failed(error.to_string(), error.help())
+        NotCompared::Failed(error.message(), error.help())
     }
 }
 
 impl From<snapshot::Error> for NotCompared {
     fn from(error: snapshot::Error) -> Self {
-        NotCompared::Failed(error.to_string(), Some(error.help().to_owned()))
+        NotCompared::Failed(error.to_string().into(), Some(error.help().into()))
     }
 }
 
@@ -78,7 +79,7 @@ pub async fn compare(
     if let Some(member) = sources.member {
         let (found, _) = member.cluster_id_and_revision().await?;
         if let Some(planned) = cluster_id.filter(|planned| *planned != found) {
-            return Err(NotCompared::Failed(format!("this is cluster {found}, not {planned}"), None));
+            return Err(NotCompared::Failed(format!("this is cluster {found}, not {planned}").into(), None));
         }
         match member.check_revision(*planned_at).await? {
             Reach::Readable => {}
@@ -163,7 +164,7 @@ impl OldKeys {
         if self.purpose == Purpose::Run {
             limit::OLD_KEYS
                 .admit(self.bytes)
-                .map_err(|exceeded| NotCompared::Failed(exceeded.to_string(), None))?;
+                .map_err(|exceeded| NotCompared::Failed(exceeded.to_string().into(), None))?;
         }
         let value = OldValue {
             value_or_hash: copy_or_hash(value, self.purpose),
@@ -199,7 +200,7 @@ async fn read_old_keys(
     asked: &PutBack,
     sources: Sources<'_>,
     purpose: Purpose,
-) -> Result<(OldKeys, String), NotCompared> {
+) -> Result<(OldKeys, Message), NotCompared> {
     let mut old = OldKeys { keys: BTreeMap::new(), bytes: 0, purpose };
     let prefix = asked.prefix.clone();
     // Checks that no other cluster has used this revision number. Call it after finding the revision in the running
@@ -210,25 +211,25 @@ async fn read_old_keys(
         }
         _ => Ok(None),
     };
-    let remark = |said: Option<String>| said.map(|said| format!("; {said}")).unwrap_or_default();
+    let remark = |said: Option<Message>| said.map(|said| message!("; {said}", said)).unwrap_or_default();
     let (location, sha256, source) = match (&asked.origin, sources.member) {
         (Origin::Revision(revision), Some(member))
             if member.check_revision(*revision).await? == Reach::Readable =>
         {
             let remark = remark(require_unambiguous(*revision).await?);
             member.for_each_key(&prefix, *revision, |record| old.add(&record)).await?;
-            return Ok((old, format!("revision {revision}, from etcd's history{remark}")));
+            return Ok((old, message!("revision {revision}, from etcd's history{remark}", revision, remark)));
         }
         (Origin::Revision(revision), _) => {
             let location = find_revision_in_change_log(*revision, asked.cluster_id, sources).await?;
             let remark = remark(require_unambiguous(*revision).await?);
             let sha256 = location.describe(sources.stack).await?.sha256;
-            (location, sha256, format!("revision {revision}, from the change log{remark}"))
+            (location, sha256, message!("revision {revision}, from the change log{remark}", revision, remark))
         }
         (Origin::Snapshot { path, sha256 }, _) => (
             Location::named(path)?,
             sha256.clone(),
-            format!("from {}", path.rsplit('/').next().unwrap_or_default()),
+            format!("from {}", path.rsplit('/').next().unwrap_or_default()).into(),
         ),
     };
     let folder = sources.folder.or(matches!(location, Location::Local(_)).then_some(Path::new("")));
@@ -268,8 +269,9 @@ async fn find_revision_in_change_log(
                     format!(
                         "revision {revision} was found in the change log of an earlier cluster, not of the \
                          running cluster"
-                    ),
-                    Some(format!("to restore from the earlier cluster, use `--restore {point}`")),
+                    )
+                    .into(),
+                    Some(format!("to restore from the earlier cluster, use `--restore {point}`").into()),
                 ))
             };
         }
@@ -283,10 +285,12 @@ async fn find_revision_in_change_log(
     }
     match member.for_each_change(&Key(vec![0]), (revision, revision), |_| {}).await {
         Err(Ended::Compacted(oldest)) => {
-            let help = error.help().map(|help| format!(": {help}")).unwrap_or_default();
+            let help = error.help().map(|help| message!(": {help}", help)).unwrap_or_default();
             Err(NotCompared::Compacted {
                 oldest,
-                log: stack.change_log_retention_seconds().map(|_| format!("{error}{help}")),
+                log: stack
+                    .change_log_retention_seconds()
+                    .map(|_| message!("{error}{help}", error = error.message(), help)),
             })
         }
         _ => Err(error.into()),

@@ -43,7 +43,7 @@ use super::{
     bucket::{self, Bucket, plain_name},
     snapshot::{self, Kept},
 };
-use crate::{stack::Address, world::observed::ancestry::Choice};
+use crate::{stack::Address, value::point::format_utc_seconds, world::observed::ancestry::Choice};
 use catalog::Catalog;
 use names::{SegmentName, TimelineName, hour_folder_name};
 use notes::Note;
@@ -61,8 +61,9 @@ pub enum Error {
     Bucket(#[from] bucket::Error),
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
+    /// The change log does not cover the point. `nearest` has at most one point on each side of it.
     #[error("{what}")]
-    NoSuchPoint { what: String, help: String },
+    NoSuchPoint { what: String, nearest: Vec<NearestPoint> },
     /// The point is ambiguous. Each choice is an unambiguous `--restore` argument and its description.
     #[error("{what}")]
     Undecided { what: String, choices: Vec<(String, String)> },
@@ -90,7 +91,11 @@ impl Error {
     pub fn with_base(mut self, name: &dyn fmt::Display) -> Self {
         match &mut self {
             Error::Compacted { base, .. } | Error::Broken { base, .. } => *base = name.to_string(),
-            Error::NoSuchPoint { help, .. } => *help = help.replace("`@", &format!("`{name}@")),
+            Error::NoSuchPoint { nearest, .. } => {
+                for point in nearest {
+                    point.base.get_or_insert_with(|| name.to_string());
+                }
+            }
             _ => {}
         }
         self
@@ -103,6 +108,34 @@ impl Error {
             Error::Bucket(_) => false,
             _ => true,
         }
+    }
+}
+
+/// A point that can be restored instead of the requested one.
+#[derive(Debug)]
+pub struct NearestPoint {
+    /// The base snapshot, unless the revision alone selects the point.
+    base: Option<String>,
+    revision: i64,
+    /// When the revision was written, if that is known.
+    time: Option<Timestamp>,
+}
+
+impl fmt::Display for NearestPoint {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "`{}@{}`", self.base.as_deref().unwrap_or_default(), self.revision)?;
+        self.time.map_or(Ok(()), |time| write!(formatter, ", from {}", format_utc_seconds(time)))
+    }
+}
+
+/// Returns the advice for [`Error::NoSuchPoint`].
+pub(super) fn suggest_points(nearest: &[NearestPoint]) -> String {
+    match nearest {
+        [] => "specify a snapshot or `latest` instead. To record a change log for future restores, set \
+               `backup.continuous`"
+            .to_owned(),
+        [only] => format!("the nearest point is {only}"),
+        [before, .., after] => format!("the nearest points are {before}, and {after}"),
     }
 }
 

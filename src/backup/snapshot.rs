@@ -26,7 +26,6 @@ use crate::{
     value::{
         canonical::hex,
         member::{Id, Status},
-        shell::backquoted,
     },
 };
 
@@ -134,7 +133,7 @@ pub enum Error {
         reason: io::Error,
     },
     /// The snapshot file is missing or unreadable.
-    #[error("the snapshot {} cannot be read: {reason}", backquoted(&.path.to_string_lossy()))]
+    #[error("the snapshot `{}` cannot be read: {reason}", .path.display())]
     File {
         /// The file's path.
         path: PathBuf,
@@ -145,7 +144,7 @@ pub enum Error {
     #[error("{0}")]
     Key(String),
     /// The snapshot has changed since the plan was made.
-    #[error("{} does not match the snapshot in the plan", backquoted(&.0.to_string_lossy()))]
+    #[error("`{}` does not match the snapshot in the plan", .0.display())]
     Another(PathBuf),
 }
 

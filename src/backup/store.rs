@@ -24,6 +24,7 @@ use crate::{
     stack::{Address, Backup, Cloud, Stack},
     value::{
         member::Id,
+        message::{Message, message},
         point::Point,
         shell::quoted,
         snapshot_name::{Encoding, is_compressed},
@@ -126,33 +127,43 @@ impl Error {
         matches!(self, Error::Bucket(_, error) if error.is_missing_bucket())
     }
 
+    /// Describes the error for the user.
+    pub fn message(&self) -> Message {
+        match self {
+            Error::Bucket(_, error) | Error::NotStored { error, .. } => error.message(),
+            other => other.to_string().into(),
+        }
+    }
+
     /// The error and its help, in one sentence.
-    pub fn with_help(&self) -> String {
-        self.help()
-            .map_or(self.to_string(), |help| format!("{}; {help}", self.to_string().trim_end_matches('.')))
+    pub fn with_help(&self) -> Message {
+        let error = self.message();
+        match self.help() {
+            Some(help) => message!("{error}; {help}", error = error.without_final_period(), help),
+            None => error,
+        }
     }
 
     /// Returns advice for the user.
-    pub fn help(&self) -> Option<String> {
+    pub fn help(&self) -> Option<Message> {
         match self {
             Error::Bucket(cloud, error) => error.help(*cloud),
-            Error::Local(error) => Some(error.help().to_owned()),
-            Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
-            Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
+            Error::Local(error) => Some(error.help().into()),
+            Error::NotStored { file, .. } => {
+                Some(format!("the snapshot is still in `{}`", file.display()).into())
+            }
+            Error::Log(log::Error::NoSuchPoint { nearest, .. }) => Some(log::suggest_points(nearest).into()),
             Error::Log(log::Error::Undecided { choices, .. }) => {
                 let each = choices.iter().map(|(typed, what)| format!("`{}` for {what}", quoted(typed)));
-                Some(format!(
-                    "name one instead: {}",
-                    each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?
-                ))
+                let choices = each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?;
+                Some(format!("name one instead: {choices}").into())
             }
-            Error::NoBucket => Some(
+            Error::NoBucket => Some(message!(
                 "specify a snapshot instead, or restore selected keys with `--prefix` and a revision from \
                  `etcdctl-stack changes`. To record a change log for future restores, set \
                  `backup.continuous`"
-                    .to_owned(),
-            ),
-            Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
+            )),
+            Error::NoFolder => Some("choose one with --snapshot-dir".into()),
             _ => None,
         }
     }
@@ -191,17 +202,21 @@ pub(crate) async fn require_unambiguous_revision(
     cluster: Id,
     revision: i64,
     stack: &Stack,
-) -> Result<Option<String>, Error> {
+) -> Result<Option<Message>, Error> {
     let Some(store) = Store::in_bucket(stack) else { return Ok(None) };
     if stack.change_log_retention_seconds().is_none() {
         return Ok(None);
     }
     // An unreadable bucket is not an error, because restoring from etcd's own history does not need it.
     match Box::pin(store.best_effort_catalog()).await {
-        Ok(catalog) => catalog.require_unambiguous_revision(cluster, revision).map_err(Error::Log),
-        Err(why) => Ok(Some(format!(
+        Ok(catalog) => Ok(catalog
+            .require_unambiguous_revision(cluster, revision)
+            .map_err(Error::Log)?
+            .map(Message::from)),
+        Err(why) => Ok(Some(message!(
             "cannot check whether this revision number is ambiguous (also used by another cluster), \
-             because the change log could not be read: {why}"
+             because the change log could not be read: {why}",
+            why
         ))),
     }
 }

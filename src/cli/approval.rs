@@ -15,7 +15,7 @@ use crate::{
     output::{plan_file::Made, render},
     plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
     report::{Approved, command, describe_recent_repairs, short_name},
-    value::canonical::sha256,
+    value::{canonical::sha256, command::Command, message::message},
 };
 
 /// The diagnostic code in JSON events when the approval does not cover the plan.
@@ -76,8 +76,8 @@ impl Approving<'_> {
              kubeconfig was switched to another cluster. The context is now `{}`",
             loaded.file, plan.target.context
         );
-        let help = "nothing was changed. Review the new plan above, and run the command again";
-        Events::of(self.arguments, output).report_stop(NOT_APPROVED, &what, Some(help));
+        let help = message!("nothing was changed. Review the new plan above, and run the command again");
+        Events::of(self.arguments, output).report_stop(NOT_APPROVED, what, Some(help));
         Err(Exit::Mismatch)
     }
 
@@ -114,7 +114,7 @@ impl Approving<'_> {
             ),
             _ => return self.check_flags_for_saved_plan(output),
         };
-        Err(output.error(&what, Some(help)))
+        Err(output.error(what, Some(help.into())))
     }
 
     /// Rejects flags that conflict with a saved plan. The user can add allowances, but not one-time operations.
@@ -125,14 +125,15 @@ impl Approving<'_> {
         self.expected_digest(output)?;
         let flags = self.arguments.intents.flags();
         let end = self.arguments.intents.end;
-        let file = render::quoted(&self.arguments.file.display().to_string());
-        let help = format!("run `etcdctl-stack apply {file}` to apply the saved plan unchanged");
+        let connection = output.target().into_iter().flat_map(|target| &target.connection);
+        let apply = Command::fixed("etcdctl-stack apply").arg(self.arguments.file.display()).args(connection);
+        let help = message!("run {apply} to apply the saved plan unchanged", apply);
         let what = match (end, flags.first()) {
             (Some(_), _) => format!("{} takes a stack file, not a saved plan", command(end)),
             (None, Some(flag)) => format!("{flag} cannot be added to a saved plan"),
             (None, None) => return Ok(()),
         };
-        Err(output.error(&what, Some(&help)))
+        Err(output.error(what, Some(help)))
     }
 
     /// Prints why the approval does not cover the plan, and returns the exit code.
@@ -164,7 +165,7 @@ impl Approving<'_> {
                 return self.report_changed_plan(planned, &expected_digest, output);
             }
         };
-        Events::of(self.arguments, output).report_stop(NOT_APPROVED, &what, Some(help));
+        Events::of(self.arguments, output).report_stop(NOT_APPROVED, what, Some(help.into()));
         Exit::Mismatch
     }
 
@@ -185,15 +186,17 @@ impl Approving<'_> {
                 None => "part of the cluster's state could not be read during planning",
             };
             let what = format!("the saved plan cannot be applied: {why}");
-            return Err(output.error(&what, Some("plan again")));
+            return Err(output.error(what, Some(message!("plan again"))));
         };
         match typed {
             Some(typed) if !digest.0.starts_with(&typed) => {
                 let what =
                     format!("the saved plan has digest {}, but --expect specifies {typed}", digest.short());
-                let help = "nothing was changed. Use the plan file with the approved digest, or get \
-                            approval for this plan";
-                output.error(&what, Some(help));
+                let help = message!(
+                    "nothing was changed. Use the plan file with the approved digest, or get \
+                            approval for this plan"
+                );
+                output.error(what, Some(help));
                 Err(Exit::Mismatch)
             }
             _ => Ok(Some(digest.0.clone())),
@@ -234,10 +237,10 @@ impl Approving<'_> {
             short(expected_digest)
         );
         output.error(&what, None);
-        output.say(&render::mismatch(approved, plan, style));
-        let help = "nothing was changed. Review the new plan above and approve it again";
-        output.say(&style.wrap("  help: ", 8, help));
-        Events::of(self.arguments, output).print_stop_event(NOT_APPROVED, &what, Some(help));
+        output.say_rendered(&render::mismatch(approved, plan, style));
+        let help = message!("nothing was changed. Review the new plan above and approve it again");
+        output.say_wrapped("  help: ", 8, &help);
+        Events::of(self.arguments, output).print_stop_event(NOT_APPROVED, what, Some(help));
         Exit::Mismatch
     }
 }

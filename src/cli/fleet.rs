@@ -65,7 +65,7 @@ pub struct Refusal {
 impl Refusal {
     /// Prints the error and returns its exit code.
     pub fn print(&self, output: &Output) -> Exit {
-        output.error(&self.what, Some(self.help))
+        output.error(&self.what, Some(self.help.into()))
     }
 }
 

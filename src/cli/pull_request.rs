@@ -16,7 +16,11 @@ use super::{
 use crate::{
     clients::input,
     review::forge::{Error, Forge, GitHub, GitLab, Patience, Push, Token},
-    value::{limit, url::without_login},
+    value::{
+        limit,
+        message::{Message, message},
+        url::without_login,
+    },
 };
 
 mod write;
@@ -64,14 +68,14 @@ impl CiJob {
         let event = match non_empty_env("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
             Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
                 let what = format!("cannot read the file in GITHUB_EVENT_PATH: {error}");
-                return Err(output.error(&what, None));
+                return Err(output.error(what, None));
             }
             // Ignore an unreadable event file, because flags can supply the same details.
             read => read.and_then(Result::ok),
         };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
         CiJob::from_environment(arguments, &non_empty_env, &event)
-            .map_err(|(what, help)| output.error(&what, Some(&help)))
+            .map_err(|(what, help)| output.error(what, Some(help.into())))
     }
 
     /// Implements `find`, with the environment and the GitHub event passed in so that tests can set them.
@@ -107,7 +111,7 @@ impl CiJob {
                 "use a project access token with the scope `api`; CI_JOB_TOKEN cannot write comments",
             ),
         };
-        output.error(&format!("{name} is not set"), Some(help))
+        output.error(format!("{name} is not set"), Some(help.into()))
     }
 
     /// Creates the forge client. If the pull request's number is not known yet, `resolve` sets it later.
@@ -142,7 +146,7 @@ impl CiJob {
         let failed = |error| report_forge_error(&error, output);
         let unknown = |why: &str| {
             let what = format!("cannot tell which pull request this is{why}");
-            output.error(&what, Some("pass its number with --number"))
+            output.error(what, Some(message!("pass its number with --number")))
         };
         let known = match (self.number, &mut self.push, &*forge) {
             (None, Some(push), Forge::GitHub(forge)) if !files.is_empty() => {
@@ -169,7 +173,7 @@ impl CiJob {
 
 /// Prints a GitHub or GitLab error, and returns the exit code.
 pub fn report_forge_error(error: &Error, output: &Output) -> Exit {
-    output.error(&error.to_string(), error.help().as_deref())
+    output.error(error.to_string(), error.help().map(Message::from))
 }
 
 /// Detects the forge from the environment variables that each CI system sets.

@@ -64,7 +64,7 @@ impl Reviews {
         };
         match comment::approved(file, request, notes, me, reviews) {
             Ok(Approval { digest, by }) => {
-                output.say(&format!("{file}: approved by {by}"));
+                output.say(format!("{file}: approved by {by}"));
                 comments.extend(
                     comment::find_marker_for_file(file, notes, me)
                         .map(|marker| ((number, marker.name.clone()), marker)),
@@ -72,7 +72,7 @@ impl Reviews {
                 Ok(Some(digest))
             }
             Err(Unapproved { reason, help }) => {
-                output.error(&format!("{file} is not approved: {reason}"), Some(help));
+                output.error(format!("{file} is not approved: {reason}"), Some(help.into()));
                 Ok(None)
             }
         }
@@ -116,7 +116,7 @@ impl Reviews {
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
             self.forge.at(number);
             if let Err(error) = write_comments(&self.forge, &self.me, wanted.as_slice(), output).await {
-                output.say(&format!("{name}: cannot update the comment: {error}"));
+                output.say(format!("{name}: cannot update the comment: {error}"));
             }
         }
     }

@@ -107,7 +107,7 @@ impl Cluster {
     /// # Errors
     ///
     /// [`Error::Kubeconfig`] if the kubeconfig is missing or unreadable, [`Error::Context`] if the context is
-    /// missing or unusable, and [`Error::Plugin`] if the credential plugin returns no credentials.
+    /// missing or unusable, and another [fatal](Error::is_fatal) error for an unusable proxy or missing credentials.
     pub async fn connect(options: &Connect) -> Result<Self, Error> {
         let (http, context) = connect::connect(options).await?;
         Ok(Cluster { http, context })

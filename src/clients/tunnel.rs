@@ -104,7 +104,7 @@ pub fn client(
             etcd::Client::plain(&host, dial, operator.password.clone())?.among(others)
         }
         Some(credentials) => etcd::Client::new(&host, dial, credentials),
-        None => Err(etcd::Error::Unreachable(format!("`{}` does not exist", names.operator_secret()))),
+        None => Err(etcd::Error::unreachable(format!("`{}` does not exist", names.operator_secret()))),
     }
 }
 

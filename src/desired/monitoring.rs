@@ -8,7 +8,9 @@ use super::{Names, guard, labels, streamer};
 use crate::{
     stack::{Monitoring, Stack},
     value::{
+        command::{Command, Target},
         member::quorum,
+        message::message,
         object::{Kind, Object},
     },
 };
@@ -207,6 +209,8 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let selector = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
     let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{selector}}}) or vector(0))");
     (stack.change_log_retention_seconds().is_some() && !stack.hibernate).then(|| {
+        let deployment = format!("deployment/{}", names.streamer(Kind::Deployment).name);
+        let logs = Command::kubectl(["-n", &names.namespace, "logs", &deployment]);
         alert(
             stack,
             "EtcdContinuousBackupBehind",
@@ -214,11 +218,7 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
             "5m",
             // The threshold leaves room for the time since the last scrape.
             format!("time() - {stored} > 120"),
-            &format!(
-                "the continuous backup is behind; run `kubectl -n {} logs deployment/{}` to see why",
-                names.namespace,
-                names.streamer(Kind::Deployment).name
-            ),
+            &message!("the continuous backup is behind; run {logs} to see why", logs).text(),
         )
     })
 }
@@ -240,12 +240,14 @@ fn alert(
     let Stack { name, namespace, monitoring, .. } = stack;
     let mut labels = json!({ "severity": severity, "stack": name, "namespace": namespace });
     monitoring.alert_labels.iter().for_each(|(name, value)| labels[name] = json!(value));
+    let status = Command::tool("status").with_target(&Target::named(namespace, name));
+    let description = message!("Run {status} to see the cause and how to fix it", status);
     json!({
         "alert": alert, "expr": expression, "for": duration,
         "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
-            "description": Names::with_default_settings(name, namespace).fill_file_placeholder("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
+            "description": description.text(),
             "runbook_url": format!("{}#{}", monitoring.runbook_url.as_deref().unwrap_or(RUNBOOK), alert.to_lowercase()),
         },
     })

@@ -9,11 +9,11 @@ use crate::{
     value::{
         canonical::sha256_of_text,
         certificate::Side,
+        command::Target,
         data_directory,
         member::{DataPlace, Member, same_address},
         object::{DATA_MOUNT, Kind, ObjectKey, Scope},
         revocation::LIST_SUFFIX,
-        shell::fill_stack_placeholder,
     },
 };
 
@@ -348,14 +348,9 @@ impl Names {
         ObjectKey::new(Kind::ConfigMap, namespace, &format!("{stack}-journal"))
     }
 
-    /// Rewrites the commands in `text` to use `-n NAMESPACE NAME` instead of `FILE`.
-    pub(crate) fn fill_file_placeholder(&self, text: &str) -> String {
-        fill_stack_placeholder(text, &self.as_cli_arguments())
-    }
-
-    /// The command-line arguments that select this stack without a stack file.
-    pub(crate) fn as_cli_arguments(&self) -> String {
-        format!("-n {} {}", self.namespace, self.stack)
+    /// Selects this stack in a command, without a stack file.
+    pub(crate) fn target(&self) -> Target {
+        Target::named(&self.namespace, &self.stack)
     }
 
     /// The Lease that locks the stack during a run.

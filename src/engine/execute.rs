@@ -35,6 +35,7 @@ use crate::{
         vanished::first_step_after_data_is_destroyed, way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, describe},
+    value::message::Message,
     world::{
         observed::{Journal, audit::Commit},
         rules::stopping,
@@ -164,14 +165,18 @@ enum Halt {
     /// The run has lost its lock, and must not write anything else.
     LockLost(String),
     /// An action, check or wait failed. `details` holds extra lines for the user, such as diagnostics and advice.
-    Stopped { reason: String, details: Vec<String> },
+    Stopped { reason: Message, details: Vec<Message> },
     /// A member cannot start with the run's pod template, and the plan promises a rollback.
-    UnableToStart { ordinal: usize, reason: String },
+    UnableToStart { ordinal: usize, reason: Message },
 }
 
 impl Halt {
-    fn because(reason: impl Into<String>) -> Self {
+    fn because(reason: impl Into<Message>) -> Self {
         Halt::Stopped { reason: reason.into(), details: Vec::new() }
+    }
+
+    fn with_details(reason: impl Into<Message>, details: impl IntoIterator<Item: Into<Message>>) -> Self {
+        Halt::Stopped { reason: reason.into(), details: details.into_iter().map(Into::into).collect() }
     }
 }
 
@@ -179,7 +184,7 @@ impl From<Failure> for Halt {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::LockLost(reason) => Halt::LockLost(reason),
-            failure => Halt::because(failure.to_string()),
+            failure => Halt::because(failure.message()),
         }
     }
 }
@@ -449,8 +454,8 @@ impl<'a, W: World> Run<'a, W> {
     }
 
     /// Shows the user a note about the current step, for example that it is using a fallback.
-    fn note(&mut self, text: String) {
-        (self.events)(Event::StepNote { number: self.number, text });
+    fn note(&mut self, text: impl Into<Message>) {
+        (self.events)(Event::StepNote { number: self.number, text: text.into() });
     }
 
     /// Fails if the run was asked to stop immediately.

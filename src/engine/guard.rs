@@ -25,6 +25,7 @@ use crate::{
     desired::Names,
     plan::guard::Waits,
     report::guard::GuardStatus,
+    value::message::Message,
     world::observed::guard::{ClusterView, GUARD_USER},
 };
 
@@ -66,7 +67,7 @@ struct Guard<'a> {
     names: Names,
     who: String,
     status: &'a Shared,
-    log: &'a dyn Fn(&str),
+    log: &'a dyn Fn(Message),
     /// Becomes true when the pod is shutting down.
     shutdown: watch::Receiver<bool>,
     waits: Waits,
@@ -82,7 +83,7 @@ struct Guard<'a> {
 pub(crate) async fn run(
     handle: &Handle,
     status: &Shared,
-    log: &dyn Fn(&str),
+    log: &dyn Fn(Message),
     shutdown: watch::Receiver<bool>,
 ) {
     let names = {
@@ -106,9 +107,10 @@ pub(crate) async fn run(
         since: Since::default(),
         pulse: Pulse::default(),
     };
+    let log_text = |line: &str| log(line.into());
     tokio::select! {
         () = guard.run_rounds() => {}
-        never = Box::pin(bucket.run(handle, log)) => match never {},
+        never = Box::pin(bucket.run(handle, &log_text)) => match never {},
     }
 }
 

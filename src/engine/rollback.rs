@@ -16,7 +16,11 @@ use crate::{
         rollback::{self, FailedRun, RollbackPlan},
     },
     report::{Event, Outcome, ROLLED_BACK, Report, WayBack},
-    value::quantity::join_with_and,
+    value::{
+        command::Command,
+        message::{Message, message},
+        quantity::join_with_and,
+    },
     world::roster::Roster,
 };
 
@@ -86,7 +90,7 @@ pub async fn execute<W: World>(
                 if let Ok(now) = Box::pin(replan(desired)).await {
                     advise_reverting(&now, details, &mut outage);
                 }
-                details.extend(voters);
+                details.extend(voters.into_iter().map(Message::from));
             }
             Aftermath::LockLost(reason) => return Report { outcome: Outcome::LockLost(reason), ..report },
         }
@@ -116,7 +120,7 @@ async fn roll_back<W: World>(
     world: &W,
     options: &Options,
     stop: &Stop,
-    details: &mut Vec<String>,
+    details: &mut Vec<Message>,
     events: &mut dyn FnMut(Event),
 ) -> Aftermath {
     let Some(undo) = rollback::plan_rollback(failed, world.now()) else {
@@ -124,13 +128,13 @@ async fn roll_back<W: World>(
     };
     let names = &failed.desired.names;
     let member = names.member(failed.ordinal);
-    let text = format!("{member} cannot start. Rolling back to the previous pod template");
+    let text = message!("{member} cannot start. Rolling back to the previous pod template", member);
     events(Event::StepNote { number, text });
     match execute_rollback(&undo, number, names, world, options, stop, events).await {
         RollbackEnd::Restored { recreated, remains, unhealthy, voters } => {
-            details.push(describe_restored(&recreated, unhealthy.as_deref()));
-            details.extend(remains.iter().map(|remaining| format!("still applied: {remaining}")));
-            details.extend(voters);
+            details.push(describe_restored(&recreated, unhealthy.as_ref()));
+            details.extend(remains.iter().map(|remaining| message!("still applied: {remaining}", remaining)));
+            details.extend(voters.into_iter().map(Message::from));
             if unhealthy.is_some() {
                 events(incomplete_rollback_warning());
                 return Aftermath::MembersDown;
@@ -139,7 +143,7 @@ async fn roll_back<W: World>(
             Aftermath::Healthy
         }
         RollbackEnd::Stopped { reason, voters } => {
-            details.push(format!("the rollback did not finish: {reason}"));
+            details.push(message!("the rollback did not finish: {reason}", reason));
             Aftermath::NotRestored { voters }
         }
         RollbackEnd::LockLost(reason) => Aftermath::LockLost(reason),
@@ -147,14 +151,14 @@ async fn roll_back<W: World>(
 }
 
 /// Adds the advice for members that stay down because of the new pod template.
-fn advise_reverting(now: &Planned, details: &mut Vec<String>, outage: &mut Option<Option<WayBack>>) {
+fn advise_reverting(now: &Planned, details: &mut Vec<Message>, outage: &mut Option<Option<WayBack>>) {
     let roster = Roster::of(&now.desired.names, &now.observed);
     let Some(failed) = FailedStart::find(&now.desired, &now.observed.live, &roster) else { return };
     if failed.is_file_reverted() {
         return;
     }
-    details.push(failed.describe());
-    details.push(format!("help: {}", failed.describe_fix()));
+    details.push(failed.describe().into());
+    details.push(message!("help: {fix}", fix = failed.describe_fix()));
     if let Some(way_back @ None) = outage
         && failed.has_errors()
     {
@@ -162,20 +166,29 @@ fn advise_reverting(now: &Planned, details: &mut Vec<String>, outage: &mut Optio
     }
 }
 
-fn describe_restored(recreated: &[String], unhealthy: Option<&str>) -> String {
+fn describe_restored(recreated: &[String], unhealthy: Option<&Message>) -> Message {
     let members = join_with_and(recreated);
     match (unhealthy, recreated.len()) {
-        (Some(reason), _) => format!("rolled back the pod template, but not every member is back: {reason}"),
-        (None, 0) => "rolled back: the StatefulSet has the previous pod template".to_owned(),
-        (None, 1) => format!("rolled back: {members} is healthy again, with the previous pod template"),
-        (None, _) => format!("rolled back: {members} are healthy again, with the previous pod template"),
+        (Some(reason), _) => {
+            message!("rolled back the pod template, but not every member is back: {reason}", reason)
+        }
+        (None, 0) => "rolled back: the StatefulSet has the previous pod template".into(),
+        (None, 1) => {
+            message!("rolled back: {members} is healthy again, with the previous pod template", members)
+        }
+        (None, _) => {
+            message!("rolled back: {members} are healthy again, with the previous pod template", members)
+        }
     }
 }
 
 fn incomplete_rollback_warning() -> Event {
-    let text = "the pod template was rolled back, but not every member is back, so the edit may not be the cause. \
-                Run `etcdctl-stack status FILE` to see what to do next";
-    Event::Warning { code: ROLLED_BACK.to_owned(), text: text.to_owned() }
+    let text = message!(
+        "the pod template was rolled back, but not every member is back, so the edit may not be the cause. \
+         Run {status} to see what to do next",
+        status = Command::tool("status")
+    );
+    Event::Warning { code: ROLLED_BACK.to_owned(), text }
 }
 
 fn rolled_back_warning(failed: &FailedRun<'_>, undo: &RollbackPlan, has_remains: bool) -> Event {
@@ -183,10 +196,13 @@ fn rolled_back_warning(failed: &FailedRun<'_>, undo: &RollbackPlan, has_remains:
     let except = if has_remains { ", except for what is listed as still applied" } else { "" };
     let source =
         if failed.helm.is_some() { "The Helm values still have" } else { "The stack file still has" };
-    let text = format!(
+    let text = message!(
         "{member} could not start with the new pod template, so the change was rolled back{except}. {source} the \
-         edit: {}",
-        rollback::describe_next_step(failed.desired, failed.live, &undo.record)
+         edit: {next}",
+        member,
+        except,
+        source,
+        next = rollback::describe_next_step(failed.desired, failed.live, &undo.record)
     );
     Event::Warning { code: ROLLED_BACK.to_owned(), text }
 }

@@ -12,7 +12,10 @@ use thiserror::Error;
 use crate::{
     plan::{Intent, Plan},
     report::Unfinished,
-    value::canonical::{canonical, minor, sha256},
+    value::{
+        canonical::{canonical, minor, sha256},
+        message::{Message, message},
+    },
 };
 
 mod earlier;
@@ -76,11 +79,11 @@ pub enum Unreadable {
 
 impl Unreadable {
     /// Returns advice on how to fix the error.
-    pub fn help(&self) -> &'static str {
+    pub fn help(&self) -> Message {
         match self {
-            Unreadable::NotAPlan(_) => "create one with `etcdctl-stack plan FILE --out PLAN`",
-            Unreadable::Newer(_) => "use the version of etcdctl-stack that saved it, or plan again",
-            Unreadable::Damaged(_) => "plan again; a saved plan cannot be edited by hand",
+            Unreadable::NotAPlan(_) => message!("create one with `etcdctl-stack plan FILE --out PLAN`"),
+            Unreadable::Newer(_) => message!("use the version of etcdctl-stack that saved it, or plan again"),
+            Unreadable::Damaged(_) => message!("plan again; a saved plan cannot be edited by hand"),
         }
     }
 }

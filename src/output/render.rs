@@ -1,5 +1,9 @@
 //! Renders plans, runs and cluster status. This module only returns text or JSON, and performs no I/O.
 //!
+//! The model holds other people's text as it was read, so every string is escaped here. Most text passes
+//! through `Style::wrap`, Markdown's `words` or HTML's `page`, which do that. Anything else needs
+//! `style::escaped`.
+//!
 //! ```text
 //! plan      a plan for the terminal, built from diff, new_object, field and steps
 //! summary   several plans, one per line
@@ -82,7 +86,7 @@ pub use status::{Metrics, status, statuses};
 pub use stream::{
     Lock, event_json, events_schema, lock_json, planned_json, report_json, stopped_json, version_json,
 };
-pub use style::{Style, bytes as size, count, padded, plain, quoted, target, when};
+pub use style::{Style, bytes as size, count, padded, plain, quoted, when};
 pub use summary::summary;
 pub use transfer::transfer;
 pub use usage::usage;

@@ -20,7 +20,11 @@ use super::{
 };
 use crate::{
     desired::ORDINALS,
-    value::{object::ObjectKey, quantity::count},
+    value::{
+        message::{Message, message},
+        object::ObjectKey,
+        quantity::count,
+    },
     world::observed::{Lookup, Observed, Proposal},
 };
 
@@ -41,6 +45,7 @@ mod storage_class;
 mod stranded;
 
 pub use permissions::check_permissions;
+use placement::Constraints;
 
 const SHARE_NODES_HELP: &str = "unless nodes are added, `apply` will stop at the first member that cannot \
      be scheduled. To let members share a node, set `nodes = \"preferred\"` \
@@ -52,11 +57,11 @@ const FOREIGN_CONSTRAINT_HELP: &str = "the cause is a scheduling constraint that
 /// A check's result and, if it blocks the plan, the reason.
 type Checked = (Check, Option<Blocked>);
 
-fn passed(name: &str, detail: impl Into<String>) -> Checked {
+fn passed(name: &str, detail: impl Into<Message>) -> Checked {
     (Check::new(name, Outcome::Pass, detail), None)
 }
 
-fn unchecked(name: &str, detail: impl Into<String>) -> Checked {
+fn unchecked(name: &str, detail: impl Into<Message>) -> Checked {
     (Check::new(name, Outcome::Unchecked, detail), None)
 }
 
@@ -121,19 +126,20 @@ fn check_placement_with_foreign_fields(
     warnings: &mut Vec<Warning>,
 ) -> Vec<Checked> {
     let merged = scheduling::with_foreign_constraints(given.desired, &given.observed.live, template);
-    let results = check_placement(Given { desired: &merged, ..given }, members, growing, warnings);
+    let merged = Given { desired: &merged, ..given };
+    let results = check_placement(merged, members, growing, Constraints::StackFile, warnings);
     let is_blocked = |results: &[Checked]| results.iter().any(|(_, blocker)| blocker.is_some());
-    if !is_blocked(&results) || is_blocked(&check_placement(given, members, growing, &mut Vec::new())) {
+    let recheck = |given, constraints| check_placement(given, members, growing, constraints, &mut Vec::new());
+    if !is_blocked(&results) || is_blocked(&recheck(given, Constraints::StackFile)) {
         return results;
     }
     // The failures have a single cause, so the first one is enough.
     let (failed, mut results): (Vec<_>, Vec<_>) =
-        results.into_iter().partition(|(_, blocker)| blocker.is_some());
+        recheck(merged, Constraints::PodTemplate).into_iter().partition(|(_, blocker)| blocker.is_some());
     if let Some((check, Some(mut blocker))) = failed.into_iter().next() {
         let fields = scheduling::removable_fields(foreign);
-        blocker.reason = blocker.reason.replace(placement::EXCLUDED, "excluded by the pod template");
         blocker.facts.extend(fields.iter().map(|field| Fact::new("remove", field.to_take_flag())));
-        blocker.help = Some(FOREIGN_CONSTRAINT_HELP.to_owned());
+        blocker.help = Some(FOREIGN_CONSTRAINT_HELP.into());
         results.push((check, Some(blocker)));
     }
     results
@@ -144,6 +150,7 @@ fn check_placement(
     given: Given<'_>,
     Moves { moves, to_return, .. }: &Moves,
     growing: bool,
+    constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Vec<Checked> {
     let replaced: Vec<usize> = moves.iter().filter_map(replaced_ordinal).collect();
@@ -153,7 +160,8 @@ fn check_placement(
     if growing {
         let check = check_node_count(given);
         if check.outcome == Outcome::Fail {
-            warnings.push(WarningCode::TooFewNodes.warning(format!("{}: {SHARE_NODES_HELP}", check.detail)));
+            let warning = message!("{detail}: {SHARE_NODES_HELP}", detail = check.detail, SHARE_NODES_HELP);
+            warnings.push(WarningCode::TooFewNodes.warning(warning));
         }
         results.push((check, None));
     }
@@ -166,9 +174,11 @@ fn check_placement(
         results.push((check, None));
     }
     if !restarted.is_empty() {
-        results.extend(room::check_any_node_accepts_pods(given, warnings));
+        results.extend(room::check_any_node_accepts_pods(given, constraints, warnings));
     }
-    results.extend(restarted.into_iter().filter_map(|ordinal| room::check_stranded_volume(given, ordinal)));
+    for ordinal in restarted {
+        results.extend(room::check_stranded_volume(given, ordinal, constraints));
+    }
     if let Some(failed) = room::check_any_volume_is_free(given, &replaced) {
         // The node checks would fail too, but no change to the nodes can help.
         results.push(failed);
@@ -181,11 +191,12 @@ fn check_placement(
             ordinal,
             replicas_at_join(moves, ordinal),
             &mut promised,
+            constraints,
             warnings,
         ));
     }
     for ordinal in moves.iter().filter_map(restarted_ordinal) {
-        results.extend(room::check_room_beside_members(given, ordinal, &mut promised, warnings));
+        results.extend(room::check_room_beside_members(given, ordinal, &mut promised, constraints, warnings));
     }
     results
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{
-    Blocked, Change, Code, Confidence, IssueReason, Source, Verb, Warning, WarningCode,
+    Blocked, Change, Code, Confidence, Help, IssueReason, Source, Verb, Warning, WarningCode,
     compare::template::Template,
     model::{
         defaults::Defaults,
@@ -34,9 +34,10 @@ use crate::{
     desired::{Desired, SecretRequest, data_folder, token},
     value::{
         certificate::{Side, Usage},
+        command::Command,
         field::Owned,
+        message::message,
         object::{Object, ObjectKey},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Live, Lookup, Members, Observed, Proposal, Unread},
 };
@@ -202,7 +203,10 @@ impl Comparison {
             Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.block(
                 Code::NamespaceMissing,
                 format!("`{key}` does not exist, and `create_namespace` is false"),
-                &format!("run `kubectl create namespace {}`, then plan again", key.name),
+                message!(
+                    "run {create}, then plan again",
+                    create = Command::kubectl(["create", "namespace", &key.name])
+                ),
             ),
             Some(Lookup::Absent) | None => {
                 let body = &desired.namespace.body;
@@ -424,7 +428,7 @@ impl Comparison {
                     "`ports.peer` would change from {port} to {wanted}, which is not supported yet: the port \
                      is part of every member's address"
                 ),
-                &format!("set `ports.peer` to {port}"),
+                format!("set `ports.peer` to {port}"),
             );
         } else if let Some(url) = given.recorded_peer_urls().find(moves) {
             self.block(
@@ -447,12 +451,10 @@ impl Comparison {
             self.block(
                 Code::OtherDataFolder,
                 format!(
-                    "`inherited.data_dir` would change from {} to {}, so members would not \
-                     find their data",
-                    backquoted(live),
-                    backquoted(&wanted)
+                    "`inherited.data_dir` would change from `{live}` to `{wanted}`, so members would not \
+                     find their data"
                 ),
-                &format!("set `inherited.data_dir` to \"{}\"", sanitize_untrusted(live)),
+                format!("set `inherited.data_dir` to \"{live}\""),
             );
             return;
         }
@@ -463,9 +465,8 @@ impl Comparison {
             self.block(
                 Code::OtherDataFolder,
                 format!(
-                    "the write-ahead log would move from {} to {}, so members would not find their logs",
-                    backquoted(&live),
-                    backquoted(&wanted)
+                    "the write-ahead log would move from `{live}` to `{wanted}`, so members would not find \
+                     their logs"
                 ),
                 "undo the change to `inherited.wal_dir`",
             );
@@ -487,7 +488,7 @@ impl Comparison {
         }
     }
 
-    fn block(&mut self, code: Code, reason: String, help: &str) {
+    fn block(&mut self, code: Code, reason: String, help: impl Into<Help>) {
         self.blocked.push(Blocked::because(code, reason, help));
     }
 }

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use super::{
-    Blocked, Code, Command, Cost, Draft, Intent, Step, WarningCode,
+    Blocked, Code, Command, Cost, Draft, Intent, Restore, Step, WarningCode,
     approval::same_action::resumed_run,
     model::facts::{is_scaled_to_zero, running_version},
 };
@@ -14,9 +14,9 @@ use crate::{
     desired::Desired,
     stack::{Cloud, Stack},
     value::{
+        message::{Message, message},
         quantity::Quantity,
         route::{Fallback, FolderFrom, Route, Saver},
-        shell::{backquoted, without_commands},
     },
     world::observed::{Live, Members, Observed},
 };
@@ -160,9 +160,10 @@ impl Destination {
         }
         // A recovery restores the snapshot that it saves, so it cannot skip the snapshot.
         let help = if plan.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery()) {
-            keep.to_owned()
+            keep.into()
         } else {
-            format!("{keep}. To continue without a snapshot, run {}", command_without_snapshot(intent))
+            let skip = command_without_snapshot(intent);
+            message!("{keep}. To continue without a snapshot, run {skip}", keep, skip)
         };
         plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
     }
@@ -217,7 +218,7 @@ impl Destination {
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
         if let Some(why) = &obstacles.upload {
-            let reason = format!("this machine cannot upload the snapshot: {}", without_commands(why));
+            let reason = format!("this machine cannot upload the snapshot: {why}");
             let help = "give this machine access to the bucket, set `backup.image` so that a pod uploads the \
                  snapshot, or choose a persistent folder with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
@@ -237,22 +238,22 @@ impl Destination {
         let Some(path) = plan.saved.as_ref().or(of_resumed_run).map(|saved| saved.path.clone()) else {
             return;
         };
-        let shown = backquoted(&path);
         if !live.has_snapshot {
             if plan.is_applicable() && needs_lasting_snapshot(plan, desired, observed) {
                 plan.warnings.push(WarningCode::SnapshotOfRunNotFound.warning(format!(
-                    "the snapshot of the unfinished run was not found at {shown}, and it is too late to save another"
+                    "the snapshot of the unfinished run was not found at `{path}`, and it is too late to \
+                     save another"
                 )));
             }
             return;
         }
         let is_in_folder = self.folder.as_ref().is_some_and(|folder| Path::new(&path).starts_with(folder));
         if is_in_folder && self.is_folder_too_short_lived(plan, desired, observed) {
-            let reason = format!("the snapshot {shown} is deleted together with this CI runner");
-            let help = format!(
+            let reason = format!("the snapshot `{path}` is deleted together with this CI runner");
+            let help = message!(
                 "if this runner keeps its disk, name the snapshot's folder with `--snapshot-dir` or \
-                 ESTACK_SNAPSHOT_DIR. Otherwise copy the snapshot to persistent storage, and run {}",
-                command_without_snapshot(intent)
+                 ESTACK_SNAPSHOT_DIR. Otherwise copy the snapshot to persistent storage, and run {skip}",
+                skip = command_without_snapshot(intent)
             );
             return plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
@@ -264,7 +265,7 @@ impl Destination {
             return;
         }
         let what = format!(
-            "the snapshot of the unfinished run is not in the bucket. It was saved locally to {shown}"
+            "the snapshot of the unfinished run is not in the bucket. It was saved locally to `{path}`"
         );
         if self.is_strict_for(plan, desired, observed) && !resumes_with_stopped_members(plan, desired, live) {
             let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
@@ -309,11 +310,22 @@ fn put_emptied_nodes_at_risk(plan: &mut Draft) {
 impl ChartPvc {
     /// Rewrites the paths in the suggested restore commands as addresses that also work outside the Job.
     pub(super) fn show_addresses(&self, plan: &mut Draft) {
-        let path = format!("--restore {}/", self.mount.display());
-        let address = format!("--restore pvc://{}/", self.name);
-        for text in plan.texts_with_commands() {
-            *text = text.replace(&path, &address);
+        for command in plan.advice_mut().flat_map(Message::commands_mut) {
+            if let Some(rebuilt) = self.command_with_address(command) {
+                *command = rebuilt;
+            }
         }
+    }
+
+    /// Rebuilds a command so that it names its snapshot by address. Returns `None` unless the command restores a
+    /// snapshot on this PVC.
+    fn command_with_address(&self, command: &Command) -> Option<Command> {
+        let mut intent = command.intent()?.clone();
+        let Some(Restore::Snapshot { path, .. }) = &mut intent.restore else { return None };
+        let on_pvc = Path::new(path).strip_prefix(&self.mount).ok()?;
+        *path = format!("pvc://{}/{}", self.name, on_pvc.display());
+        let rebuilt = if command.only_plans() { Command::plan(intent) } else { Command::apply(intent) };
+        Some(if command.is_bare() { rebuilt.bare() } else { rebuilt })
     }
 
     /// Blocks a plan whose snapshot does not fit on this PVC. The usual advice, to choose another directory, does not
@@ -330,12 +342,38 @@ impl ChartPvc {
             return;
         }
         let [needed, free] = [needed, self.free].map(Quantity::in_mebibytes);
-        let pvc = backquoted(&self.name);
+        let pvc = &self.name;
         plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
-            format!("PVC {pvc} is full: the snapshot needs {needed}, but only {free} is free"),
-            "list its snapshots with `etcdctl-stack backups FILE`, delete some with `etcdctl-stack backups FILE --delete \
-             NAME`, and upgrade again. If the PVC is too small even for one snapshot, set `backup.bucket` or `backup.claim`",
+            format!("PVC `{pvc}` is full: the snapshot needs {needed}, but only {free} is free"),
+            message!(
+                "list its snapshots with {list}, delete some with {delete}, and upgrade again. If the PVC is \
+                 too small even for one snapshot, set `backup.bucket` or `backup.claim`",
+                list = Command::tool("backups"),
+                delete = Command::tool("backups").args(["--delete", "NAME"]),
+            ),
         ));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_snapshots_on_the_chart_pvc_get_an_address() {
+        let pvc =
+            ChartPvc { name: "snaps".into(), mount: "/mnt".into(), free: 0, must_fit: Database::Largest };
+        let shown = |command: Command| Some(Message::from(pvc.command_with_address(&command)?).text());
+        assert_eq!(
+            shown(Command::restore("/mnt/a/b c.db")).unwrap(),
+            "`etcdctl-stack apply FILE --restore 'pvc://snaps/a/b c.db'`"
+        );
+        assert_eq!(
+            shown(Command::restore("/mnt/a.db").bare()).unwrap(),
+            "etcdctl-stack apply FILE --restore pvc://snaps/a.db"
+        );
+        assert_eq!(shown(Command::restore("/mnt2/a.db")), None);
+        assert_eq!(shown(Command::recover()), None);
     }
 }

@@ -14,9 +14,10 @@ use crate::{
     desired::{Desired, TEMPLATE_RECORD, parse_applied_stack},
     value::{
         canonical::sha256,
+        command::Command,
         member::Role,
+        message::{Message, message},
         quantity::join_with_and,
-        shell::{quoted, sanitize_untrusted},
     },
     world::{
         observed::{
@@ -144,13 +145,17 @@ impl<'a> FailedStart<'a> {
     }
 
     /// Says how to get the members back.
-    pub fn describe_fix(&self) -> String {
+    pub fn describe_fix(&self) -> Message {
         let keep = self.settings_to_keep();
         let fix = describe_fix(self.desired, self.live, self.trial.helm.as_ref(), keep.as_deref());
         if self.has_errors() {
             fix
         } else {
-            format!("wait for {} to start. If that takes longer than usual, {fix}", self.names())
+            message!(
+                "wait for {members} to start. If that takes longer than usual, {fix}",
+                members = self.names(),
+                fix
+            )
         }
     }
 }
@@ -169,32 +174,36 @@ pub(super) fn describe_fix(
     live: &Live,
     helm: Option<&HelmRevision>,
     keep: Option<&str>,
-) -> String {
+) -> Message {
     match (keep, helm) {
-        (Some(keep), Some(_)) => format!("correct the Helm values and upgrade again. Keep {keep}"),
-        (Some(keep), None) => format!("correct the edit in the stack file, and apply that file. Keep {keep}"),
-        (None, None) => "revert or correct the edit in the stack file, and apply that file".to_owned(),
+        (Some(keep), Some(_)) => message!("correct the Helm values and upgrade again. Keep {keep}", keep),
+        (Some(keep), None) => {
+            message!("correct the edit in the stack file, and apply that file. Keep {keep}", keep)
+        }
+        (None, None) => "revert or correct the edit in the stack file, and apply that file".into(),
         (None, Some(helm)) => describe_helm_rollback(desired, live, helm),
     }
 }
 
 /// Says how to return a Helm release to its earlier values.
-fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &HelmRevision) -> String {
+fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &HelmRevision) -> Message {
     if live.journal.found().is_some_and(|journal| journal.expect_required_since.is_some()) {
         let revision =
             helm.number.map_or("the last good revision".to_owned(), |number| format!("revision {number}"));
-        return format!(
+        return message!(
             "upgrade the Helm release with corrected values or those of {revision}, and a new digest in \
-             `tool.expect`. `helm rollback` would reuse an old digest, and may be refused"
+             `tool.expect`. `helm rollback` would reuse an old digest, and may be refused",
+            revision
         );
     }
     match helm.number {
         Some(number) => {
             let namespace = &desired.names.namespace;
-            let release = quoted(&sanitize_untrusted(&helm.release));
-            format!("correct the Helm values, or run `helm -n {namespace} rollback {release} {number}`")
+            let rollback =
+                Command::fixed("helm").args(["-n", namespace, "rollback", &helm.release]).arg(number);
+            message!("correct the Helm values, or run {rollback}", rollback)
         }
-        None => "correct or revert the Helm values, and upgrade or sync again".to_owned(),
+        None => "correct or revert the Helm values, and upgrade or sync again".into(),
     }
 }
 
@@ -230,11 +239,15 @@ pub(super) fn add_advice(
         .filter(|failed| !failed.is_addressed_by(plan) && !failed.is_file_reverted());
     let help = match (&failed, restarting_member(desired, live, roster, now)) {
         (_, Some(name)) => {
-            format!(
-                "{name} is restarting for the unfinished run. Wait until its pod is Ready, and then apply again"
+            message!(
+                "{name} is restarting for the unfinished run. Wait until its pod is Ready, and then apply \
+                 again",
+                name
             )
         }
-        (Some(failed), None) => format!("{}: {}", failed.describe(), failed.describe_fix()),
+        (Some(failed), None) => {
+            message!("{problem}: {fix}", problem = failed.describe(), fix = failed.describe_fix())
+        }
         (None, None) => return,
     };
     if failed.is_some_and(|failed| failed.has_errors()) && plan.is_applicable() && plan.intended.end.is_none()
@@ -243,7 +256,7 @@ pub(super) fn add_advice(
     }
     for blocked in &mut plan.blocked {
         if blocked.is(Code::Unhealthy) || blocked.is(Code::NoQuorum) {
-            blocked.help = Some(help.clone());
+            blocked.help = Some(help.clone().into());
         }
     }
 }

@@ -19,7 +19,7 @@ use super::{
 use crate::{
     desired::Desired,
     stack::Checked,
-    value::shell::{fill_stack_placeholder, quoted},
+    value::command::Target,
     world::observed::{Observed, Snapshots, guard::Counted},
 };
 
@@ -162,12 +162,12 @@ fn add_findings_about_caller(plan: &mut Draft, caller: &Caller, inputs: PlanInpu
 
 /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested commands.
 fn refer_to_file(plan: &mut Draft, file: PlannedFile<'_>) {
-    let path = quoted(file.path);
-    for text in plan.texts_with_commands() {
-        *text = fill_stack_placeholder(text, &path);
+    let target = Target::file(file.path);
+    for message in plan.advice_mut() {
+        message.set_target(&target);
     }
     for blocked in &mut plan.blocked {
         let place = blocked.key.as_ref().and_then(|key| file.checked.places.of(key));
-        blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
+        blocked.facts.extend(place.map(|text| Fact::new("set at", text)));
     }
 }

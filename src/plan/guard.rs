@@ -167,7 +167,7 @@ impl Decision {
             Some(Limited::Exceeded(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
             Some(Limited::Until(time, why)) => {
                 self.is_due(time, context.now);
-                self.notices.insert(Notice::blocked(repair, &why, needs));
+                self.notices.insert(Notice::blocked(repair, why, needs));
             }
         }
         false

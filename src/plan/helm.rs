@@ -16,9 +16,10 @@ use crate::{
     },
     value::{
         canonical::sha256,
+        message::{Message, message},
         object::{Kind, Named, Object, ObjectKey},
         safeguard::Safeguard,
-        shell::{quoted, sanitize_untrusted},
+        shell::quoted,
     },
     world::observed::{Intended, Live, Observed, template_record::HelmRevision},
 };
@@ -69,10 +70,11 @@ pub(super) fn block_repeated_attempt(
     let Some(failure) = rollback::repeated_failure(desired, live) else { return };
     let is_same_upgrade = failure.helm == helm_revision(text) && now < failure.at + SAME_UPGRADE_TIME;
     if file == IN_JOBS && is_same_upgrade && plan.intended.end.is_none() {
-        let help = format!(
-            "{}. To try the same values again, start a new upgrade, or under Argo CD, sync in {} minutes",
-            rollback::describe_next_step(desired, live, &read_record(desired, live)),
-            SAME_UPGRADE_TIME.as_mins()
+        let help = message!(
+            "{next_step}. To try the same values again, start a new upgrade, or under Argo CD, sync in \
+             {minutes} minutes",
+            next_step = rollback::describe_next_step(desired, live, &read_record(desired, live)),
+            minutes = SAME_UPGRADE_TIME.as_mins()
         );
         let reason = rollback::describe_failure(desired, &failure);
         plan.warnings.retain(|warning| warning.code != WarningCode::TemplateFailedBefore);
@@ -249,16 +251,17 @@ pub(crate) fn describe_digest_mismatch(
 
 /// Explains why a Helm release cannot apply a plan that needs `--allow-rollback`, and what the user can run
 /// instead.
-pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) -> String {
+pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) -> Message {
     let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
     let restore_advice = served::restore_status_warning(desired, observed)
         .or_else(|| Some(keys()?.message))
-        .map(|text| format!(": {text}"))
+        .map(|text| message!(": {text}", text))
         .unwrap_or_default();
-    format!(
+    message!(
         "this plan may discard writes, and a Helm release never rolls data back. You have to choose which \
-         data to keep{restore_advice}. To accept the loss of those writes, run {}. Then upgrade again",
-        Command::apply(Intent::default())
+         data to keep{restore_advice}. To accept the loss of those writes, run {apply}. Then upgrade again",
+        restore_advice,
+        apply = Command::plain_apply()
     )
 }
 
@@ -273,7 +276,7 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Warni
         WarningCode::HelmWillUndoChanges.warning(format!(
             "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
              file. To keep them, add them to the release's values",
-            sanitize_untrusted(&release.name)
+            release.name
         ))
     }))
 }

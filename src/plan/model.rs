@@ -10,6 +10,7 @@ pub mod defaults;
 pub mod facts;
 pub mod finished;
 pub mod given;
+pub mod help;
 pub mod intent;
 pub mod known_after_apply;
 pub mod needs;

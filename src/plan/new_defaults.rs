@@ -12,6 +12,7 @@ use super::{
 use crate::{
     desired::{DISK, Desired, NewDefault},
     plan::Command,
+    value::message::message,
     world::observed::Live,
 };
 
@@ -50,10 +51,11 @@ pub fn choose(kept: &Draft, renewed: &Draft) -> Choice {
     let Some(reason) = renewed.blocked.first() else {
         return if costs(renewed) <= costs(kept) { Choice::Renew } else { Choice::Keep(None) };
     };
-    let help = reason.help.as_ref().map(|help| format!(". To get them, {help}")).unwrap_or_default();
-    Choice::Keep(Some(WarningCode::NewDefaultsLeftOut.warning(format!(
-        "the new defaults would block this plan, so they are left out: {}{help}",
-        reason.reason
+    let help = reason.help.as_ref().map(|help| message!(". To get them, {help}", help = help.message()));
+    Choice::Keep(Some(WarningCode::NewDefaultsLeftOut.warning(message!(
+        "the new defaults would block this plan, so they are left out: {reason}{help}",
+        reason = reason.reason,
+        help = help.unwrap_or_default(),
     ))))
 }
 
@@ -61,10 +63,11 @@ pub fn choose(kept: &Draft, renewed: &Draft) -> Choice {
 pub fn waiting(desired: &Desired) -> Option<Warning> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|new_default| new_default.subject()).collect();
     (!subjects.is_empty()).then(|| {
-        WarningCode::NewDefaultsPostponed.warning(format!(
-            "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
-            subjects.join(", "),
-            Command::restart()
+        WarningCode::NewDefaultsPostponed.warning(message!(
+            "new defaults ({subjects}) are postponed until all members restart. To apply them now, run \
+             {restart}",
+            subjects = subjects.join(", "),
+            restart = Command::restart(),
         ))
     })
 }
@@ -76,7 +79,7 @@ pub fn waiting(desired: &Desired) -> Option<Warning> {
 pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<Warning> {
     let stack = &desired.stack;
     let size = stack.storage.size;
-    let restart = format!("{}, which replaces one member at a time", Command::restart());
+    let restart = message!("{restart}, which replaces one member at a time", restart = Command::restart());
     let cause = |new_default: &NewDefault| match new_default {
         NewDefault::NodeDisk => {
             Some(format!("the kubelet evicts all members once their write-ahead logs outgrow {size}"))
@@ -93,16 +96,20 @@ pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<Warning> {
     };
     let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
     let defaults_warning = (!causes.is_empty()).then(|| {
-        WarningCode::OldDefaultsRiskData.warning(format!(
-            "all data can be lost, because the members still use the defaults of an earlier release: {}. \
-             Run {restart}",
-            causes.join(", and ")
+        WarningCode::OldDefaultsRiskData.warning(message!(
+            "all data can be lost, because the members still use the defaults of an earlier release: \
+             {causes}. Run {restart}",
+            causes = causes.join(", and "),
+            restart,
         ))
     });
     let disk_limit_warning = stack.disk_limit_if_too_low().map(|limit| {
-        WarningCode::DiskLimitTooLow.warning(format!(
+        WarningCode::DiskLimitTooLow.warning(message!(
             "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: \
-             remove `resources.limits.{DISK}`, and run {restart}"
+             remove `resources.limits.{DISK}`, and run {restart}",
+            limit,
+            DISK,
+            restart,
         ))
     });
     defaults_warning.into_iter().chain(disk_limit_warning).collect()
@@ -125,7 +132,7 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
         Blocked::because(
             Code::CannotRestore,
             "the members' pod template is from an earlier release, and cannot use restored data",
-            format!("first run {}", Command::restart()),
+            message!("first run {restart}", restart = Command::restart()),
         )
     })
 }

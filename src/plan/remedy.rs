@@ -22,7 +22,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{
-    Blocked, Code, Intent, Plan, PlanInputs, Restore, Wait,
+    Blocked, Code, Help, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
     model::{facts::foreign_folder_field_owners, given::Given},
     needed,
@@ -31,8 +31,11 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::Command,
-    value::field::Owned,
+    value::{
+        command::Command,
+        field::Owned,
+        message::{Message, message},
+    },
     world::{
         observed::Observed,
         roster::{Known, Roster},
@@ -74,46 +77,80 @@ pub enum Remedy {
         /// The operations and allowances of `apply`, each as it is typed in a shell.
         flags: Vec<String>,
         /// What the command achieves.
-        purpose: String,
+        purpose: Message,
     },
     /// Run `kubectl`.
     Kubectl {
         /// The arguments of `kubectl`.
         arguments: Vec<String>,
         /// What the command achieves, and any condition that the user must check first.
-        purpose: String,
+        purpose: Message,
     },
     /// Save a snapshot of one member with `connect`, which needs no quorum.
     Save {
         /// The member's name, which is also used for the snapshot file.
         member: String,
         /// Why the snapshot is saved, and what comes after that.
-        purpose: String,
+        purpose: Message,
     },
     /// Change the stack file.
     Edit {
         /// The values, by key.
         set: BTreeMap<String, String>,
         /// The problem that the new values fix.
-        purpose: String,
+        purpose: Message,
     },
     /// Follow written instructions.
     ByHand {
         /// What to do.
-        what: String,
+        what: Message,
     },
     /// Nothing can be done, because no copy of the data is left.
     NoCopy {
         /// Where this tool looked for the data.
-        what: String,
+        what: Message,
     },
     /// Choose which data to continue with: no copy is known to have every write.
     Choose {
         /// Why this tool does not choose.
-        what: String,
+        what: Message,
         /// The remedies to choose from. Each choice says which writes it leaves out.
         choices: Vec<Remedy>,
     },
+}
+
+impl Remedy {
+    /// Returns the command to run, or `None` if the remedy is not a single command. An `apply` already has its
+    /// allowances, so it is not planned again.
+    pub fn command(&self) -> Option<Command> {
+        match self {
+            Remedy::Apply { flags, .. } => Some(Command::tool("apply").quoted_args(flags.iter().cloned())),
+            Remedy::Kubectl { arguments, .. } => Some(Command::kubectl(arguments)),
+            Remedy::Save { member, .. } => Some(Command::save_member_snapshot(member)),
+            Remedy::Edit { .. } | Remedy::ByHand { .. } | Remedy::NoCopy { .. } | Remedy::Choose { .. } => {
+                None
+            }
+        }
+    }
+
+    /// Returns the remedy's text, followed by the texts of its choices.
+    pub fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
+        let messages: Vec<&mut Message> = match self {
+            Remedy::Apply { purpose, .. }
+            | Remedy::Kubectl { purpose, .. }
+            | Remedy::Save { purpose, .. }
+            | Remedy::Edit { purpose, .. } => vec![purpose],
+            Remedy::ByHand { what } | Remedy::NoCopy { what } => vec![what],
+            Remedy::Choose { what, choices } => {
+                let mut messages = vec![what];
+                for choice in choices {
+                    messages.extend(choice.messages_mut());
+                }
+                messages
+            }
+        };
+        messages.into_iter()
+    }
 }
 
 /// Chooses the next step. `plain_plan` is the plan without one-time operations.
@@ -212,10 +249,14 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
     if is_blocked_by(Code::DataGone) || is_blocked_by(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
         let what = || {
-            format!("no data was found on any member or PVC, and {none}{}", caveats::unread_volumes(given))
+            message!(
+                "no data was found on any member or PVC, and {none}{caveats}",
+                none,
+                caveats = caveats::unread_volumes(given)
+            )
         };
-        let remedy = match choices::restore_backup(given) {
-            Some(remedy) => remedy,
+        let advice = match choices::restore_backup(given) {
+            Some(advice) => advice,
             None if live.snapshots.unread.is_some() => {
                 let newest =
                     if desired.stack.change_log_retention_seconds().is_some() { "@end" } else { "latest" };
@@ -223,32 +264,35 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
                     restore: Some(Restore::unread_snapshot(newest.to_owned())),
                     ..Intent::default()
                 };
-                let look = super::Command::plan(intent);
+                let look = Command::plan(intent.clone());
                 let caveats = caveats::unread_volumes(given);
                 let what = match desired.stack.backup {
                     Some(_) => {
-                        format!(
-                            "find a snapshot with {look}: no data was found on any member or PVC{caveats}"
+                        message!(
+                            "find a snapshot with {look}: no data was found on any member or PVC{caveats}",
+                            look,
+                            caveats
                         )
                     }
-                    None => format!("find a snapshot: {}", what()),
+                    None => message!("find a snapshot: {reason}", reason = what()),
                 };
-                Remedy::ByHand { what }
+                Remedy::ByHand { what }.into()
             }
-            None => Remedy::NoCopy { what: what() },
+            None => Remedy::NoCopy { what: what() }.into(),
         };
-        return Some(remedy.into());
+        return Some(advice);
     }
     let planned = PlannedAdvice::plan_with_needed_flags(
         given,
         Intent { restore: Some(Restore::Survivors), ..Intent::default() },
     );
-    let lost =
-        restore::describe_writes_only_in_wal(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
+    let lost = restore::describe_writes_only_in_wal(roster)
+        .map(|lost| message!(". {lost}", lost))
+        .unwrap_or_default();
     Some(choices::advise_with_backup_choices(
         given,
         planned,
-        &format!("recovers the cluster from the newest database left on any member or volume{lost}"),
+        message!("recovers the cluster from the newest database left on any member or volume{lost}", lost),
     ))
 }
 
@@ -289,7 +333,7 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let planned =
         PlannedAdvice::plan_with_needed_flags(given, Intent { replace, maintain, ..Intent::default() });
     if planned.plan.is_applicable() {
-        return Some(causes::only_if_volumes_stay_unreachable(&stranded, planned.into_advice(&purpose)));
+        return Some(causes::only_if_volumes_stay_unreachable(&stranded, planned.into_advice(purpose)));
     }
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
@@ -305,23 +349,26 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
         return causes::advise_on_terminating_pvcs(given)
             .or_else(|| if is_unhealthy { other_fault() } else { None })
-            .or_else(|| Some(planned.into_advice(&purpose)));
+            .or_else(|| Some(planned.into_advice(purpose)));
     }
     // A replacement needs a quorum, so check whether a plan without the repair brings the members back first.
     let without_repair = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
     if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
-        return Some(unexplained::offer_recovery_without_quorum(
-            given,
-            Remedy::ByHand { what: describe_blocker(reason) },
-        ));
+        return Some(unexplained::offer_recovery_without_quorum(given, blocker_help(reason)));
     }
     (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())
         .then(|| without_repair.into_advice("brings the members back"))
 }
 
-/// Joins a blocking reason and its help text.
-fn describe_blocker(Blocked { reason, help, .. }: &Blocked) -> String {
-    format!("{reason}; {}", help.as_deref().unwrap_or_default())
+/// Returns a blocker's help, with the blocking reason in front of its advice.
+fn blocker_help(Blocked { reason, help, .. }: &Blocked) -> Help {
+    let Help { advice, last_resort } = help.clone().unwrap_or_else(|| Message::default().into());
+    Help { advice: message!("{reason}; {advice}", reason, advice), last_resort }
+}
+
+/// Joins a blocking reason and its whole help, including any last resort.
+fn describe_blocker(blocker: &Blocked) -> Message {
+    blocker_help(blocker).message()
 }
 
 /// Returns true if `--allow-new-certificates` or a `--take` of the replica count resolves this blocking reason. Both
@@ -338,7 +385,7 @@ struct PlannedAdvice {
     /// The members whose data the plan discards, although they are only down because their volumes are full.
     full_members: Vec<String>,
     /// The caveat about the writes that the plan discards.
-    rollback: String,
+    rollback: Message,
 }
 
 impl PlannedAdvice {
@@ -384,7 +431,7 @@ impl PlannedAdvice {
     }
 
     /// Like `into_advice`, but returns a single `Remedy`, for example for use in `Remedy::Choose`.
-    fn into_single_remedy(self, purpose: &str) -> Remedy {
+    fn into_single_remedy(self, purpose: impl Into<Message>) -> Remedy {
         self.into_advice(purpose).into_remedy()
     }
 
@@ -393,20 +440,28 @@ impl PlannedAdvice {
     ///
     /// If the plan is blocked, the remedy says why instead. If the plan would discard a volume whose only fault is that
     /// it is full, the remedy is to free space first. The data on that volume is intact.
-    fn into_advice(self, purpose: &str) -> Advice {
+    fn into_advice(self, purpose: impl Into<Message>) -> Advice {
         let PlannedAdvice { intent, plan, full_members, rollback } = self;
         if !plan.is_applicable() {
             let why =
-                plan.blocked.first().map_or("not everything could be read".to_owned(), describe_blocker);
-            return Remedy::ByHand {
-                what: format!("{} would help, but is blocked: {why}", Command::apply(intent)),
-            }
-            .into();
+                plan.blocked.first().map_or_else(|| "not everything could be read".into(), blocker_help);
+            let advice = message!(
+                "{apply} would help, but is blocked: {why}",
+                apply = Command::apply(intent),
+                why = why.advice
+            );
+            return Help { advice, ..why }.into();
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let others = caveats::other_deletions_caveat(&intent, &plan);
         let authority = caveats::authority(&intent);
-        let purpose = format!("{purpose}{rollback}{others}{authority}");
+        let purpose = message!(
+            "{purpose}{rollback}{others}{authority}",
+            purpose = purpose.into(),
+            rollback,
+            others,
+            authority
+        );
         if full_members.is_empty() {
             return Remedy::Apply { flags, purpose }.into();
         }
@@ -414,6 +469,10 @@ impl PlannedAdvice {
             "free space on the volume of {}, so that no data has to be deleted",
             full_members.join(" and of ")
         );
-        Advice::with_manual_last_resort(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
+        Advice::with_manual_last_resort(
+            free_space.into(),
+            "you cannot free space",
+            Remedy::Apply { flags, purpose },
+        )
     }
 }

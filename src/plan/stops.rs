@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     desired::{Desired, Names, ORDINALS},
-    value::{certificate::Side, object::ObjectKey},
+    value::{certificate::Side, message::message, object::ObjectKey},
     world::{
         observed::{EtcdReading, Lookup, Observed, Pod, Proposal},
         roster::Roster,
@@ -278,8 +278,11 @@ pub(super) fn check(
     }
 
     if roster.seems_healthy_but_unreachable() {
-        let detail = "this tool cannot reach enough members".to_owned();
-        plan.checks.push(Check { name: Check::QUORUM.to_owned(), outcome: Outcome::Unchecked, detail });
+        plan.checks.push(Check::new(
+            Check::QUORUM,
+            Outcome::Unchecked,
+            "this tool cannot reach enough members",
+        ));
     } else if serving.iter().any(|stop| stop.others_serve) {
         plan.checks.extend(peer_connectivity_check(roster));
     }
@@ -433,18 +436,23 @@ fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blo
         Obstacle::Flawed(..) | Obstacle::Misfit(_) => Code::ExistingCertificate,
     };
     let reason = format!("{}: {obstacle}", obstacle.describe_consequence(&stop.name));
-    let command = obstacle.command(namespace).map(|text| Fact::new(Fact::COMMAND, text));
+    let command = obstacle.command(namespace).map(Fact::command);
     Blocked::because(code, reason, obstacle.help()).with_facts(command)
 }
 
 fn warning_about(obstacle: &Obstacle, namespace: &str) -> Warning {
     match obstacle.command(namespace) {
-        Some(command) => WarningCode::StopWaitsForFinalizer.warning(format!(
+        Some(command) => WarningCode::StopWaitsForFinalizer.warning(message!(
             "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
-             remove it, run `{command}`"
+             remove it, run {command}",
+            obstacle,
+            command
         )),
-        None => WarningCode::StopMayFail
-            .warning(format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help())),
+        None => WarningCode::StopMayFail.warning(message!(
+            "{obstacle}, so `apply` may stop part way: {help}",
+            obstacle,
+            help = obstacle.help()
+        )),
     }
 }
 
@@ -467,7 +475,7 @@ fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
     } else {
         (Outcome::Pass, "links between members".to_owned())
     };
-    Some(Check { name: "links".to_owned(), outcome, detail })
+    Some(Check::new("links", outcome, detail))
 }
 
 /// If we have no connection metrics for one of the responding voters, returns the reason.
@@ -496,7 +504,7 @@ fn admission_check(dry_run: Option<&Proposal>, current_pod: Option<&Pod>) -> Che
         Admission::Refused(_) => (Outcome::Fail, "Pod refused"),
         Admission::Unknown(reason) => (Outcome::Unchecked, reason),
     };
-    Check { name: "new pods".to_owned(), outcome, detail: detail.to_owned() }
+    Check::new("new pods", outcome, detail)
 }
 
 #[cfg(test)]

@@ -12,7 +12,6 @@ use crate::{
     value::{
         field,
         object::{Named, ObjectKey},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{Live, Observed, journal::Run},
@@ -65,8 +64,8 @@ pub fn recent_changes(
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();
-        let who = by.map(|by| format!(", by {}", sanitize_untrusted(&by.manager))).unwrap_or_default();
-        let text = format!("{} of {}{who}", backquoted(&field.path), Named::from(&field.object));
+        let who = by.map(|by| format!(", by {}", by.manager)).unwrap_or_default();
+        let text = format!("`{}` of {}{who}", field.path, Named::from(&field.object));
         changes.push(Changed { at: by.and_then(|by| by.time.as_ref()?.parse().ok()), text });
     }
     let gone = drift.iter().flat_map(|drift| &drift.gone);
@@ -83,10 +82,7 @@ pub fn recent_changes(
     };
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     changes.extend(run.and_then(|run| {
-        if_recent(
-            run.started_at,
-            format!("the last run began, by {}", sanitize_untrusted(short_name(&run.who))),
-        )
+        if_recent(run.started_at, format!("the last run began, by {}", short_name(&run.who)))
     }));
     let applied_at = run.and_then(|run| run.finished_at);
     // Drift only covers the Secrets that the stack has written.
@@ -98,7 +94,7 @@ pub fn recent_changes(
             let at = owner.time?.parse().ok().filter(|at| Some(*at) >= applied_at)?;
             Some(Changed {
                 at: Some(at),
-                text: format!("{}, by {}", Named::from(&secret.key), sanitize_untrusted(&owner.manager)),
+                text: format!("{}, by {}", Named::from(&secret.key), owner.manager),
             })
         }));
     }
@@ -117,8 +113,7 @@ pub fn recent_changes(
 pub fn describe_policy_change(policy: &Value, selected_pods: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
-    let by =
-        last.as_ref().map(|owner| format!(", by {}", sanitize_untrusted(&owner.manager))).unwrap_or_default();
+    let by = last.as_ref().map(|owner| format!(", by {}", owner.manager)).unwrap_or_default();
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {
         at: last.and_then(|owner| owner.time?.parse().ok()),

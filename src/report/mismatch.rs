@@ -8,7 +8,6 @@ use crate::{
     value::{
         member::{Member, Role},
         object::ObjectKey,
-        shell::sanitize_untrusted,
     },
 };
 
@@ -197,7 +196,7 @@ fn diff_foreign_fields(approved: &Plan, now: &Plan) -> Vec<Differing> {
             let value = field.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
             let text = all.entry(format!("{} {}", field.key, field.field)).or_default();
             let separator = if text.is_empty() { "" } else { "; " };
-            text.push_str(&format!("{separator}{value}set by {}", sanitize_untrusted(&field.manager)));
+            text.push_str(&format!("{separator}{value}set by {}", field.manager));
         }
         all
     };
@@ -229,7 +228,7 @@ fn describe_member(Member { id, name, role, .. }: &Member) -> String {
 fn diff_checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let shown = |plan: &Plan, name: &str| {
         let check = plan.checks.iter().find(|check| check.name == name);
-        check.map_or_else(|| "not checked".to_owned(), |check| check.detail.clone())
+        check.map_or_else(|| "not checked".to_owned(), |check| check.detail.text())
     };
     let dry_runs = Check::DRY_RUNS.into_iter().filter_map(|name| {
         diff_value(

@@ -7,7 +7,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::value::{certificate::Side, link::Link, shell::sanitize_untrusted};
+use crate::value::{certificate::Side, link::Link, message::Message};
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -17,7 +17,7 @@ pub struct Seen {
     /// The time of the observation.
     pub at: Timestamp,
     /// What the source reported.
-    pub text: String,
+    pub text: Message,
 }
 
 /// A recent change, which may be unrelated to the failure.
@@ -59,7 +59,7 @@ pub enum Verdict {
     /// The stage could not be checked.
     NotChecked {
         /// Why the stage was not checked, or how the user can check it.
-        reason: String,
+        reason: Message,
     },
 }
 
@@ -76,8 +76,8 @@ pub struct Checked {
 }
 
 impl Seen {
-    pub(crate) fn new(source: impl Into<String>, at: Timestamp, text: impl Into<String>) -> Self {
-        Seen { source: source.into(), at, text: sanitize_untrusted(&text.into()) }
+    pub(crate) fn new(source: impl Into<String>, at: Timestamp, text: impl Into<Message>) -> Self {
+        Seen { source: source.into(), at, text: text.into() }
     }
 }
 
@@ -92,7 +92,7 @@ impl Failure {
 }
 
 impl Verdict {
-    pub(crate) fn not_checked(reason: impl Into<String>) -> Self {
+    pub(crate) fn not_checked(reason: impl Into<Message>) -> Self {
         Verdict::NotChecked { reason: reason.into() }
     }
 

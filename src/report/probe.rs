@@ -23,7 +23,13 @@ use super::{
 use crate::{
     desired::{Desired, probe::Sender},
     plan::{Plan, Remedy, applications::probes},
-    value::{binding::COPY_OF, crash_log::truncate_middle, link::Link, member::Id},
+    value::{
+        binding::COPY_OF,
+        crash_log::truncate_middle,
+        link::Link,
+        member::Id,
+        message::{Message, message},
+    },
     world::{
         observed::{Journal, Lookup, Observed},
         rules::policies::{Client, isolates, restricts},
@@ -87,7 +93,7 @@ pub struct Probed {
     pub unclassified: Vec<Failure>,
     pub changed: Vec<Changed>,
     /// Problems that could affect the application even if they did not affect the probe's pod.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     pub next: Option<Remedy>,
 }
 
@@ -117,27 +123,28 @@ impl Probed {
 /// Explains why the probe would prove nothing. Returns `None` if the probe is worth running.
 pub fn reason_to_skip_probe(
     probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
-) -> Option<String> {
+) -> Option<Message> {
     match status.state {
-        State::Absent => Some("the stack has not been created".to_owned()),
-        State::Hibernating => Some("the stack is hibernating".to_owned()),
+        State::Absent => Some(message!("the stack has not been created")),
+        State::Hibernating => Some(message!("the stack is hibernating")),
         _ if !probes::is_refused(desired, sender, namespace_labels) => None,
-        _ if probes::is_blocked_by_policy(desired, probing.any_pod_in_namespace()) => Some(format!(
-            "`network.allow_clients` keeps the namespace `{}` out{}",
-            sender.namespace,
-            suggest_other_probe(desired)
+        _ if probes::is_blocked_by_policy(desired, probing.any_pod_in_namespace()) => Some(message!(
+            "`network.allow_clients` keeps the namespace `{namespace}` out{other}",
+            namespace = sender.namespace,
+            other = suggest_other_probe(desired),
         )),
-        _ => Some(
+        _ => Some(message!(
             "`network.allow_clients` does not admit this pod. Use `--label NAME=VALUE` to give the probe the \
              labels of an allowed pod"
-                .to_owned(),
-        ),
+        )),
     }
 }
 
 /// Returns a sentence to append to an error, which suggests another probe to run. Empty if no usable probe is known.
-pub fn suggest_other_probe(desired: &Desired) -> String {
-    probes::command(desired).map(|command| format!(". This probe can run: `{command}`")).unwrap_or_default()
+pub fn suggest_other_probe(desired: &Desired) -> Message {
+    probes::command(desired)
+        .map(|command| message!(". This probe can run: {command}", command))
+        .unwrap_or_default()
 }
 
 /// Explains why the probe's pod must not mount its Secret. Returns `None` if mounting the Secret is allowed.
@@ -197,24 +204,27 @@ pub fn diagnose_attempts(
     let unclassified = merge_failures(unclassified, now, |target| {
         format!("the request to {target} has failed with an unrecognised error")
     });
+    let mut notes = Vec::from_iter(match own_policies {
+        Lookup::Failed(why) => Some(format!(
+            "NetworkPolicies in {} could not be read, so the probe's result may not apply to the \
+             application: {why}",
+            sender.namespace
+        )),
+        Lookup::Found(_) | Lookup::Absent => untested_policies_note(&others),
+    });
+    notes.extend(rejected::notes_for_namespace(desired, &observed.live, sender.namespace));
     let mut probed = Probed {
         path: path.filter(is_in_use).collect(),
         unclassified: Vec::from_iter(unclassified),
         changed: Vec::new(),
-        notes: Vec::from_iter(match own_policies {
-            Lookup::Failed(why) => Some(format!(
-                "NetworkPolicies in {} could not be read, so the probe's result may not apply to the \
-                 application: {why}",
-                sender.namespace
-            )),
-            Lookup::Found(_) | Lookup::Absent => untested_policies_note(&others),
-        }),
+        notes: notes.into_iter().map(Message::from).collect(),
         next: None,
     };
-    probed.notes.extend(rejected::notes_for_namespace(desired, &observed.live, sender.namespace));
     probed.notes.extend(notes::stack_notes(probing, now));
-    probed.notes.extend(probing.refusals.map(str::to_owned));
-    probed.notes.extend(notes::slow_request_note(attempts.iter().chain(probing.large_request)));
+    probed.notes.extend(probing.refusals.map(Message::from));
+    probed
+        .notes
+        .extend(notes::slow_request_note(attempts.iter().chain(probing.large_request)).map(Message::from));
     if probed.has_passed() {
         large_request::add_result(probing, &mut probed, now);
     }

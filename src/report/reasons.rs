@@ -1,7 +1,10 @@
 //! Lists the reasons why a plan cannot be applied.
 
 use super::unread::grouped;
-use crate::plan::{Code, Plan};
+use crate::{
+    plan::{Code, Plan},
+    value::message::Message,
+};
 
 /// Describes the failed reads, grouped by cause. Forbidden reads are omitted if the plan already lists the missing
 /// permissions.
@@ -11,6 +14,10 @@ pub fn unread(plan: &Plan) -> Vec<String> {
 }
 
 /// Returns the failed reads, followed by the reasons that block the plan.
-pub fn reasons(plan: &Plan) -> Vec<String> {
-    unread(plan).into_iter().chain(plan.blocked.iter().map(|blocked| blocked.reason.clone())).collect()
+pub fn reasons(plan: &Plan) -> Vec<Message> {
+    unread(plan)
+        .into_iter()
+        .map(Message::from)
+        .chain(plan.blocked.iter().map(|blocked| blocked.reason.clone()))
+        .collect()
 }

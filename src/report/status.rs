@@ -14,13 +14,13 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::{self, Against, Code, LastResort, Plan, Remedy, days_left, new_defaults, recorded_cluster},
+    plan::{self, Against, Code, Help, LastResort, Plan, Remedy, days_left, new_defaults, recorded_cluster},
     value::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
+        message::{Message, message},
         object::{Kind, Named, ObjectKey},
         repair::{self, Repair},
-        shell::sanitize_untrusted,
         vitals::Performance,
     },
     world::{
@@ -87,14 +87,14 @@ pub struct ClusterStatus {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub restarting: Vec<String>,
     /// Cluster-wide problems. Each member's own problem is in `members`.
-    pub problems: Vec<String>,
+    pub problems: Vec<Message>,
     /// The stages of the client path, and any failing stages between peers.
     pub path: Vec<Checked>,
     /// Recent changes. Omitted unless a stage in `path` has failed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub changed: Vec<Changed>,
     /// Informational messages, for example about an operation in progress.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
     /// The active etcd alarms.
     pub alarms: Vec<Alarm>,
     /// Certificates, by Secret.
@@ -122,7 +122,7 @@ pub struct ClusterStatus {
     /// unfinished, the stack was destroyed, or a read failed.
     pub changed_by_others: Option<usize>,
     /// Conditions that will become problems unless the user acts.
-    pub attention: Vec<String>,
+    pub attention: Vec<Message>,
     /// The failed reads, grouped by cause.
     pub unread: Vec<String>,
     /// What to do next, if anything.
@@ -176,7 +176,7 @@ pub struct Pending {
     /// Whether changes are pending.
     pub state: PendingState,
     /// A one-line summary.
-    pub summary: String,
+    pub summary: Message,
 }
 
 /// Whether an apply of the stack file would change anything.
@@ -305,12 +305,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         if has_failed { changed::recent_changes(desired, observed, drift.as_ref(), now) } else { Vec::new() };
     let unread = describe_failed_reads(plan, observed);
     let has_learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let lock_holder = live
-        .lease
-        .found()
-        .filter(|holder| holder.holds_lock_at(now))
-        .map(|holder| sanitize_untrusted(&holder.identity));
-    let lock_holder = lock_holder.as_deref();
+    let lock_holder =
+        live.lease.found().filter(|holder| holder.holds_lock_at(now)).map(|holder| holder.identity.as_str());
     let run = if lock_holder.is_some() {
         RunState::InProgress
     } else if has_learner || recorded.is_none() || is_unfinished {
@@ -333,6 +329,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         attention: interrupted
             .into_iter()
             .chain(gone.map(describe_deletion))
+            .map(Message::from)
             .chain(new_defaults::data_loss_warnings(desired).into_iter().map(|warning| warning.message))
             .collect(),
         stack: plan.stack.clone(),
@@ -346,13 +343,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         has_quorum: reading.map(|reading| reading.linearizable),
         members,
         restarting: repeated_restarts.iter().map(|restart| restart.pod.name.clone()).collect(),
-        problems,
+        problems: problems.into_iter().map(Message::from).collect(),
         path,
         changed,
         notes: lock_and_outage_notes(plan, has_learner, lock_holder, remedy.as_ref(), &repeated_restarts)
             .into_iter()
-            .chain(unconfirmed_failures.iter().map(ToString::to_string))
-            .chain(trust::restart_note(&roster, &outlived))
+            .chain(unconfirmed_failures.iter().map(|failure| failure.to_string().into()))
+            .chain(trust::restart_note(&roster, &outlived).map(Message::from))
             .chain(new_defaults::waiting(desired).map(|warning| warning.message))
             .collect(),
         alarms,
@@ -383,6 +380,14 @@ pub(super) fn last_backup_time(desired: &Desired, live: &Live) -> Option<Timesta
 }
 
 impl ClusterStatus {
+    fn add_notes(&mut self, notes: impl IntoIterator<Item: Into<Message>>) {
+        self.notes.extend(notes.into_iter().map(Into::into));
+    }
+
+    fn add_attention(&mut self, conditions: impl IntoIterator<Item: Into<Message>>) {
+        self.attention.extend(conditions.into_iter().map(Into::into));
+    }
+
     /// Returns one sentence per kind of alarm, naming the members that raised it.
     pub fn describe_alarms(&self) -> Vec<String> {
         let mut kinds: BTreeMap<&str, (&Alarm, Vec<String>)> = BTreeMap::new();
@@ -423,7 +428,7 @@ fn describe_deletion(key: &ObjectKey) -> String {
 fn describe_interrupted_run(live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let asked = requested(&describe_requested_operations(&run.intended));
-    Some(format!("the last run, by {}, did not finish{asked}", sanitize_untrusted(short_name(&run.who))))
+    Some(format!("the last run, by {}, did not finish{asked}", short_name(&run.who)))
 }
 
 fn lock_and_outage_notes(
@@ -432,7 +437,7 @@ fn lock_and_outage_notes(
     lock_holder: Option<&str>,
     remedy: Option<&Remedy>,
     repeated_restarts: &[restarts::Restart<'_>],
-) -> Vec<String> {
+) -> Vec<Message> {
     let note = match (has_learner, lock_holder) {
         (true, Some(holder)) => Some(format!("a learner is joining: {holder} holds the lock")),
         (true, None) => Some("a learner is left over from an unfinished apply: apply again".to_owned()),
@@ -451,7 +456,8 @@ fn lock_and_outage_notes(
         }
         _ => outage,
     };
-    note.into_iter().chain(outage.and_then(|blocked| blocked.help.clone())).collect()
+    let help = outage.and_then(|blocked| blocked.help.as_ref()).map(Help::message);
+    note.map(Message::from).into_iter().chain(help).collect()
 }
 
 fn certificate_statuses(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
@@ -470,13 +476,13 @@ fn certificate_statuses(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
 
 fn summarize_pending_changes(plan: &Plan, unread: &[String]) -> Pending {
     let (state, summary) = if !unread.is_empty() {
-        (PendingState::Unknown, "not everything could be read".to_owned())
+        (PendingState::Unknown, message!("not everything could be read"))
     } else if let Some(blocked) = plan.blocked.first() {
-        (PendingState::Blocked, format!("{} (run plan for details)", blocked.reason))
+        (PendingState::Blocked, message!("{reason} (run plan for details)", reason = blocked.reason))
     } else if plan.is_empty() {
-        (PendingState::None, "the cluster matches it".to_owned())
+        (PendingState::None, message!("the cluster matches it"))
     } else {
-        (PendingState::Changes, in_numbers(plan))
+        (PendingState::Changes, in_numbers(plan).into())
     };
     Pending { state, summary }
 }

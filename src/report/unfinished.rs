@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::{OPERATIONS, Plan, action_hashes, resumes},
-    value::shell::{sanitize_untrusted, without_commands},
     world::observed::{
         Intended, LeaseHolder, Live,
         journal::{Ending, StepCount},
@@ -41,7 +40,7 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
     }
     let holds = |holder: &&LeaseHolder| holder.holds_lock_at(now) && holder.identity == run.who;
     Some(Unfinished {
-        who: sanitize_untrusted(&run.who),
+        who: run.who.clone(),
         started_at: run.started_at,
         digest: run.digest.clone(),
         steps: run.steps,
@@ -52,11 +51,7 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
 
 /// Formats one-time operations as a `; requested: ...` suffix, or as an empty string if there are none.
 pub fn requested(asked: &[String]) -> String {
-    if asked.is_empty() {
-        String::new()
-    } else {
-        format!("; requested: {}", without_commands(&asked.join("; ")))
-    }
+    if asked.is_empty() { String::new() } else { format!("; requested: {}", asked.join("; ")) }
 }
 
 /// Describes each requested one-time operation.

@@ -207,13 +207,13 @@ fn check_item_syntax(f: &mut Finder, list: &str, values: &[String], what: &str, 
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
 fn check_schedule(f: &mut Finder, key: &str, value: &str) {
     let Err(reason) = cron::validate_schedule(value) else { return };
-    let finding = if reason.starts_with(cron::NEVER_RUNS) {
+    let finding = if matches!(reason, cron::ScheduleError::NeverRuns(_)) {
         // Only a warning, because some users pause a CronJob by giving it an impossible date.
         f.warning("stack::never_runs", key, format!("`{key}` never starts a job"))
     } else {
         f.error_unless_stored("stack::bad_text", key, format!("`{key}` is not a valid cron expression"))
     };
-    finding.label(reason);
+    finding.label(reason.to_string());
 }
 
 /// Reports labels or annotations that Kubernetes would reject, or that the tool sets itself.
@@ -281,11 +281,11 @@ fn parse_bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantit
         .error("stack::bad_quantity", key, format!("`{key}` is {text:?}, which is less than 1Ki"))
         .label("too small");
     let digits = text.trim_end_matches(|c: char| !c.is_ascii_digit());
-    finding.help = match text.strip_prefix(digits) {
+    finding.optional_help(match text.strip_prefix(digits) {
         Some("m") => Some(format!("`m` means thousandths; write \"{digits}Mi\"")),
         Some("") if amount.is_positive() => Some(format!("add a suffix, such as \"{digits}Gi\"")),
         _ => None,
-    };
+    });
     None
 }
 

@@ -15,6 +15,7 @@ use super::{
     places::{join_key_path, path_contains},
     schema::{SCHEMA, resolve_ref},
 };
+use crate::value::shell::plain;
 
 pub use settings::{Options, convert_remaining_options, take_etcd_rows};
 
@@ -117,7 +118,7 @@ impl Draft {
 
     fn render(&self) -> String {
         let mut text = "#:schema ./stack.schema.json\n\n".to_owned();
-        text.extend(self.head.iter().map(|line| format!("# {}\n", sanitize_comment(line))));
+        text.extend(self.head.iter().map(|line| format!("# {}\n", render_comment(line))));
         let mut tables: Vec<_> = self.tables.iter().collect();
         tables.sort_by_key(|(name, _)| schema_order(name));
         for (name, rows) in tables {
@@ -127,7 +128,7 @@ impl Draft {
         }
         if !self.left.is_empty() {
             text.push_str(OMISSIONS_HEADING);
-            text.extend(self.left.iter().map(|line| format!("#   {}\n", sanitize_comment(line))));
+            text.extend(self.left.iter().map(|line| format!("#   {}\n", render_comment(line))));
         }
         text
     }
@@ -135,7 +136,7 @@ impl Draft {
 
 /// Joins an error's message with its help text, or with its label if it has no help.
 fn describe_error(error: &Finding) -> String {
-    format!("{error}; {}", error.help.as_ref().unwrap_or(&error.label))
+    format!("{error}; {}", error.shown_help().unwrap_or_else(|| error.shown_label()))
 }
 
 /// Returns a sort key that puts tables and keys in schema order, as on the reference page.
@@ -160,7 +161,7 @@ fn render_table(name: &str, rows: &[&Row]) -> String {
     let mut text = format!("\n[{name}]\n");
     for (line, Row { from, note, .. }) in lines.iter().zip(rows) {
         let comment = [from.as_str(), note].into_iter().filter(|part| !part.is_empty());
-        let comment = sanitize_comment(&comment.collect::<Vec<_>>().join(": "));
+        let comment = render_comment(&comment.collect::<Vec<_>>().join(": "));
         let _infallible = match comment.is_empty() {
             true => writeln!(text, "{line}"),
             false => writeln!(text, "{line:width$}  # {comment}"),
@@ -169,9 +170,9 @@ fn render_table(name: &str, rows: &[&Row]) -> String {
     text
 }
 
-/// Replaces control characters with spaces, so that imported text cannot break out of a TOML comment.
-fn sanitize_comment(comment: &str) -> String {
-    comment.replace(char::is_control, " ")
+/// Puts a comment on one line and escapes it, so that imported text cannot break out of the comment.
+fn render_comment(comment: &str) -> String {
+    plain(&comment.replace(['\t', '\r', '\n'], " "))
 }
 
 /// Quotes a string for TOML. JSON's escaping works, except that TOML also requires DEL to be escaped.

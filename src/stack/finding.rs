@@ -1,8 +1,10 @@
 //! Errors and warnings about a stack file, each with its position and a suggested fix.
 //!
-//! `cli` renders a finding either as a miette diagnostic or as a JSON object.
+//! `cli` renders a finding either as a miette diagnostic or as a JSON object. A finding holds the file's text as it
+//! is. Its `Display`, `Diagnostic` and `Serialize` implementations escape that text.
 
 use std::{
+    borrow::Cow,
     collections::{BTreeMap, BTreeSet},
     fmt::Display,
     mem,
@@ -21,7 +23,7 @@ use super::{
     places::{Places, Position, path_contains},
     source::NamedText,
 };
-use crate::value::{quantity::count, recipient::without_private_keys, url::without_logins};
+use crate::value::{message::Message, quantity::count, recipient::without_private_keys, url::without_logins};
 
 /// Follows the help if the quoted source is masked. Asterisks alone could be mistaken for the file's text.
 const MASK_NOTE: &str = "asterisks mask the text that could be a secret";
@@ -36,9 +38,20 @@ pub enum Severity {
     Warning,
 }
 
+/// A label or a help. A literal is our own text, and may mention a command. A `String` may quote the file, so it is
+/// foreign text. This is not a [`Message`], because secrets are masked in it before it is escaped.
+type Note = Cow<'static, str>;
+
+fn render_note(note: &Note) -> String {
+    match note {
+        Cow::Borrowed(own) => (*own).to_owned(),
+        Cow::Owned(foreign) => Message::from(foreign).text(),
+    }
+}
+
 /// One error or warning.
 #[derive(Clone, Debug, Error)]
-#[error("{message}")]
+#[error("{}", Message::from(.message).text())]
 pub struct Finding {
     /// A stable identifier for the kind of problem, such as `stack::unknown_key`.
     pub code: &'static str,
@@ -47,29 +60,47 @@ pub struct Finding {
     /// A description of the problem.
     pub message: String,
     /// A suggested fix.
-    pub help: Option<String>,
+    pub help: Option<Note>,
     /// The note shown next to the underlined source text.
-    pub label: String,
+    pub label: Note,
     /// The path of the key, such as `cluster.members`; empty for a syntax error.
     pub key: String,
     /// The byte range to underline in the file.
     pub span: Range<usize>,
     /// For a duplicate key or table, the byte range of the first definition.
     pub(super) first: Option<Range<usize>>,
+    /// For an unknown key that looks like a typo, the name that was probably intended.
+    pub(super) intended_name: Option<String>,
     file: Arc<NamedText>,
 }
 
 impl Finding {
     /// Sets the note shown next to the underlined source text.
-    pub(super) fn label(&mut self, label: impl Into<String>) -> &mut Self {
+    pub(super) fn label(&mut self, label: impl Into<Note>) -> &mut Self {
         self.label = label.into();
         self
     }
 
     /// Sets the suggested fix.
-    pub(super) fn help(&mut self, help: impl Into<String>) -> &mut Self {
+    pub(super) fn help(&mut self, help: impl Into<Note>) -> &mut Self {
         self.help = Some(help.into());
         self
+    }
+
+    /// Sets the suggested fix, if there is one.
+    pub(super) fn optional_help(&mut self, help: Option<String>) -> &mut Self {
+        self.help = help.map(Note::from);
+        self
+    }
+
+    /// Renders the label.
+    pub(super) fn shown_label(&self) -> String {
+        render_note(&self.label)
+    }
+
+    /// Renders the suggested fix.
+    pub(super) fn shown_help(&self) -> Option<String> {
+        self.help.as_ref().map(render_note)
     }
 
     /// Returns the name of the file with the problem. This may be a shared file listed in `extends`.
@@ -109,15 +140,19 @@ impl Diagnostic for Finding {
     fn help<'a>(&'a self) -> Option<Box<dyn Display + 'a>> {
         // A terminal also shows the lines above and below.
         if self.can_show_source() && self.file.is_masked_around(&self.span, 1) {
-            let help = self.help.as_ref().map(|help| format!("{help}\n")).unwrap_or_default();
+            let help = self.shown_help().map(|help| format!("{help}\n")).unwrap_or_default();
             return Some(Box::new(format!("{help}{MASK_NOTE}")));
         }
         if self.can_show_source() || !self.has_position() {
-            return self.help.as_ref().map(|help| Box::new(help) as _);
+            return self.shown_help().map(|help| Box::new(help) as _);
         }
         let Position { line, column, .. } = self.file.position(self.span.start);
-        let help = self.help.as_ref().map(|help| format!("\n{help}")).unwrap_or_default();
-        Some(Box::new(format!("see {}:{line}:{column}: {}{help}", self.file.name, self.label)))
+        let help = self.shown_help().map(|help| format!("\n{help}")).unwrap_or_default();
+        Some(Box::new(format!(
+            "see {}:{line}:{column}: {}{help}",
+            self.file.shown_name(),
+            self.shown_label()
+        )))
     }
 
     fn source_code(&self) -> Option<&dyn SourceCode> {
@@ -125,9 +160,9 @@ impl Diagnostic for Finding {
     }
 
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
-        let label = Some(self.label.clone()).filter(|label| !label.is_empty());
-        let span = LabeledSpan::new_primary_with_span(label, self.span.clone());
-        let first = self.first.clone();
+        let label = Some(self.shown_label()).filter(|label| !label.is_empty());
+        let span = LabeledSpan::new_primary_with_span(label, self.file.shown_span(&self.span));
+        let first = self.first.as_ref().map(|first| self.file.shown_span(first));
         let first =
             first.map(|first| LabeledSpan::new_with_span(Some("first defined here".to_owned()), first));
         Some(Box::new(std::iter::once(span).chain(first)))
@@ -137,21 +172,21 @@ impl Diagnostic for Finding {
 /// Serializes a finding as `{code, severity, summary, detail, file, range, snippet}`.
 impl Serialize for Finding {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let label = Some(self.label.as_str()).filter(|label| !label.is_empty());
+        let label = Some(self.shown_label()).filter(|label| !label.is_empty());
         let mask_note =
             self.file.is_masked_around(&(self.span.start..self.span.start), 0).then_some(MASK_NOTE);
-        let detail: Vec<&str> = [label, self.help.as_deref(), mask_note].into_iter().flatten().collect();
+        let detail = [label, self.shown_help(), mask_note.map(str::to_owned)];
         let object = json!({
             "code": self.code,
             "severity": self.severity,
-            "summary": self.message,
-            "detail": detail.join("; "),
-            "file": self.file.name,
+            "summary": self.to_string(),
+            "detail": Vec::from_iter(detail.into_iter().flatten()).join("; "),
+            "file": self.file.shown_name(),
             "range": {
                 "start": self.file.position(self.span.start),
                 "end": self.file.position(self.span.end),
             },
-            "snippet": self.file.line_containing(self.span.start),
+            "snippet": self.file.shown_line_containing(self.span.start),
         });
         object.serialize(serializer)
     }
@@ -176,11 +211,6 @@ impl Findings {
             warnings => format!("{errors}, {}", count(warnings, "warning")),
         }
     }
-}
-
-/// Returns the label for a misspelling of the key `name`.
-pub(super) fn did_you_mean(name: &str) -> String {
-    format!("did you mean `{name}`?")
 }
 
 /// Returns the key paths of the errors among `findings`. Syntax errors have no key.
@@ -295,9 +325,20 @@ impl Finder {
         message: String,
     ) -> &mut Finding {
         let key = key.to_owned();
-        let label = String::new();
+        let label = Note::default();
         let file = self.file.clone();
-        self.push(Finding { code, severity, message, help: None, label, key, span, first: None, file })
+        self.push(Finding {
+            code,
+            severity,
+            message,
+            help: None,
+            label,
+            key,
+            span,
+            first: None,
+            intended_name: None,
+            file,
+        })
     }
 
     fn push(&mut self, finding: Finding) -> &mut Finding {
@@ -344,9 +385,9 @@ impl Finder {
 
     /// Returns true if an unknown key in `table` was reported as a misspelling of `name`.
     pub fn is_key_misspelt(&self, table: &str, name: &str) -> bool {
-        self.found
-            .iter()
-            .any(|finding| path_contains(table, &finding.key) && finding.label == did_you_mean(name))
+        self.found.iter().any(|finding| {
+            path_contains(table, &finding.key) && finding.intended_name.as_deref() == Some(name)
+        })
     }
 
     /// Returns the findings, sorted by position. After a syntax error, only syntax errors and misspelt keys are
@@ -369,8 +410,11 @@ impl Finder {
         let mut found: Vec<Finding> = self.found.iter().filter(is_reliable).cloned().collect();
         found.sort_by_key(|finding| (finding.span.start, finding.severity, finding.span.end));
         for Finding { message, label, help, key, .. } in &mut found {
-            for text in [message, label].into_iter().chain(help) {
-                *text = self.without_masked_text(key, text);
+            *message = self.without_masked_text(key, message);
+            for note in [label].into_iter().chain(help) {
+                if let Cow::Owned(text) = note {
+                    *text = self.without_masked_text(key, text);
+                }
             }
         }
         (found, self.places)
@@ -437,3 +481,6 @@ impl Finder {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::value::{
     object::{Object, items},
-    shell::{always_quoted, backquoted, sanitize_untrusted},
+    shell::always_quoted,
 };
 
 /// The path of the stack file inside the chart's Jobs.
@@ -167,10 +167,9 @@ impl Release {
             lasting_allowances.into_iter().filter(|(.., is_set)| *is_set).map(|(key, off, _)| {
                 let key = format!("{values}tool.allow.{key}");
                 format!(
-                    "{} of Helm release {} is still set, so it also approves later upgrades: turn it off \
+                    "`{key}` of Helm release {} is still set, so it also approves later upgrades: turn it off \
                      with `--set-json {}`",
-                    backquoted(&key),
-                    sanitize_untrusted(&self.name),
+                    self.name,
                     always_quoted(&format!("{key}={off}"))
                 )
             });
@@ -185,9 +184,8 @@ impl Release {
             .filter(|(key, global)| !global.is_null() && lookup_toml_key(&self.body, key) != **global);
         let ignored = ignored.map(|(key, global)| {
             format!(
-                "the stack keeps its {}, because Helm's `global` values only apply to new \
+                "the stack keeps its `{key}`, because Helm's `global` values only apply to new \
                  stacks. To change the setting, use `--set-json {}`",
-                backquoted(key),
                 always_quoted(&format!("{values}{key}={global}"))
             )
         });

@@ -3,6 +3,8 @@
 
 use std::{fmt, ops::Range};
 
+use crate::value::shell;
+
 /// A character that is invisible or easily mistaken for an ASCII character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct OddCharacter {
@@ -119,4 +121,14 @@ pub(super) fn is_code_fence(line: &str) -> bool {
 /// Returns the byte offset of each carriage return that is not followed by a line feed.
 pub(super) fn lone_carriage_returns(text: &str) -> impl Iterator<Item = usize> {
     text.match_indices('\r').map(|(at, _)| at).filter(|at| !text[at + 1..].starts_with('\n'))
+}
+
+/// Returns how a diagnostic shows a control, bidirectional or invisible character. Returns `None` for any other
+/// character.
+pub fn escaped(c: char) -> Option<String> {
+    if c.is_ascii() && !c.is_ascii_control() {
+        return None;
+    }
+    let written = c.to_string();
+    Some(shell::plain(&written)).filter(|shown| *shown != written)
 }

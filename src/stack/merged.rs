@@ -4,9 +4,11 @@ use serde_json::Value;
 
 use super::{
     draft::{key, to_inline_toml},
+    invisible::escaped,
     mask::is_secret_key_path,
     places::{Places, join_key_path},
 };
+use crate::value::message::Message;
 
 /// The first line of a merged stack file. It names no path, so that the file is the same on every machine.
 const MERGED_HEADER: &str = "# Merged from a stack file and the files that it extends.\n";
@@ -46,11 +48,25 @@ pub(super) fn render_with_origins(tree: &Value, places: &Places) -> String {
     let format_value = |path: &str, value: &Value| {
         let value = if is_secret_key_path(path) { "\"***\"".to_owned() } else { to_inline_toml(value) };
         let line = places.keys.get(path).map(|place| format!(":{}", place.position.line));
-        format!("{value}  # {}{}", places.file_of(path).escape_debug(), line.unwrap_or_default())
+        format!("{value}  # {}{}", Message::from(places.file_of(path)).text(), line.unwrap_or_default())
     };
     let mut text = String::new();
     write_table(&mut text, ("", ""), tree, &format_value);
-    text.trim_start().to_owned()
+    escape_for_display(text.trim_start())
+}
+
+/// Writes the characters that are unsafe to show as TOML escapes. The values stay the same, because such a character
+/// can only be in a quoted key or a string, and those are always written with double quotes.
+fn escape_for_display(toml: &str) -> String {
+    let mut shown = String::with_capacity(toml.len());
+    for c in toml.chars() {
+        match u32::from(c) {
+            _ if c == '\n' || escaped(c).is_none() => shown.push(c),
+            code @ ..=0xffff => shown.push_str(&format!("\\u{code:04x}")),
+            code => shown.push_str(&format!("\\U{code:08x}")),
+        }
+    }
+    shown
 }
 
 /// Writes a table's values and then its subtables. `header` is the table's `path` with TOML quoting.
@@ -72,5 +88,27 @@ fn write_table(
     for (name, value) in tables {
         let header = if header.is_empty() { key(name) } else { format!("{header}.{}", key(name)) };
         write_table(text, (&join_key_path(path, name), &header), value, format_value);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn printed_file_escapes_unsafe_characters_and_keeps_its_values() {
+        let text = "é\u{1b}[2J\n::error::\u{7f}\u{9b}\\\u{202e}\u{200b}\u{e0041}";
+        let tree = json!({ "stack": { "labels": { text: [text, { text: text }] } }, text: { "a": text } });
+        let places = Places { file: text.to_owned(), ..Places::default() };
+        let printed = render_with_origins(&tree, &places);
+        assert!(
+            printed
+                .split('\n')
+                .all(|line| crate::value::shell::plain(line) == line && !line.starts_with("::")),
+            "{printed}"
+        );
+        assert_eq!(toml::from_str::<Value>(&printed).unwrap(), tree);
     }
 }

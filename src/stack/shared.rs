@@ -41,12 +41,12 @@ pub struct Unusable {
     /// The reason, as a clause: `it does not exist`.
     pub why: String,
     /// A suggested fix.
-    pub help: String,
+    pub help: &'static str,
 }
 
 impl Unusable {
-    pub(crate) fn new(why: &str, help: &str) -> Self {
-        Unusable { why: why.to_owned(), help: help.to_owned() }
+    pub(crate) fn new(why: &str, help: &'static str) -> Self {
+        Unusable { why: why.to_owned(), help }
     }
 }
 
@@ -164,7 +164,7 @@ fn require_shared_file_path(path: &str) -> Result<(), Unusable> {
 }
 
 fn report_unusable_file(finder: &mut Finder, index: usize, path: &str, Unusable { why, help }: Unusable) {
-    let message = format!("cannot extend `{}`", path.escape_debug());
+    let message = format!("cannot extend `{path}`");
     finder.error("stack::extends", &format!("extends[{index}]"), message).label(why).help(help);
 }
 

@@ -13,7 +13,7 @@ use toml::{
 use super::{
     broken::{BOOLEAN_HELP, MalformedFile, SyntaxError},
     file::StackFile,
-    finding::{Finder, Finding, did_you_mean},
+    finding::{Finder, Finding},
     invisible,
     mask::{mask_parsed, mask_unparsed},
     places::{Lines, Place, Places, join_key_path},
@@ -236,12 +236,12 @@ impl<'a> SchemaValidator<'a> {
                            cannot serve as the datastore of a CNI plugin";
                 ("not supported".to_owned(), Some(why.to_owned()))
             }
-            Some(near) => (did_you_mean(near), None),
+            Some(near) => (format!("did you mean `{near}`?"), None),
             None => ("no such key".to_owned(), Some(format!("valid keys: {}", backquoted_list(&known)))),
         };
         let finding =
             self.finder.key_error("stack::unknown_key", path, format!("unknown key `{path}`")).label(label);
-        finding.help = help;
+        finding.optional_help(help).intended_name = near.map(str::to_owned);
         near
     }
 
@@ -284,7 +284,7 @@ impl<'a> SchemaValidator<'a> {
         let message = format!("`{path}` must be {wanted_word}, not {got_word}");
         let finding =
             self.finder.error("stack::wrong_type", path, message).label(format!("this is {got_word}"));
-        finding.help = match got {
+        let help = match got {
             _ if wanted == "object" => {
                 let known = allowed_keys(schema);
                 (!known.is_empty())
@@ -325,6 +325,7 @@ impl<'a> SchemaValidator<'a> {
             DeValue::String(text) if wanted == "array" => Some(format!("write a list: [{text:?}]")),
             _ => None,
         };
+        finding.optional_help(help);
     }
 
     fn check_integer(&mut self, path: &str, schema: &Value, value: &DeValue<'_>) -> Option<Value> {

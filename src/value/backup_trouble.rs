@@ -7,11 +7,10 @@ use std::{fmt, net::IpAddr};
 
 use serde::{Deserialize, Serialize};
 
-use super::shell::sanitize_untrusted;
-
-/// How to make room on a full backup PVC.
-pub const FULL_PVC_ADVICE: &str =
-    "enlarge it, or delete a snapshot with `etcdctl-stack backups FILE --delete NAME`";
+use super::{
+    command::Command,
+    message::{Message, message},
+};
 
 /// How many names are reported. A termination message holds at most 4 KiB.
 const MAX_NAMES: usize = 10;
@@ -29,6 +28,12 @@ pub enum BackupTrouble {
         /// The cluster IP that the Job expected the client Service to have.
         service_ip: IpAddr,
     },
+}
+
+/// Says how to make room on a full backup PVC.
+pub fn full_pvc_advice() -> Message {
+    let delete = Command::tool("backups").args(["--delete", "NAME"]);
+    message!("enlarge it, or delete a snapshot with {delete}", delete)
 }
 
 /// Explains [`BackupTrouble::Unadopted`], as a phrase to put after "because".
@@ -61,7 +66,7 @@ impl fmt::Display for KeptForever {
         if self.names.is_empty() {
             return Ok(());
         }
-        write!(f, ". These snapshots are kept forever: {}", sanitize_untrusted(&self.names.join(", ")))?;
+        write!(f, ". These snapshots are kept forever: {}", self.names.join(", "))?;
         match self.total.saturating_sub(self.names.len()) {
             0 => Ok(()),
             more => write!(f, ", and {more} more"),

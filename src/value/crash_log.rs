@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::value::{data_directory::has_met_shared_data, shell::sanitize_untrusted};
+use crate::value::data_directory::has_met_shared_data;
 
 mod hindrance;
 
@@ -194,7 +194,7 @@ pub fn said(log: &str) -> String {
         })
         .or_else(|| lines.last().map(|line| line.replace('\t', " ")))
         .unwrap_or_default();
-    truncate_middle(&sanitize_untrusted(&text))
+    truncate_middle(&text)
 }
 
 /// Finds a known error in a crash log. Tries the most informative line, then all warnings and errors.

@@ -83,17 +83,49 @@ impl Fields {
             matches_day || matches_weekday
         }
     }
+
+    /// Returns the reason if no time matches the fields. `text` is the schedule that they were parsed from.
+    fn describe_why_never_due(&self, text: &str) -> Option<String> {
+        let Fields { minutes, hours, days, months, weekdays } = self;
+        let mut lengths = (1..).zip(DAYS_IN_MONTH).filter(|(month, _)| months.values.contains(month));
+        let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
+        let has_weekday = !weekdays.values.is_empty();
+        let has_date = self.runs_if(has_day, has_weekday);
+        if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
+            return Some("a field has nothing but commas".to_owned());
+        }
+        let [_, _, day, month, _] = Vec::from_iter(text.split_whitespace())[..] else { return None };
+        (!has_date).then(|| format!("there is no day `{day}` in month `{month}`"))
+    }
 }
 
-/// The prefix of the error for a schedule that Kubernetes accepts but never runs.
-pub const NEVER_RUNS: &str = "it never runs";
+/// Why a schedule starts no Job.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ScheduleError {
+    /// Kubernetes would reject the schedule.
+    #[error("{0}")]
+    Invalid(String),
+    /// Kubernetes accepts the schedule, but no time matches it.
+    #[error("it never runs: {0}")]
+    NeverRuns(String),
+}
 
 /// Fails with the reason if Kubernetes would reject the schedule, or would never start a Job for it.
-pub fn validate_schedule(text: &str) -> Result<(), String> {
+pub fn validate_schedule(text: &str) -> Result<(), ScheduleError> {
     parse(text).map(drop)
 }
 
-fn parse(text: &str) -> Result<Schedule, String> {
+fn parse(text: &str) -> Result<Schedule, ScheduleError> {
+    let schedule = parse_syntax(text).map_err(ScheduleError::Invalid)?;
+    if let Schedule::At(fields) = &schedule
+        && let Some(reason) = fields.describe_why_never_due(text)
+    {
+        return Err(ScheduleError::NeverRuns(reason));
+    }
+    Ok(schedule)
+}
+
+fn parse_syntax(text: &str) -> Result<Schedule, String> {
     if text.contains("TZ=") {
         return Err("it cannot have a time zone; write the time in UTC".to_owned());
     }
@@ -106,31 +138,19 @@ fn parse(text: &str) -> Result<Schedule, String> {
             let names = PREDEFINED_SCHEDULES.map(|(name, _)| name).join(", ");
             return Err(format!("choose one of {names}, or @every with a duration"));
         };
-        return parse(fields);
+        return parse_syntax(fields);
     }
     let fields: Vec<&str> = text.split_whitespace().collect();
     let [minute, hour, day, month, weekday] = fields[..] else {
         return Err(format!("it needs 5 fields, such as `0 4 * * 0`, not {}", fields.len()));
     };
-    let fields = Fields {
+    Ok(Schedule::At(Fields {
         minutes: MINUTE.parse_list(minute)?,
         hours: HOUR.parse_list(hour)?,
         days: DAY.parse_list(day)?,
         months: MONTH.parse_list(month)?,
         weekdays: WEEKDAY.parse_list(weekday)?,
-    };
-    let Fields { minutes, hours, days, months, weekdays } = &fields;
-    let mut lengths = (1..).zip(DAYS_IN_MONTH).filter(|(month, _)| months.values.contains(month));
-    let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
-    let has_weekday = !weekdays.values.is_empty();
-    let has_date = fields.runs_if(has_day, has_weekday);
-    if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
-        Err(format!("{NEVER_RUNS}: a field has nothing but commas"))
-    } else if !has_date {
-        Err(format!("{NEVER_RUNS}: there is no day `{day}` in month `{month}`"))
-    } else {
-        Ok(Schedule::At(fields))
-    }
+    }))
 }
 
 impl Field {
@@ -247,7 +267,7 @@ mod tests {
             (", 0 * * *", "it never runs: a field has nothing but commas"),
         ];
         for (text, reason) in table {
-            assert_eq!(validate_schedule(text), Err(reason.to_owned()), "{text}");
+            assert_eq!(validate_schedule(text).unwrap_err().to_string(), reason, "{text}");
         }
         for text in
             ["@reboot", "@every", "@every 1d", "@every 90", "@every 1h30", "@every h", "@every 9999999h"]

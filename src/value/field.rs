@@ -13,8 +13,6 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use serde_json::{Map, Value};
 
-use crate::value::shell::sanitize_untrusted;
-
 mod owned;
 mod position;
 
@@ -49,7 +47,7 @@ pub struct Path(Vec<Segment>);
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
     let subresource = subresource.map(|name| format!(" (subresource {name})")).unwrap_or_default();
     let time = time.map(|time| format!(", {time}")).unwrap_or_default();
-    sanitize_untrusted(&format!("{manager}{subresource}{time}"))
+    format!("{manager}{subresource}{time}")
 }
 
 /// One entry of `managedFields`: a field manager, its operation and the fields that it owns.

@@ -11,7 +11,6 @@ use super::{
     field::takeover,
     object::{Object, ObjectKey, items},
 };
-use crate::value::shell::backquoted;
 
 /// The annotation with which Argo CD 3 tracks an object.
 pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
@@ -109,7 +108,7 @@ impl fmt::Display for Mark {
             Applier::Kustomization => "Flux Kustomization",
             Applier::HelmRelease => "Flux HelmRelease",
         };
-        write!(f, "{what} {}", backquoted(&format!("{namespace}{name}")))
+        write!(f, "{what} `{namespace}{name}`")
     }
 }
 

@@ -5,8 +5,8 @@
 use serde_json::{Value, json};
 
 use super::{
+    command::Command,
     object::{NOT_SHOWN, etcd_container},
-    shell::quoted,
 };
 
 const HOOKS: [&str; 2] = ["/lifecycle/preStop", "/lifecycle/postStart"];
@@ -129,12 +129,10 @@ pub(crate) fn without_exec_result(message: &str) -> String {
     }
 }
 
-/// Returns the backquoted command that prints a pod's `preStop` hooks in full.
-pub(crate) fn command_to_show(namespace: &str, pod: &str) -> String {
-    format!(
-        "`kubectl --namespace {namespace} get pod {} --output 'jsonpath={{.spec.containers[*].lifecycle.preStop}}'`",
-        quoted(pod)
-    )
+/// Returns the command that prints a pod's `preStop` hooks in full.
+pub(crate) fn command_to_show(namespace: &str, pod: &str) -> Command {
+    let hooks = "jsonpath={.spec.containers[*].lifecycle.preStop}";
+    Command::kubectl(["--namespace", namespace, "get", "pod", pod, "--output", hooks])
 }
 
 #[cfg(test)]

@@ -6,8 +6,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::value::shell::without_commands;
-
 mod kind;
 pub(crate) mod selector;
 
@@ -98,8 +96,7 @@ impl fmt::Display for Named {
 /// Formats the key as `StatefulSet/etcd-orders/orders` or `Namespace/etcd-orders`.
 impl fmt::Display for ObjectKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Kubernetes validates names, but the keys in a journal can contain anything.
-        f.write_str(&without_commands(&String::from(self.clone())))
+        f.write_str(&String::from(self.clone()))
     }
 }
 

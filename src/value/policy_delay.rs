@@ -14,12 +14,9 @@ pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 /// it has noticed the pod. kube-router needs about a second for that.
 pub const MINIMUM_AGE: Duration = Duration::from_secs(5);
 
-/// Starts our error for a connection to etcd that timed out. The public error types only carry text, so callers
-/// recognize the error by this phrase. It must be in lower case.
+/// Starts our error for a connection to etcd that timed out. The observed state holds a member's error only as
+/// text, so [`may_be_filtered`] recognizes the error by this phrase. It must be in lower case.
 pub(crate) const NO_CONNECTION: &str = "no connection within";
-
-/// Precedes the cause in our error for a port-forward that failed before it got past the API server.
-pub(crate) const FROM_API_SERVER: &str = "from the API server: ";
 
 /// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
 const PACKET_FILTER_ERRORS: [&str; 9] = [

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{key::Key, member::Id};
+use super::{key::Key, member::Id, message::Message};
 
 /// The keys to restore into a running cluster. These fields fully determine the list, even while clients write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -76,7 +76,7 @@ pub struct KeyChanges {
     /// The prefix of the compared keys. Empty for all keys.
     pub prefix: Key,
     /// A description of where the old keys were read from.
-    pub source: String,
+    pub source: Message,
     /// The revision that the old keys were compared with.
     pub compared_with: i64,
     /// The number of missing keys to create.
@@ -133,10 +133,10 @@ pub enum NotCompared {
         /// The oldest revision that etcd still has.
         oldest: i64,
         /// Why the change log cannot provide the revision either. `None` if there is no change log.
-        log: Option<String>,
+        log: Option<Message>,
     },
     /// Any other failure, with an error message and optional advice.
-    Failed(String, Option<String>),
+    Failed(Message, Option<Message>),
     /// A member is currently unresponsive.
     NoAnswer(String),
 }

@@ -1,9 +1,12 @@
 //! The repairs that a guard can be allowed to make.
 
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+/// The repairs of one run, each with the evidence that justified it.
+pub type Proofs = BTreeMap<Repair, String>;
 
 /// A repair that a guard may make without approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]

@@ -11,9 +11,16 @@ use super::{
     version::Version,
 };
 
-/// The error message for a source that has no endpoints configured. The planner compares errors with this
-/// constant, so return it without added context.
-pub(crate) const UNNAMED: &str = "ETCDCTL_ENDPOINTS is not set";
+/// Why the source cluster cannot be read.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SourceError {
+    /// The source has no endpoints configured.
+    #[error("ETCDCTL_ENDPOINTS is not set")]
+    Unnamed,
+    /// Any other failure, with its error message.
+    #[error("{0}")]
+    Failed(String),
+}
 
 /// The state of the source cluster, as read from its endpoints.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

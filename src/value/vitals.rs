@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::member::Id;
-use crate::value::shell::sanitize_untrusted;
 
 mod performance;
 
@@ -93,7 +92,7 @@ fn count_failed_requests(page: &str) -> BTreeMap<(String, String), u64> {
         let code = label_value(labels, "grpc_code")?;
         let method = label_value(labels, "grpc_method")?;
         let is_refusal = label_value(labels, "grpc_type")? == "unary" && !["OK", "Canceled"].contains(&code);
-        is_refusal.then(|| ((sanitize_untrusted(method), sanitize_untrusted(code)), count as u64))
+        is_refusal.then(|| ((method.to_owned(), code.to_owned()), count as u64))
     };
     series(page, "grpc_server_handled_total").filter(|(_, count)| *count > 0.0).filter_map(refusal).collect()
 }
@@ -113,7 +112,7 @@ pub(crate) fn parse_unreachable_peers(log: &str) -> BTreeMap<Id, String> {
             return None;
         }
         let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
-        Some((id, sanitize_untrusted(entry["error"].as_str()?)))
+        Some((id, entry["error"].as_str()?.to_owned()))
     };
     log.lines().filter_map(parse_line).collect()
 }

@@ -17,6 +17,7 @@ use crate::value::{
     put_back::{KeyChanges, NotCompared},
     recipient::PrivateKeyFacts,
     revocation::{ClientCertificate, ClientRecord},
+    source::{SourceError, SourceReading},
     version::Version,
 };
 
@@ -196,7 +197,7 @@ pub struct Live {
     pub mixups: BTreeMap<String, Mixup>,
     /// The state of a move's source cluster, if it was queried. Not serialized.
     #[serde(skip)]
-    pub source: Option<Result<crate::value::source::SourceReading, String>>,
+    pub source: Option<Result<SourceReading, SourceError>>,
     /// The users and roles in the snapshot to restore, if the snapshot is a file. Not serialized.
     #[serde(skip)]
     pub snapshot_auth: Option<crate::value::access::Auth>,

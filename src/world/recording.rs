@@ -19,7 +19,9 @@ use thiserror::Error;
 use crate::{
     value::{
         canonical::{minor, readable},
+        command::Command,
         hook,
+        message::{Message, message},
         object::{Kind, Object, ObjectKey, is_name},
     },
     world::observed::{
@@ -107,13 +109,14 @@ pub enum Unreadable {
 
 impl Unreadable {
     /// Returns advice on how to fix the error.
-    pub fn help(&self) -> &'static str {
+    pub fn help(&self) -> Message {
+        let record = Command::tool("record");
         match self {
-            Unreadable::NotARecording(_) => "create one with `etcdctl-stack record FILE`",
+            Unreadable::NotARecording(_) => message!("create one with {record}", record),
             Unreadable::Newer(_) => {
-                "use the version of etcdctl-stack that made the recording, or record again"
+                message!("use the version of etcdctl-stack that made the recording, or record again")
             }
-            Unreadable::Damaged(_) => "record again: `etcdctl-stack record FILE`",
+            Unreadable::Damaged(_) => message!("record again: {record}", record),
         }
     }
 }

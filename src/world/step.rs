@@ -6,7 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::value::{object::Named, safeguard::Safeguard, shell::without_commands};
+use crate::value::{object::Named, safeguard::Safeguard};
 
 mod action;
 mod condition;
@@ -37,7 +37,7 @@ pub struct Step {
 impl Step {
     /// Creates a step without preconditions, waits or costs.
     pub fn new(title: impl Into<String>, actions: Vec<Action>) -> Self {
-        let title = without_commands(&title.into());
+        let title = title.into();
         Step { title, actions, before: Vec::new(), after: Vec::new(), tally: None, costs: Vec::new() }
     }
 

@@ -29,6 +29,7 @@ use etcdctl_stack::{
         Outcome, Report, reasons,
         status::{self, State},
     },
+    value::command::Target,
 };
 
 use crate::{
@@ -77,7 +78,7 @@ impl OnCall {
         let status = status::of(&plan, &world.desired, &observed, world.read().now);
         let text = render::status(
             &status,
-            "orders.toml",
+            &Target::file("orders.toml"),
             render::Metrics::Hidden,
             Style { color: false, width: 10_000 },
         );
@@ -93,7 +94,11 @@ impl OnCall {
                 && self.is_true(resort, last.unwrap_or_default())? =>
             {
                 self.before_next = None;
-                let step = render::remedy(&resort.step, "orders.toml", Style { color: false, width: 10_000 });
+                let step = render::remedy(
+                    &resort.step,
+                    &Target::file("orders.toml"),
+                    Style { color: false, width: 10_000 },
+                );
                 if step.contains("--maintain") != step.contains("the old values of keys") {
                     return Err("it is wrong about what the command deletes".to_owned());
                 }
@@ -149,7 +154,7 @@ impl OnCall {
     /// Whether the condition of a last resort holds in the world. `next` is the step printed before it.
     fn is_true(&self, LastResort { condition, step, .. }: &LastResort, next: &str) -> Result<bool, String> {
         let state = self.world.read();
-        let says = |words: &str| condition.contains(words);
+        let says = |words: &str| condition.text().contains(words);
         let mut named = match step {
             Remedy::Kubectl { arguments, .. } => arguments.as_slice(),
             _ => &[],
@@ -182,9 +187,9 @@ impl OnCall {
             _ if says("no other cluster") => state.source.is_none(),
             // Where another fault blocks the way without the volume, they get the volume back.
             Remedy::ByHand { what } if says("right volume") => {
-                ["` rebuilds", "` recovers", "delete pvc/"].iter().any(|way| what.contains(way))
+                ["` rebuilds", "` recovers", "delete pvc/"].iter().any(|way| what.text().contains(way))
             }
-            _ => return Err(format!("an unknown condition: {condition}")),
+            _ => return Err(format!("an unknown condition: {condition:?}")),
         })
     }
 
@@ -350,7 +355,7 @@ impl OnCall {
         if let Ended::Report(Report { outcome: Outcome::Stopped { title, reason, .. }, .. }) =
             self.world.run(&plan)
         {
-            self.world.state.borrow_mut().log.push(format!("stopped at `{title}`: {reason}"));
+            self.world.state.borrow_mut().log.push(format!("stopped at `{title}`: {}", reason.text()));
         }
         Ok(())
     }

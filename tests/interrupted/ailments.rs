@@ -228,7 +228,7 @@ impl State {
         if let Some(member_id) = full.filter(|_| !self.alarms.iter().any(Alarm::is_of_space)) {
             self.alarms.push(Alarm { member_id, name: "NOSPACE".into() });
         }
-        self.alarms.first().map_or(Ok(()), |alarm| Err(Failure::Refused(alarm.describe())))
+        self.alarms.first().map_or(Ok(()), |alarm| Err(Failure::Refused(alarm.describe().into())))
     }
 
     /// The keys in the database on a volume, if that can be read.

@@ -225,13 +225,13 @@ fn peer_url_change_is_blocked_while_members_are_stopped() {
     destroyed(&world);
     world.desired = stack(3, "[ports]\npeer = 12380\n");
     let plan = world.plan();
-    let help: Vec<_> = plan.blocked.iter().map(|stop| stop.help.as_deref()).collect();
-    assert_eq!(help, [Some("set `ports.peer` to 2380")]);
+    let help: Vec<_> = plan.blocked.iter().map(|stop| stop.help_message().text()).collect();
+    assert_eq!(help, ["set `ports.peer` to 2380"]);
     assert_eq!(world.plan_with(&restoring(snapshot(), 3).intent).blocked, []);
     world.desired = stack(3, "[inherited]\npeer_service = \"other\"\nlabels = { app = \"etcd\" }\n");
     let plan = world.plan();
     assert!(
-        plan.blocked.iter().any(|stop| stop.reason.contains("addresses would change")),
+        plan.blocked.iter().any(|stop| stop.reason.text().contains("addresses would change")),
         "{:?}",
         plan.blocked
     );

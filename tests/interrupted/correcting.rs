@@ -46,7 +46,7 @@ fn edited(world: Simulator, settings: &str) -> Simulator {
 #[track_caller]
 fn reason_for_stopping(ended: Ended) -> String {
     match ended {
-        Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => reason,
+        Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => reason.text(),
         other => panic!("the run did not stop: {other:?}"),
     }
 }
@@ -79,7 +79,10 @@ fn next_apply_creates_the_cluster_after_any_mistake_is_corrected() {
 fn advice_names_the_cause_while_the_stack_file_is_unchanged() {
     for (mistake, expected) in MISTAKES {
         let advice = advice(&stuck(mistake));
-        assert!(matches!(&advice, Some(Remedy::ByHand { what }) if what.contains(expected)), "{advice:?}");
+        assert!(
+            matches!(&advice, Some(Remedy::ByHand { what }) if what.text().contains(expected)),
+            "{advice:?}"
+        );
     }
 }
 
@@ -177,5 +180,9 @@ fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
 fn destroy_does_not_mention_a_snapshot_of_a_pvc_that_was_never_bound() {
     let plan = stuck(NO_PROVISIONER).plan_with(&Intent { end: Some(Ending::Destroy), ..Intent::default() });
     assert!(plan.is_applicable());
-    assert!(!plan.warnings.iter().any(|warning| warning.message.contains("snapshot")), "{:?}", plan.warnings);
+    assert!(
+        !plan.warnings.iter().any(|warning| warning.message.text().contains("snapshot")),
+        "{:?}",
+        plan.warnings
+    );
 }

@@ -144,7 +144,7 @@ impl Goal {
     fn blocked(&self, plan: &Plan) -> Result<(), String> {
         let named = |code: &str| self.ends_blocked.is_none() || self.ends_blocked == Some(code);
         match plan.blocked.iter().find(|blocked| !named(&blocked.code)) {
-            Some(other) => Err(format!("blocked: {} {}", other.code, other.reason)),
+            Some(other) => Err(format!("blocked: {} {}", other.code, other.reason.text())),
             None if plan.blocked.is_empty() && self.ends_blocked.is_some() => {
                 Err(format!("could not read: {:?}", plan.unread))
             }

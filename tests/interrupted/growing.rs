@@ -10,6 +10,7 @@ use crate::{
     operations::{all, wanting},
     resizer::Resizer,
     simulator::{Ended, Simulator},
+    texts::Texts as _,
 };
 
 const LARGER: &str = "[storage]\nsize = '16Gi'\n[etcd]\nquota = '3686Mi'\n";
@@ -25,8 +26,8 @@ fn refused(resizer: Resizer, edit: &str) -> (Simulator, String) {
     else {
         panic!("the run did not stop");
     };
-    assert!(world.read().now.duration_since(began).as_secs() < 30, "{reason}");
-    (world, format!("{reason}\n{}", details.join("\n")))
+    assert!(world.read().now.duration_since(began).as_secs() < 30, "{reason:?}");
+    (world, format!("{}\n{}", reason.text(), details.texts().join("\n")))
 }
 
 /// Returns a cluster in which the driver has already failed to grow the first PVC to `size`. Unlike with `refused`, no

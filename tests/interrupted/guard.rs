@@ -165,14 +165,14 @@ impl Guard {
     }
 
     fn story(&self, world: &Simulator) -> String {
-        let told: Vec<&str> = self.told.iter().map(|notice| notice.message.as_str()).collect();
+        let told: Vec<String> = self.told.iter().map(|notice| notice.message.text()).collect();
         format!("told {told:?}; ended {:?}; calls {:?}", self.ended, world.history())
     }
 
     /// Fails unless it has told this.
     #[track_caller]
     fn says(&self, reason: Reason, words: &str) {
-        let is_it = |notice: &Notice| notice.reason == reason && notice.message.contains(words);
+        let is_it = |notice: &Notice| notice.reason == reason && notice.message.text().contains(words);
         assert!(self.told.iter().any(is_it), "no {reason} says `{words}`: {:#?}", self.told);
     }
 

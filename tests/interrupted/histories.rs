@@ -27,7 +27,10 @@ use etcdctl_stack::plan::{Intent, Remedy};
 use hazards::Caller;
 use person::{Act, Person};
 
-use crate::drive::{nothing_wrong, stride};
+use crate::{
+    drive::{nothing_wrong, stride},
+    texts::Texts as _,
+};
 
 /// Histories that lose no write, but in which the advice fails. Each combines an interrupted restore, a run of an
 /// earlier release, an old ConfigMap and a deleted journal.
@@ -225,7 +228,7 @@ fn keeping_old_data_that_was_started_manually_requires_the_rollback_allowance() 
     person.world.let_time_pass(10);
     assert!(person.world.leader().is_some());
     assert!(person.world.plan().needs().rollback);
-    assert!(person.reads_status().unwrap().attention.concat().contains("--restore previous"));
+    assert!(person.reads_status().unwrap().attention.texts().concat().contains("--restore previous"));
 }
 
 #[test]

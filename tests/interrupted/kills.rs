@@ -6,7 +6,7 @@ use etcdctl_stack::{
     output::render::{self, Style},
     plan::Intent,
     report::status,
-    value::object::items,
+    value::{command::Target, object::items},
     world::observed::{FailedProbe, LastExit, ProbeKind},
 };
 use jiff::{SignedDuration, Timestamp};
@@ -16,6 +16,7 @@ use crate::{
     drive::founded,
     incidents::Incident,
     simulator::{Pod, Simulator, State},
+    texts::Texts as _,
 };
 
 /// An environment variable that makes the liveness probe fail. The simulator supports no other kind of edit.
@@ -96,12 +97,12 @@ fn advice_in_every_phase(world: &Simulator) -> String {
         let status = status::of(&world.plan(), &world.desired, &observed, world.read().now);
         let text = render::status(
             &status,
-            "orders.toml",
+            &Target::file("orders.toml"),
             render::Metrics::Hidden,
             Style { color: false, width: 10_000 },
         );
         assert!(text.lines().next().is_some_and(|headline| headline.contains("restarting")), "{text}");
-        assert!(status.attention.concat().contains("restarting"), "{text}");
+        assert!(status.attention.texts().concat().contains("restarting"), "{text}");
         advice.insert(text.split_once("Next: ").expect("a next step").1.to_owned());
         health.insert(status.healthy);
         world.let_time_pass(3);

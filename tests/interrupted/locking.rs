@@ -138,7 +138,7 @@ fn voters_are_checked_again_before_a_restart_that_an_outage_has_delayed() {
         }
     });
     assert!(
-        matches!(&outcome, Outcome::Stopped { reason, .. } if reason.starts_with("only 2 of 3 voters")),
+        matches!(&outcome, Outcome::Stopped { reason, .. } if reason.text().starts_with("only 2 of 3 voters")),
         "{outcome:?}"
     );
     assert_eq!(world.read().pods[&2].uid, pod);

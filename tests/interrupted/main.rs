@@ -116,6 +116,8 @@ mod simulator;
 mod source;
 mod stopping;
 mod store;
+#[path = "../messages/texts.rs"]
+mod texts;
 mod trusting;
 mod upgrading;
 mod users;

@@ -126,7 +126,7 @@ fn rebuild_fails_rather_than_skip_a_volume_that_may_have_the_last_write() {
     let Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) = ended else {
         panic!("{ended:?}")
     };
-    assert_eq!(reason, "the volume of orders-2 has no usable database: unusable");
+    assert_eq!(reason.text(), "the volume of orders-2 has no usable database: unusable");
     assert_eq!(folder(&world), FIRST_FOLDER);
 }
 

@@ -14,6 +14,7 @@ use crate::{
     operations::{replacing, wanting},
     platform::Platform,
     simulator::{Ended, Fault, Simulator, State},
+    texts::Texts as _,
 };
 
 const NO_PROVISIONER: &str = "[storage]\nclass = 'gp2'\n";
@@ -57,7 +58,9 @@ fn reverted_after(edit: &str) -> Simulator {
 #[track_caller]
 fn failure(ended: Ended) -> (String, Vec<String>) {
     match ended {
-        Ended::Report(Report { outcome: Outcome::Stopped { reason, details, .. }, .. }) => (reason, details),
+        Ended::Report(Report { outcome: Outcome::Stopped { reason, details, .. }, .. }) => {
+            (reason.text(), details.texts())
+        }
         other => panic!("the run did not stop: {other:?}"),
     }
 }
@@ -98,7 +101,7 @@ fn reverted_move_returns_to_three_voters_and_keeps_the_sound_pvcs() {
 #[test]
 fn status_advises_a_plain_apply_once_the_move_is_reverted() {
     let status = status(&reverted_after(NO_PROVISIONER));
-    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".to_owned();
+    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".into();
     assert_eq!(status.remedy, Some(Remedy::Apply { flags: Vec::new(), purpose }));
     assert_eq!(status.last_resort, None);
 }
@@ -185,11 +188,11 @@ fn pod_template_stays_while_a_volume_does_not_grow() {
     let waiting = "PVC `data-orders-0` requests 16Gi but has 8Gi: the storage driver has yet to expand its volume. \
                    If that persists, check the PVC's Events, and that the driver's resizer is running";
     assert_eq!(details, [waiting]);
-    assert!(status(&world).attention.iter().any(|line| line == waiting));
+    assert!(status(&world).attention.iter().any(|line| line.text() == waiting));
 
     let reverted = Simulator { desired: stack(3, ""), ..world };
     Goal { pods: Some(reverted.pods()), ends_blocked: Some("never"), ..goal(3) }
         .reached_from(&reverted)
         .unwrap();
-    assert!(status(&reverted).notes.iter().any(|line| line == waiting));
+    assert!(status(&reverted).notes.iter().any(|line| line.text() == waiting));
 }

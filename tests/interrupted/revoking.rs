@@ -42,7 +42,7 @@ impl State {
 
     pub fn record_certificates(&mut self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
         let authority = self.secrets.get_mut(&self.names.client_authority());
-        let authority = authority.ok_or_else(|| Failure::Refused("there is no client CA".to_owned()))?;
+        let authority = authority.ok_or_else(|| Failure::Refused("there is no client CA".into()))?;
         let record = authority.clients.get_or_insert(Ok(ClientRecord::default()));
         record.as_mut().expect("a readable record").add(certificates, self.now);
         Ok(())

@@ -55,7 +55,7 @@ fn stopped(world: &Simulator, plan: &Plan, step: usize, fault: Fault) -> Option<
     let ended = world.run(plan);
     world.let_time_pass(60);
     match ended {
-        Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => Some(reason),
+        Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => Some(reason.text()),
         _ => None,
     }
 }
@@ -123,7 +123,7 @@ fn dead_member_is_replaced_despite_a_partition_between_two_others() {
     assert!(
         plan.warnings
             .iter()
-            .any(|warning| warning.message.contains("orders-0 and orders-2 cannot reach each other")),
+            .any(|warning| warning.message.text().contains("orders-0 and orders-2 cannot reach each other")),
         "{:?}",
         plan.warnings
     );

@@ -137,7 +137,7 @@ impl State {
         let live = self.objects.get(key).cloned().ok_or_else(|| Failure::Stale("gone".into()))?;
         let item = live.body.pointer(pointer).cloned();
         if item.is_none() || item != self.edited {
-            return Err(Failure::Refused(format!("nobody added {pointer}")));
+            return Err(Failure::Refused(format!("nobody added {pointer}").into()));
         }
         self.edited = None;
         let mut left = live.clone();
@@ -215,7 +215,9 @@ impl State {
             take.iter().any(|other| field(other) == field(one) && other.manager == one.manager)
         };
         if let Some(conflict) = conflicts.iter().find(|conflict| !taken(conflict)) {
-            return Err(Failure::Refused(format!("{} is set by {}", conflict.field, conflict.manager)));
+            return Err(Failure::Refused(
+                format!("{} is set by {}", conflict.field, conflict.manager).into(),
+            ));
         }
         if self.forbids(object) {
             return Err(Failure::Refused("updates to statefulset spec are forbidden".into()));
@@ -296,7 +298,7 @@ impl State {
             return Ok(());
         }
         let Some(ordinal) = self.ordinal_of(key) else {
-            return Err(Failure::Refused(format!("nobody may delete `{key}`")));
+            return Err(Failure::Refused(format!("nobody may delete `{key}`").into()));
         };
         match key.kind {
             Kind::Pod if self.pods.get(&ordinal).is_some_and(|pod| pod.uid == uid) => {
@@ -419,7 +421,7 @@ impl State {
             }
         };
         if let Some(conflict) = self.makers(object).first() {
-            return Err(Failure::Refused(format!("it was made by {}", conflict.manager)));
+            return Err(Failure::Refused(format!("it was made by {}", conflict.manager).into()));
         }
         self.store(object, uid, None)?;
         self.projected.insert(object.key.clone(), self.now + PROJECTION);

@@ -56,8 +56,9 @@ fn one_plan_upgrades_3_5_to_3_7_with_a_snapshot_before_each_minor_version() {
     let mut world = founded("3.5.20");
     world.desired = stack(3, &version("3.7.3"));
     let plan = world.plan();
-    let names =
-        |version: &str| plan.warnings.iter().any(|one| one.message.contains(&format!("/etcd:v{version}")));
+    let names = |version: &str| {
+        plan.warnings.iter().any(|one| one.message.text().contains(&format!("/etcd:v{version}")))
+    };
     assert!(["3.5.35", "3.6.16", "3.7.3"].into_iter().all(names), "{:?} {:?}", plan.warnings, plan.blocked);
     let calls = to(&world, "3.7.3").history();
     assert_eq!(calls.iter().filter(|call| *call == "snapshot").count(), 2);

@@ -25,7 +25,7 @@ pub fn password(version: &str) -> Password {
 }
 
 fn refused(reason: &str) -> Failure {
-    Failure::Refused(reason.to_owned())
+    Failure::Refused(reason.into())
 }
 
 /// Whether a range contains a key.

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use etcdctl_stack::{
     desired::ORDINALS,
     plan::{Intent, Plan, PlanInputs, adoptions, in_its_folder, plan, questions, to_compare},
+    value::source::SourceError,
     value::{
         certificate::{Handshake, Refused, Side},
         member::{Id, Member, Membership, Role, Status},
@@ -106,7 +107,7 @@ impl Simulator {
         };
         let live = Live {
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
-            source: state.source.as_ref().map(|source| source.reading()),
+            source: state.source.as_ref().map(|source| source.reading().map_err(SourceError::Failed)),
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),

@@ -73,7 +73,7 @@ impl Simulator {
                 state.refused.insert(name.to_owned());
             }
             if fault == Some(Fault::Refused) || state.refused.contains(name) {
-                return Err(Failure::Refused(format!("{name} is refused")));
+                return Err(Failure::Refused(format!("{name} is refused").into()));
             }
             fault
         };
@@ -384,7 +384,7 @@ impl World for Simulator {
     }
 
     async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
-        Err(Failure::Refused("nothing measures volumes".to_owned()))
+        Err(Failure::Refused("nothing measures volumes".into()))
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
@@ -536,7 +536,7 @@ impl World for Simulator {
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let read = |state: &mut State| match state.ailments.bucket_is_down {
-            true => Err(Failure::Refused(format!("`{}` cannot be read", file.path))),
+            true => Err(Failure::Refused(format!("`{}` cannot be read", file.path).into())),
             false => Ok(()),
         };
         self.call("read a snapshot back", read).await

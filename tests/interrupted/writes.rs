@@ -68,7 +68,7 @@ impl State {
                 self.bound.insert(binding.object.key.clone());
             }
             Binds::Values | Binds::Renewal => {
-                return Err(Failure::Refused(format!("`{}` has no certificate", binding.original)));
+                return Err(Failure::Refused(format!("`{}` has no certificate", binding.original).into()));
             }
         }
         Ok(())

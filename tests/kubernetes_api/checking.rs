@@ -31,7 +31,7 @@ async fn stopped(desired: &Desired, code: &str) -> (Observed, Plan) {
 
 async fn reason(desired: &Desired, code: &str) -> String {
     let blocked = stopped(desired, code).await.1.blocked.clone();
-    blocked.into_iter().find(|blocked| blocked.code == code).expect("it stops for that").reason
+    blocked.into_iter().find(|blocked| blocked.code == code).expect("it stops for that").reason.text()
 }
 
 /// Waits for the default ServiceAccount, without which pods cannot be checked.
@@ -145,7 +145,7 @@ async fn plan_includes_admission_warnings_for_the_stateful_set() {
         plan.warnings
             .clone()
             .into_iter()
-            .map(|warning| warning.message)
+            .map(|warning| warning.message.text())
             .find(|warning| warning.contains(&key))
     };
     says(&eventually("a warning", warned).await, &["would violate PodSecurity", "hostPath"]);

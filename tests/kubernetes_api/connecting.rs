@@ -101,7 +101,7 @@ async fn failed_credential_plugin_is_reported_with_stderr_but_never_stdout() {
         error_of(&space, &options).await
     };
     let missing = error("no-such-plugin", &[]).await;
-    assert!(matches!(missing, Error::Plugin(_)), "{missing:?}");
+    assert!(matches!(missing, Error::PluginNotInstalled(_)), "{missing:?}");
     says(&missing.to_string(), &["`no-such-plugin` is not installed"]);
     let failing = error("sh", &["-c", "echo top-secret-token; echo log in first >&2; exit 7"]).await;
     assert!(matches!(failing, Error::Plugin(_)), "{failing:?}");

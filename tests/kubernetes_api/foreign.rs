@@ -104,7 +104,11 @@ async fn plan_detects_a_foreign_env_var_although_it_causes_no_field_conflict() {
     edited(&space, json!([{ "op": "add", "path": format!("{etcd}/args/-"), "value": "--log-level=debug" }]));
     let plan = planned(&desired, &Intent::default()).await;
     assert_eq!(codes(&plan), ["plan::conflict", "plan::dangerous_field"]);
-    assert!(plan.blocked[0].reason.contains("containers[name=\"etcd\"].args"), "{:?}", plan.blocked[0]);
+    assert!(
+        plan.blocked[0].reason.text().contains("containers[name=\"etcd\"].args"),
+        "{:?}",
+        plan.blocked[0]
+    );
 }
 
 /// Whether another manager has set a variable.

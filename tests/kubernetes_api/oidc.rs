@@ -187,7 +187,7 @@ async fn failed_oidc_refresh_reports_the_cause_without_leaking_tokens() {
         let (_server, options) = expired(Provider::default(), |config| config[key] = json!(value)).await;
         let error = read(&options).await.unwrap_err();
         says(&error.to_string(), &["cannot refresh the OIDC token of user `a`", why]);
-        says(error.help().unwrap(), &["log in again", "`auth-provider`"]);
+        says(&error.help().unwrap().text(), &["log in again", "`auth-provider`"]);
         assert!(!error.to_string().contains("TOPSECRET"), "{error}");
     }
 }

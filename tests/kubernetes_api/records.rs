@@ -47,7 +47,7 @@ async fn a_journal_is_only_replaced_if_it_has_not_changed_since_it_was_read() {
     stale(writer.write_journal(&names, &journal("three"), Some(&second)).await);
     space.kubectl(&["create", "configmap", &names.journal().name, "--from-literal=journal=scribble"]);
     let Lookup::Failed(reason) = reader.journal(&names).await.unwrap() else { panic!("no journal") };
-    says(&reason, &["orders-journal", "not a valid journal", "delete configmap orders-journal"]);
+    says(&reason, &["orders-journal", "not a valid journal", "delete that ConfigMap"]);
 }
 
 #[tokio::test]

@@ -89,10 +89,9 @@ async fn plan_names_the_immutable_field_that_the_api_server_error_omits() {
         assert!(!message.contains(&format!("'{field}'")), "{message}");
 
         let (_, plan) = planned(&reader, &other).await;
-        let stops = plan
-            .blocked
-            .iter()
-            .any(|blocked| blocked.code == "plan::immutable" && blocked.reason.contains(&format!("`{path}")));
+        let stops = plan.blocked.iter().any(|blocked| {
+            blocked.code == "plan::immutable" && blocked.reason.text().contains(&format!("`{path}"))
+        });
         let anew = plan.changes.iter().any(|change| {
             change.verb == Verb::Recreate && change.fields.iter().any(|field| field.path.starts_with(path))
         });
@@ -145,7 +144,8 @@ async fn edited_update_strategy_or_pvc_retention_policy_is_a_conflict() {
     for (edit, field) in edits {
         space.edits_set(&edit);
         let (_, plan) = planned(&reader, &wanted).await;
-        let stops = plan.blocked.iter().any(|one| one.code == "plan::conflict" && one.reason.contains(field));
+        let stops =
+            plan.blocked.iter().any(|one| one.code == "plan::conflict" && one.reason.text().contains(field));
         assert!(stops, "{field}: {:?}", plan.blocked);
     }
 }

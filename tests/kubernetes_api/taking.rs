@@ -127,7 +127,7 @@ async fn plan_is_blocked_if_taking_a_field_would_make_the_object_invalid() {
     assert_eq!(edit(json!({ "type": "RollingUpdate" })).await, []);
     let blocked = edit(json!({ "rollingUpdate": { "partition": 1 } })).await;
     assert_eq!(blocked.iter().map(|one| one.code.as_str()).collect::<Vec<_>>(), ["plan::refused"]);
-    says(&blocked[0].reason, &["updateStrategy.rollingUpdate", "only allowed for updateStrategy"]);
+    says(&blocked[0].reason.text(), &["updateStrategy.rollingUpdate", "only allowed for updateStrategy"]);
 }
 
 #[tokio::test]

@@ -45,7 +45,7 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
         ("permissions", |to| to.live.rights.clear()),
         ("journal", |to| to.live.journal = failed()),
         ("saved snapshot", |to| to.live.has_snapshot = false),
-        ("snapshots", |to| to.live.snapshots.unread = Some("the bucket does not answer".to_owned())),
+        ("snapshots", |to| to.live.snapshots.unread = Some("the bucket does not answer".into())),
         ("lock", |to| to.live.lease = failed()),
         ("LimitRanges", |to| to.live.limit_ranges = failed()),
         ("NetworkPolicies", |to| to.live.network.policies = failed()),

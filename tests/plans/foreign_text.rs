@@ -11,7 +11,10 @@ use etcdctl_stack::{
     output::render::{self, About, Style},
     plan::{Allowances, PlanInputs},
     report::status,
-    value::access::{Auth, User},
+    value::{
+        access::{Auth, User},
+        command::Target,
+    },
     world::observed::{
         Conflict, Former, HelmRelease, Lookup, PartOfRelease, Proposal, Rejection, journal::Run,
     },
@@ -128,8 +131,12 @@ fn printed(world: &World) -> String {
     let plan = etcdctl_stack::plan::plan(PlanInputs::new(&world.desired, &observed, &world.intent, NOW));
     let status = status::of(&plan, &world.desired, &observed, NOW);
     let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
-    render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 90 })
-        + &told::text(&plan, about, None, 90)
+    render::status(
+        &status,
+        &Target::file("orders.toml"),
+        render::Metrics::Hidden,
+        Style { color: false, width: 90 },
+    ) + &told::text(&plan, about, None, 90)
 }
 
 /// The arguments of everything that a reader, or the code that completes commands, would take for a command.

@@ -9,6 +9,7 @@ use etcdctl_stack::{
     output::render::{self, About, Hint, Style},
     plan::{self, Against, Allowances, Caller, Intent, PlanInputs, guard::Task},
     report::{self, status},
+    value::command::Target,
     world::recording::Recording,
 };
 use serde_json::{Value, json};
@@ -66,7 +67,7 @@ fn compare_plan(name: &str, scenario: Scenario) {
     let Planned { plan, observed, .. } = planned(scenario);
     let unfinished = report::unfinished(&plan, &observed.live, NOW);
     let about = About { file: FILE, permissions: &Allowances::default(), unfinished: unfinished.as_ref() };
-    let hint = Hint::File { whole_digest: true, target: FILE, asked: &[] };
+    let hint = Hint::File { whole_digest: true, target: &Target::file(FILE), asked: &[] };
     let mut json = render::json(&plan, about);
     // The manifests would make up most of each file, and the digest covers them.
     for change in json["resource_changes"].as_array_mut().expect("a list") {
@@ -84,7 +85,12 @@ fn compare_plan(name: &str, scenario: Scenario) {
 fn compare_status(name: &str, scenario: Scenario) {
     let Planned { plan, desired, observed } = planned(scenario);
     let status = status::of(&plan, &desired, &observed, NOW);
-    let text = render::status(&status, FILE, render::Metrics::Hidden, Style { color: false, width: WIDTH });
+    let text = render::status(
+        &status,
+        &Target::file(FILE),
+        render::Metrics::Hidden,
+        Style { color: false, width: WIDTH },
+    );
     compare(&format!("statuses/{name}"), &text, json!(status));
 }
 

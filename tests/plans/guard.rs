@@ -82,7 +82,7 @@ impl Guard {
         let Decision { task, notices, .. } = self.decides(seconds);
         assert!(task.is_none(), "{:#?}", self.steps(seconds));
         assert!(
-            notices.iter().any(|one| one.reason == reason && one.message.contains(message)),
+            notices.iter().any(|one| one.reason == reason && one.message.text().contains(message)),
             "{notices:#?}"
         );
     }
@@ -152,7 +152,7 @@ fn guard_asks_for_a_permission_only_if_the_api_server_says_that_it_is_missing() 
         guard.decides(0);
         let notices = guard.decides(3600).notices;
         assert_eq!(notices.len(), 1, "{notices:#?}");
-        notices.iter().any(|notice| notice.message.contains("create rolebinding"))
+        notices.iter().any(|notice| notice.message.text().contains("create rolebinding"))
     };
     assert!(asks_for_permission(
         r#"secrets "etcd" is forbidden: User "guard" cannot patch resource "secrets""#

@@ -3,6 +3,7 @@
 pub mod allowances;
 pub mod edits;
 pub mod faults;
+pub mod leaked;
 pub mod records;
 pub mod told;
 pub mod warnings;

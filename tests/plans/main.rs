@@ -15,6 +15,8 @@ mod ownership;
 mod permissions;
 mod safety;
 mod stored;
+#[path = "../messages/texts.rs"]
+mod texts;
 mod trust;
 #[path = "../schema/valid.rs"]
 mod valid;

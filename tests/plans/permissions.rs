@@ -30,7 +30,7 @@ fn denied(text: &str) -> Permission {
 }
 
 fn help(all: &[&str]) -> String {
-    lacking(all).blocked[0].help.clone().expect("a help")
+    lacking(all).blocked[0].help.as_ref().expect("a help").text()
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn missing_permissions_are_deduplicated_and_grouped_by_verbs() {
     let reason = "10 of 11 permissions are missing: get, create and patch podmonitors.monitoring.coreos.com, \
                   serviceaccounts and deployments.apps in etcd-orders; create pods/portforward in etcd-orders";
     assert_eq!(reasons(&plan), [("plan::missing_rights", reason)]);
-    assert_eq!(plan.checks[0].detail, "10 of 11 permissions missing");
+    assert_eq!(plan.checks[0].detail.text(), "10 of 11 permissions missing");
 }
 
 #[test]

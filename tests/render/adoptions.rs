@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::{
     NARROW, WIDE, fits,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, shows,
     worlds::{self, field, key, step},
 };
@@ -44,7 +44,7 @@ fn adoption() -> Draft {
 #[test]
 fn adoption_output_shows_the_previous_manager_and_removed_fields() {
     let text = |style: Style| {
-        let text = rendered(&adoption(), VIEW, style);
+        let text = rendered(&adoption(), usual_view(), style);
         let (from, to) = (text.find("Objects").expect("objects"), text.find("Plan: ").expect("numbers"));
         text[from..to].to_owned()
     };
@@ -87,7 +87,7 @@ fn foreign_object_error_matches_the_example_in_the_docs() {
                   `Helm`";
     let help = "adopt it, or choose another stack name or namespace";
     let blocked = Blocked { facts, ..Blocked::because(Code::ForeignObject, reason, help) };
-    let text = rendered(&Draft { blocked: vec![blocked], ..worlds::unchanged() }, VIEW, WIDE);
+    let text = rendered(&Draft { blocked: vec![blocked], ..worlds::unchanged() }, usual_view(), WIDE);
     let (from, to) = (text.find('✗').expect("a reason"), text.find("  plan::foreign").expect("its code"));
     assert!(include_str!("../../docs/other-tools.md").contains(&text[from..to]), "not in the docs:\n{text}");
 }

@@ -3,7 +3,10 @@
 use etcdctl_stack::{
     output::render::{self, Style},
     report::status::{CertificateStatus, ClusterStatus, MemberStatus, Pending, PendingState, State},
-    value::member::{Alarm, Id, Role},
+    value::{
+        command::Target,
+        member::{Alarm, Id, Role},
+    },
 };
 use jiff::Timestamp;
 
@@ -106,7 +109,7 @@ pub fn ill() -> ClusterStatus {
 #[test]
 fn status_prints_a_healthy_cluster_as_a_member_table() {
     shows(
-        &render::status(&healthy(), "orders.toml", render::Metrics::Hidden, WIDE),
+        &render::status(&healthy(), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE),
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  healthy  ·  quorum 2, can lose 1
 
 MEMBER    ROLE    HEALTH  VERSION  DATABASE          NODE      ZONE   ID
@@ -125,7 +128,7 @@ drift         none
 #[test]
 fn status_lists_problems_below_the_member_table() {
     shows(
-        &render::status(&ill(), "orders.toml", render::Metrics::Hidden, WIDE),
+        &render::status(&ill(), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE),
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  UNHEALTHY  ·  quorum 2, can lose 0
 
 MEMBER    ROLE    HEALTH  VERSION  DATABASE          NODE      ZONE   ID
@@ -144,7 +147,7 @@ drift         ! 2 changes outside this tool: see plan --drift
 
 #[test]
 fn status_keeps_all_member_details_at_forty_columns() {
-    let text = render::status(&ill(), "orders.toml", render::Metrics::Hidden, NARROW);
+    let text = render::status(&ill(), &Target::file("orders.toml"), render::Metrics::Hidden, NARROW);
     fits(&text, 40);
     shows(
         &text,
@@ -184,11 +187,20 @@ drift         ! 2 changes outside this
 #[test]
 fn status_text_is_identical_with_and_without_colour() {
     for width in [40, 100] {
-        let colored =
-            render::status(&ill(), "orders.toml", render::Metrics::Hidden, Style { color: true, width });
+        let colored = render::status(
+            &ill(),
+            &Target::file("orders.toml"),
+            render::Metrics::Hidden,
+            Style { color: true, width },
+        );
         shows(
             &anstream::adapter::strip_str(&colored).to_string(),
-            &render::status(&ill(), "orders.toml", render::Metrics::Hidden, Style { color: false, width }),
+            &render::status(
+                &ill(),
+                &Target::file("orders.toml"),
+                render::Metrics::Hidden,
+                Style { color: false, width },
+            ),
         );
     }
 }

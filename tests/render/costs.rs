@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::{
     NARROW, WIDE, finished, fits,
-    plans::{ABOUT, NOTHING, VIEW, plan},
+    plans::{ABOUT, NOTHING, plan, usual_view},
     rendered, shows, worlds,
 };
 
@@ -216,7 +216,7 @@ Steps
 #[test]
 fn granted_allowances_are_not_listed_as_needed() {
     let needs = |world: &Draft, permissions: &Allowances| {
-        let view = View { about: About { permissions, ..ABOUT }, ..VIEW };
+        let view = View { about: About { permissions, ..ABOUT }, ..usual_view() };
         let text = rendered(world, view, WIDE);
         text.lines().filter(|line| line.starts_with("Needs")).map(str::to_owned).collect::<Vec<_>>()
     };
@@ -306,7 +306,7 @@ fn killed(plan: &Draft, who: &str) -> Live {
 
 fn header(world: &Draft, unfinished: &Unfinished, style: Style) -> String {
     let about = About { unfinished: Some(unfinished), ..ABOUT };
-    let text = rendered(world, View { about, ..VIEW }, style);
+    let text = rendered(world, View { about, ..usual_view() }, style);
     text.split("\n\n").next().unwrap_or_default().to_owned()
 }
 

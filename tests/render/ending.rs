@@ -4,14 +4,17 @@ use etcdctl_stack::{
     output::render,
     plan::{Cost, Draft, Verb},
     report::{Outcome, Report},
-    value::object::{Kind, ObjectKey},
+    value::{
+        command::Target,
+        object::{Kind, ObjectKey},
+    },
     world::observed::journal::Ending,
 };
 use serde_json::{Value, json};
 
 use crate::{
     WIDE, finished,
-    plans::{NOTHING, VIEW},
+    plans::{NOTHING, usual_view},
     rendered, worlds,
 };
 
@@ -35,7 +38,7 @@ fn ends(end: Ending, verb: Verb) -> Draft {
 }
 
 fn shown(plan: &Draft) -> String {
-    rendered(plan, VIEW, WIDE)
+    rendered(plan, usual_view(), WIDE)
 }
 
 #[test]
@@ -108,7 +111,7 @@ fn summary_counts_a_release_as_a_change_instead_of_a_deletion() {
 #[test]
 fn a_run_that_stops_says_which_command_resumes_it() {
     let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec!["delete it".into()] };
-    let text = |end| render::report(&report, end, "orders.toml", "", WIDE);
+    let text = |end| render::report(&report, end, &Target::file("orders.toml"), &[], WIDE);
     let all = Report { outcome: Outcome::Completed, done: 2, left: Vec::new() };
     let lines = render::report_json(
         &all,

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::{
     NARROW, WIDE, fits,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, shows, worlds,
 };
 
@@ -44,7 +44,7 @@ fn agent(tolerated: bool) -> Foreign {
 }
 
 fn section(plan: &Draft, detail: Detail, style: Style) -> String {
-    let text = rendered(plan, View { detail, ..VIEW }, style);
+    let text = rendered(plan, View { detail, ..usual_view() }, style);
     let lines = text.lines().skip_while(|line| *line != "Not managed by this stack");
     lines.take_while(|line| !line.is_empty()).map(|line| format!("{line}\n")).collect()
 }
@@ -88,13 +88,13 @@ fn foreign_field_list_matches_the_example_in_the_docs() {
 #[test]
 fn empty_plan_counts_foreign_fields_and_lists_them_when_verbose() {
     let mut plan = Draft { foreign: vec![restarted()], ..worlds::unchanged() };
-    let text = rendered(&plan, VIEW, WIDE);
+    let text = rendered(&plan, usual_view(), WIDE);
     let line = "No changes. 3 objects and 3 voters match orders.toml. 1 foreign field is kept (-v lists it).";
     assert!(text.contains(line), "{text}");
     assert_eq!(section(&plan, Detail::Counted, WIDE), "");
     assert!(section(&plan, Detail::Listed, WIDE).contains("set by kubectl-rollout"));
     plan.foreign.push(agent(true));
-    let text = rendered(&plan, VIEW, WIDE).replace('\n', " ");
+    let text = rendered(&plan, usual_view(), WIDE).replace('\n', " ");
     assert!(text.contains("2 foreign fields are kept (-v lists them)."), "{text}");
 }
 

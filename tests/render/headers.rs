@@ -6,11 +6,11 @@ use etcdctl_stack::{
     value::member::Role,
 };
 
-use crate::{WIDE, plans::VIEW, rendered, worlds};
+use crate::{WIDE, plans::usual_view, rendered, worlds};
 
 /// The second line: the cluster as it is.
 fn running(world: &Draft) -> String {
-    let text = rendered(world, VIEW, Style { width: 120, ..WIDE });
+    let text = rendered(world, usual_view(), Style { width: 120, ..WIDE });
     text.lines().nth(1).unwrap_or_default().to_owned()
 }
 

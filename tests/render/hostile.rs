@@ -26,7 +26,7 @@ use crate::{
     judge::judge,
     markdowns::{PLANS_URL, RUN_URL, foreign, run, saved, with},
     pages::is_whole,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, worlds,
 };
 
@@ -157,7 +157,7 @@ impl Texts {
     }
 
     fn blocked(&self) -> Blocked {
-        let facts = (0..3).map(|_| Fact { label: self.next(), text: self.next() }).collect();
+        let facts = (0..3).map(|_| Fact { label: self.next(), text: self.next().into() }).collect();
         Blocked { facts, code: self.next(), ..Blocked::because(Code::Conflict, self.next(), self.next()) }
     }
 
@@ -210,7 +210,11 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     let user = || AccessChange { of: Subject::User(texts.next()), verb: None, detail: vec![texts.next()] };
     plan.access.extend((0..shape.objects).map(|_| user()));
     let outcomes = [Outcome::Pass, Outcome::Fail, Outcome::Unchecked];
-    plan.checks.extend(outcomes.map(|outcome| Check { name: texts.next(), outcome, detail: texts.next() }));
+    plan.checks.extend(outcomes.map(|outcome| Check {
+        name: texts.next(),
+        outcome,
+        detail: texts.next().into(),
+    }));
     if let Some(etcd) = &mut plan.etcd {
         etcd.leader = Some(texts.next());
         etcd.healthy.push(etcd.leader.clone().unwrap_or_default());
@@ -337,7 +341,7 @@ proptest! {
             plan.foreign.push(one);
             let about = About { file: "orders.toml", ..ABOUT };
             for style in [WIDE, NARROW] {
-                let text = rendered(&plan, View { about, detail: Detail::Whole, ..VIEW }, style);
+                let text = rendered(&plan, View { about, detail: Detail::Whole, ..usual_view() }, style);
                 prop_assert!(!text.contains(SECRET), "{text}");
             }
             prop_assert!(!render::json(&finished(&plan), about).to_string().contains(SECRET));

@@ -28,6 +28,8 @@ mod shared_warnings;
 mod sources;
 mod statuses;
 mod summaries;
+#[path = "../messages/texts.rs"]
+mod texts;
 mod worlds;
 
 #[path = "../drafts/blank.rs"]

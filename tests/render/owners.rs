@@ -7,7 +7,7 @@ use etcdctl_stack::{
 
 use crate::{
     NARROW, WIDE, fits,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, shows, worlds,
 };
 
@@ -34,7 +34,7 @@ fn conflict() -> Draft {
 }
 
 fn card(style: Style) -> String {
-    let text = rendered(&conflict(), VIEW, style);
+    let text = rendered(&conflict(), usual_view(), style);
     text[text.find('✗').expect("a reason")..].to_owned()
 }
 

@@ -3,6 +3,7 @@
 use etcdctl_stack::{
     output::{plan_file::Saved, render},
     report::status::{ClusterStatus, State},
+    value::{command::Target, message::Message},
 };
 use jiff::Timestamp;
 
@@ -89,7 +90,8 @@ fn fleet() -> Vec<ClusterStatus> {
 
 fn clusters(all: &[ClusterStatus]) -> String {
     let files: Vec<String> = all.iter().map(|one| format!("stacks/{}.toml", one.stack)).collect();
-    let rows: Vec<_> = files.iter().zip(all).map(|(file, one)| (file.as_str(), Ok(one), None)).collect();
+    let rows: Vec<_> =
+        files.iter().zip(all).map(|(file, one)| (file.as_str(), Ok(one), None, Target::file(file))).collect();
     render::clusters_html(&rows, NOW)
 }
 
@@ -135,9 +137,12 @@ fn hostile_text_cannot_inject_markup_into_html_status() {
         });
         (status.stack, status.namespace) = (bad.clone(), bad.clone());
         (status.problems, status.notes, status.unread) =
-            (vec![bad.clone()], vec![bad.clone()], vec![bad.clone()]);
-        status.pending.summary.clone_from(&bad);
-        let rows = [(bad.as_str(), Ok(&status), None), (bad.as_str(), Err(bad.clone()), None)];
+            (vec![Message::from(&bad)], vec![Message::from(&bad)], vec![bad.clone()]);
+        status.pending.summary = Message::from(&bad);
+        let rows = [
+            (bad.as_str(), Ok(&status), None, Target::file(&bad)),
+            (bad.as_str(), Err(Message::from(&bad)), None, Target::file(&bad)),
+        ];
         is_whole(&render::clusters_html(&rows, NOW)).unwrap_or_else(|what| panic!("{bad}: {what}"));
     }
 }

@@ -1,16 +1,16 @@
 //! Terminal and JSON output of plans that create a stack, change it or leave it unchanged.
 
-use std::{collections::BTreeSet, path::Path};
+use std::{collections::BTreeSet, sync::LazyLock};
 
 use etcdctl_stack::{
-    output::render::{self, About, Detail, Hint, Style, View},
+    output::render::{About, Detail, Hint, Style, View},
     plan::{Allowances, Draft, Which},
-    value::object::Kind,
+    value::{command::Target, object::Kind},
 };
 
 use crate::{NARROW, WIDE, fits, rendered, shows, worlds};
 
-const HINT: Hint<'_> = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
+static TARGET: LazyLock<Target> = LazyLock::new(|| Target::file("orders.toml"));
 pub static NOTHING: Allowances = Allowances {
     data_loss: Which::These(BTreeSet::new()),
     delete: Which::These(BTreeSet::new()),
@@ -18,17 +18,16 @@ pub static NOTHING: Allowances = Allowances {
     rollback: false,
 };
 pub const ABOUT: About<'_> = About { file: "orders.toml", permissions: &NOTHING, unfinished: None };
-pub const VIEW: View<'_> = View {
-    about: ABOUT,
-    detail: Detail::Counted,
-    made_namespace: false,
-    hint: Some(HINT),
-    shared_warnings: &[],
-};
+
+/// The options of `plan` for a stack file.
+pub fn usual_view() -> View<'static> {
+    let hint = Some(Hint::File { whole_digest: false, target: &TARGET, asked: &[] });
+    View { about: ABOUT, detail: Detail::Counted, made_namespace: false, hint, shared_warnings: &[] }
+}
 
 pub fn plan(plan: &Draft, style: Style) -> String {
     crate::json(plan, ABOUT);
-    rendered(plan, VIEW, style)
+    rendered(plan, usual_view(), style)
 }
 
 #[test]
@@ -261,13 +260,13 @@ No changes. 3 objects and 3 voters match orders.toml.
 
 #[test]
 fn verbose_plan_lists_container_args_and_unchanged_objects() {
-    let text = rendered(&worlds::create(), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = rendered(&worlds::create(), View { detail: Detail::Listed, ..usual_view() }, WIDE);
     assert!(
         text.contains(
             "args       --name=$(NAME) --data-dir=/var/lib/etcd --quota-backend-bytes=3865470566\n"
         )
     );
-    let text = rendered(&worlds::grow(), View { detail: Detail::Listed, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { detail: Detail::Listed, ..usual_view() }, WIDE);
     assert!(
         text.contains("2 objects unchanged: Service/etcd-orders/orders, Service/etcd-orders/orders-peer\n")
     );
@@ -275,11 +274,11 @@ fn verbose_plan_lists_container_args_and_unchanged_objects() {
 
 #[test]
 fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
-    let kubeconfig = Some(Path::new("my configs/eu"));
+    let connection = ["--context", "prod-eu", "--kubeconfig", "my configs/eu"].map(str::to_owned).into();
     let asked = &["--replace orders-1".to_owned()];
-    let target = render::target("orders.toml", Some("prod-eu"), kubeconfig);
+    let target = Target { connection, ..Target::file("orders.toml") };
     let hint = Some(Hint::File { whole_digest: true, target: &target, asked });
-    let text = rendered(&worlds::grow(), View { hint, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { hint, ..usual_view() }, WIDE);
     let digest = "7f3a91c2".repeat(8);
     let command = "etcdctl-stack apply orders.toml --context prod-eu --kubeconfig 'my configs/eu' --replace orders-1 --expect";
     assert!(text.ends_with(&format!("\nApply it:  {command} {digest}\n")), "{text}");
@@ -287,7 +286,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
 
 #[test]
 fn plan_suggests_no_next_command_in_automation() {
-    let text = rendered(&worlds::grow(), View { hint: None, ..VIEW }, WIDE);
+    let text = rendered(&worlds::grow(), View { hint: None, ..usual_view() }, WIDE);
     assert!(text.ends_with("No restart. No data is deleted.\n"), "{text}");
 }
 

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 
 use crate::{
     NARROW, WIDE, finished, fits,
-    plans::{NOTHING, VIEW, plan},
+    plans::{NOTHING, plan, usual_view},
     rendered, shows, worlds,
 };
 
@@ -111,7 +111,7 @@ fn plan_header_shows_the_namespace_as_missing_if_create_namespace_is_false() {
 #[test]
 fn blocked_plan_says_whether_the_namespace_was_already_created() {
     let blocked = worlds::blocked();
-    let told = |made_namespace| rendered(&blocked, View { made_namespace, ..VIEW }, WIDE);
+    let told = |made_namespace| rendered(&blocked, View { made_namespace, ..usual_view() }, WIDE);
     assert!(told(false).contains("Nothing was changed."));
     let made = "The namespace was created; nothing else was changed.";
     assert!(told(true).contains(made) && !told(true).contains("Nothing was changed."));

@@ -4,14 +4,14 @@ use serde_json::json;
 
 use crate::{
     WIDE,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, shows, worlds,
 };
 
 #[test]
 fn a_recreated_stateful_set_says_that_its_pods_keep_running() {
     shows(
-        &rendered(&worlds::larger(), VIEW, WIDE),
+        &rendered(&worlds::larger(), usual_view(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
 cluster 9f1e  ·  3 of 3 voters healthy  ·  leader orders-2  ·  database 1.2 GiB of 6 GiB
 

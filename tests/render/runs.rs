@@ -6,6 +6,7 @@ use etcdctl_stack::{
     output::render::{self, Lock},
     plan::Draft,
     report::{Event, Outcome, Report},
+    value::command::Target,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -57,13 +58,13 @@ fn run_prints_a_line_when_a_step_waits_or_saves_a_snapshot_or_completes() {
     let title = "apply PodDisruptionBudget/look-1/lookers".into();
     let long = Event::StepComplete { number: 3, title, milliseconds: 0 };
     fits(&render::event(&long, NARROW).expect("a line"), 40);
-    fits(&render::report(&stopped(), None, "orders.toml", "", NARROW), 40);
+    fits(&render::report(&stopped(), None, &Target::file("orders.toml"), &[], NARROW), 40);
 }
 
 #[test]
 fn a_run_that_stops_says_why_and_what_to_do_next() {
     shows(
-        &render::report(&stopped(), None, "orders.toml", "", WIDE),
+        &render::report(&stopped(), None, &Target::file("orders.toml"), &[], WIDE),
         r#" ✗  2 replicas 1 -> 2, then wait until orders-1 has joined
       not done after 10m
       pod orders-1: ImagePullBackOff: manifest unknown
@@ -72,7 +73,8 @@ Stopped: 1 step done, 4 left.
   left: three
   left: four
   and 1 more
-Next: etcdctl-stack plan orders.toml  to see what is left and why
+Next: etcdctl-stack plan orders.toml
+      to see what is left and why
 "#,
     );
 }
@@ -85,18 +87,22 @@ fn report_says_whether_the_run_completed_or_was_interrupted_or_lost_its_lock() {
         let left = if outcome == Outcome::Completed { Vec::new() } else { vec!["the rest".into()] };
         Report { outcome, done: 3, left }
     });
-    let text: String =
-        reports.iter().map(|report| render::report(report, None, "orders.toml", "", WIDE)).collect();
+    let text: String = reports
+        .iter()
+        .map(|report| render::report(report, None, &Target::file("orders.toml"), &[], WIDE))
+        .collect();
     shows(
         &text,
         r#"Applied: 3 steps.
 Interrupted between two steps: 3 steps done, 1 left.
   left: the rest
-Next: etcdctl-stack apply orders.toml  to resume
+Next: etcdctl-stack apply orders.toml
+      to resume
 ✗ lost the lock: it is held by ci@run/8841
 Stopped: 3 steps done, 1 left.
   left: the rest
-Next: etcdctl-stack status orders.toml  to see the state of the cluster
+Next: etcdctl-stack status orders.toml
+      to see the state of the cluster
 "#,
     );
 }
@@ -115,7 +121,7 @@ fn interrupted_step_lists_its_completed_and_unconfirmed_actions() {
     };
     let report = Report { outcome, done: 3, left: vec!["remove orders-3".into(), "delete its PVC".into()] };
     shows(
-        &render::report(&report, None, "orders.toml", "", WIDE),
+        &render::report(&report, None, &Target::file("orders.toml"), &[], WIDE),
         r#" …  4 remove orders-3, replicas 4 -> 3, then wait until its pod is gone
       done: remove orders-3 from etcd's member list
       not confirmed: apply StatefulSet/etcd-orders/orders, remove orders-3 from the journal
@@ -123,10 +129,11 @@ fn interrupted_step_lists_its_completed_and_unconfirmed_actions() {
 Interrupted in the middle of a step: 3 steps done, 2 left.
   left: remove orders-3
   left: delete its PVC
-Next: etcdctl-stack apply orders.toml  to resume
+Next: etcdctl-stack apply orders.toml
+      to resume
 "#,
     );
-    fits(&render::report(&report, None, "orders.toml", "", NARROW), 40);
+    fits(&render::report(&report, None, &Target::file("orders.toml"), &[], NARROW), 40);
     let lines = render::report_json(&report, &finished(&worlds::shrink()), NOW);
     assert_eq!((lines.len(), &lines[0]["type"], &lines[0]["number"]), (2, &json!("step_errored"), &json!(4)));
     let json = &lines[1];
@@ -144,7 +151,7 @@ fn step_interrupted_while_waiting_reports_that_all_changes_were_requested() {
         waiting_for: None,
     };
     let report = Report { outcome, done: 3, left: vec!["restart orders-1".into()] };
-    let text = render::report(&report, None, "orders.toml", "", WIDE);
+    let text = render::report(&report, None, &Target::file("orders.toml"), &[], WIDE);
     assert!(text.contains("all changes were requested, but have not taken effect yet\n"), "{text}");
 }
 
@@ -153,10 +160,11 @@ fn completed_run_lists_remaining_steps_that_need_a_new_plan() {
     let left = vec!["promote orders-2 once it is connected and has caught up".into()];
     let report = Report { outcome: Outcome::Completed, done: 3, left };
     shows(
-        &render::report(&report, None, "orders.toml", "", WIDE),
+        &render::report(&report, None, &Target::file("orders.toml"), &[], WIDE),
         r#"Applied: 3 steps, as approved. The remaining changes need a new plan.
   left: promote orders-2 once it is connected and has caught up
-Next: etcdctl-stack apply orders.toml  to resume
+Next: etcdctl-stack apply orders.toml
+      to resume
 "#,
     );
 }
@@ -264,7 +272,7 @@ fn apply_emits_a_change_summary_only_when_no_steps_are_left() {
 
 #[test]
 fn run_that_cannot_start_emits_diagnostic_events() {
-    let help = Some("run `plan` again to see what changed");
+    let help = Some("run `plan` again to see what changed".into());
     let line = render::stopped_json("apply::plan_changed", "the plan changed", help, NOW);
     crate::event(&line);
     assert_eq!(line["diagnostic"]["code"], "apply::plan_changed");

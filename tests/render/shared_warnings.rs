@@ -5,7 +5,7 @@ use etcdctl_stack::{
     plan::{Warning, WarningCode},
 };
 
-use crate::{WIDE, finished, fits, plans::VIEW, shows, worlds};
+use crate::{WIDE, finished, fits, plans::usual_view, shows, worlds};
 
 fn risk(message: &str) -> Warning {
     WarningCode::TooFewNodes.warning(message)
@@ -63,7 +63,7 @@ fn plan_keeps_its_own_warnings_and_points_to_the_shared_ones() {
     let mut plan = worlds::restart();
     plan.warnings = vec![risk("common"), risk("own")];
     let plan = finished(&plan);
-    let text = render::plan(&plan, View { shared_warnings: &[&plan.warnings[0]], ..VIEW }, WIDE);
+    let text = render::plan(&plan, View { shared_warnings: &[&plan.warnings[0]], ..usual_view() }, WIDE);
     assert!(
         text.contains("\n\n! own\n! 1 warning shared with other stacks: see below the plans\n\n"),
         "{text}"

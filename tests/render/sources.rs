@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::{
     NARROW, WIDE, fits,
-    plans::{ABOUT, VIEW},
+    plans::{ABOUT, usual_view},
     rendered, shows, worlds,
 };
 
@@ -33,7 +33,7 @@ fn added() -> Draft {
 }
 
 fn object(detail: Detail, style: Style) -> String {
-    let text = rendered(&added(), View { detail, ..VIEW }, style);
+    let text = rendered(&added(), View { detail, ..usual_view() }, style);
     let lines = text.lines().skip_while(|line| !line.starts_with("Objects")).skip(1);
     lines.take_while(|line| line.starts_with("  ")).map(|line| format!("{line}\n")).collect()
 }
@@ -78,7 +78,7 @@ fn plan_json_includes_the_source_of_each_field() {
 
 #[test]
 fn double_verbose_plan_shows_objects_in_full() {
-    let text = rendered(&worlds::create(), View { detail: Detail::Whole, ..VIEW }, WIDE);
+    let text = rendered(&worlds::create(), View { detail: Detail::Whole, ..usual_view() }, WIDE);
     let budget = r#"  + PodDisruptionBudget/etcd-orders/orders  predicted
       at least 2 members stay up
       full object:

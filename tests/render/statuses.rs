@@ -9,17 +9,20 @@ use etcdctl_stack::{
     plan::{Intent, PlanInputs, plan},
     report::status::{ClusterStatus, Next, State, of},
     stack::parse_and_check,
-    value::member::{Alarm, Id, Member, Membership, Role, Status},
+    value::{
+        command::Target,
+        member::{Alarm, Id, Member, Membership, Role, Status},
+    },
     world::observed::{
-        EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target, Trouble,
-        each_once,
+        EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target as ClusterTarget,
+        Trouble, each_once,
         journal::{Ending, Journal, Run},
     },
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use crate::{WIDE, finished, shows};
+use crate::{WIDE, finished, shows, texts::Texts as _};
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 const CLUSTER: Id = Id(0x9f1e);
@@ -32,7 +35,7 @@ fn stack() -> Desired {
 /// Nothing of the stack is there.
 fn empty() -> Observed {
     let keys = stack().objects().into_iter().map(|object| object.key.clone()).collect::<Vec<_>>();
-    let target = Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
+    let target = ClusterTarget { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
     let live = Live {
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
@@ -158,7 +161,7 @@ fn told(observed: &Observed) -> ClusterStatus {
 /// What `status` prints, without the line about the stack file, which comes from
 /// the plan.
 fn text(observed: &Observed) -> String {
-    let text = render::status(&told(observed), "orders.toml", render::Metrics::Hidden, WIDE);
+    let text = render::status(&told(observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
     text.lines().filter(|line| !line.starts_with("stack file")).map(|line| format!("{line}\n")).collect()
 }
 
@@ -193,7 +196,7 @@ fn stack_list_labels_its_voter_count_as_healthy_voters() {
 fn status_of_an_absent_stack_suggests_apply() {
     shows(
         &text(&empty()),
-        "orders  ·  namespace etcd-orders  ·  not created yet\n\nNext: etcdctl-stack apply orders.toml  to create it\n",
+        "orders  ·  namespace etcd-orders  ·  not created yet\n\nNext: etcdctl-stack apply orders.toml\n      to create it\n",
     );
     let json = json!(told(&empty()));
     assert_eq!(
@@ -225,7 +228,8 @@ not checked   endpoints: no EndpointSlice was read
 not checked   members, quorum: this tool cannot reach enough members
 ✗ the members cannot be queried: orders-0: cannot be reached: `Pod/etcd-orders/orders-0`: refused;
   same for orders-1, orders-2
-Next: etcdctl-stack plan orders.toml  to see what is wrong
+Next: etcdctl-stack plan orders.toml
+      to see what is wrong
 "#,
     );
     let json = json!(told(&observed));
@@ -262,7 +266,8 @@ fn status_merges_forbidden_reads_into_one_error_and_suggests_plan() {
 
 ✗ 12 reads are forbidden: user "x" is not allowed to get namespaces, get secrets, get services, get
   poddisruptionbudgets, get configmaps, get statefulsets, list pods in namespace "n"
-Next: etcdctl-stack plan orders.toml  to list the missing permissions
+Next: etcdctl-stack plan orders.toml
+      to list the missing permissions
 "#,
     );
 }
@@ -280,7 +285,10 @@ fn status_reports_crash_looping_pods_as_down_when_etcd_is_unreachable() {
         });
     }
     let told = told(&observed);
-    assert_eq!((told.state, told.problems), (State::Unhealthy, vec!["no member is running".to_owned()]));
+    assert_eq!(
+        (told.state, told.problems.texts()),
+        (State::Unhealthy, vec!["no member is running".to_owned()])
+    );
     assert_eq!(told.members[2].problem.as_deref(), Some("is not running: CrashLoopBackOff: back-off"));
 }
 
@@ -301,7 +309,8 @@ address       https://orders.etcd-orders.svc:2379
 links passed  Service, members, quorum
 not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from etcd-orders`
 not checked   endpoints: no EndpointSlice was read
-Next: etcdctl-stack apply orders.toml  to resume
+Next: etcdctl-stack apply orders.toml
+      to resume
 "#,
     );
 }
@@ -311,9 +320,12 @@ fn status_reports_a_learner_as_joining_while_an_apply_holds_the_lock() {
     let mut observed = with_learner();
     let until = NOW + SignedDuration::from_secs(9);
     observed.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until });
-    assert_eq!(told(&observed).notes, ["a learner is joining: ci@run holds the lock"]);
+    assert_eq!(told(&observed).notes.texts(), ["a learner is joining: ci@run holds the lock"]);
     observed.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: NOW });
-    assert_eq!(told(&observed).notes, ["a learner is left over from an unfinished apply: apply again"]);
+    assert_eq!(
+        told(&observed).notes.texts(),
+        ["a learner is left over from an unfinished apply: apply again"]
+    );
 }
 
 #[test]
@@ -336,7 +348,7 @@ fn status_explains_why_each_member_is_unhealthy() {
         assert_eq!(told.state, State::Unhealthy);
         let problems =
             told.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
-        problems.chain(told.problems.clone()).collect::<Vec<_>>()
+        problems.chain(told.problems.texts()).collect::<Vec<_>>()
     };
     let silent = why(|reading| drop(reading.statuses.insert(name(0), Err("refused".into()))));
     assert_eq!(silent, ["orders-0 does not answer this tool, although its pod is Ready: refused"]);
@@ -382,7 +394,7 @@ fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     for ordinal in [0, 2] {
         self::reading(&mut observed).statuses.insert(name(ordinal), Err("timed out".into()));
     }
-    let text = render::status(&told(&observed), "orders.toml", render::Metrics::Hidden, WIDE);
+    let text = render::status(&told(&observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
     assert!(text.contains("links passed  Service, quorum") && !text.contains("no quorum"), "{text}");
 }
 
@@ -450,13 +462,13 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
     observed.members = Members::NotRunning;
     let told = told(&observed);
     assert_eq!(
-        (told.state, told.cluster_id, told.problems, told.next),
+        (told.state, told.cluster_id, told.problems.texts(), told.next),
         (State::Unhealthy, Some(CLUSTER), vec!["it has no pods".to_owned()], Some(Next::Plan))
     );
     let mut run = Run { finished_at: Some(NOW), ..crate::histories::run() };
     run.intended.end = Some(Ending::Destroy);
     observed.live.journal = Lookup::Found(Journal { run: Some(run), ..Journal::default() });
-    assert!(self::told(&observed).problems[0].starts_with("it was destroyed by"));
+    assert!(self::told(&observed).problems[0].text().starts_with("it was destroyed by"));
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn summary_prints_one_line_per_stack_with_the_most_severe_first() {
         ("b.toml", Ok(&create)),
         ("c.toml", Ok(&grow)),
         ("d.toml", Ok(&blocked)),
-        ("e.toml", Err("cannot reach the API server at https://prod-eu.example.com: refused".to_owned())),
+        ("e.toml", Err("cannot reach the API server at https://prod-eu.example.com: refused".into())),
     ];
     shows(
         &render::summary(&plans, &NOTHING, WIDE),

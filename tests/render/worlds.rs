@@ -7,6 +7,7 @@ use etcdctl_stack::{
     },
     value::{
         member::{Id, Member, Role},
+        message::Message,
         object::{Kind, ObjectKey},
     },
 };
@@ -256,16 +257,19 @@ pub fn blocked() -> Draft {
     let unhealthy = Blocked::because(
         Code::Unhealthy,
         "only 2 of 3 voters are healthy: `orders-2` does not answer",
-        "repair it first; `etcdctl-stack status` shows what is wrong with it",
+        Message::from_rendered("repair it first; `etcdctl-stack status` shows what is wrong with it"),
     );
     let refused = without_help(
         "plan::refused",
-        "the API server refuses `Service/etcd-orders/orders`:\nport \u{1b}[31m0 is invalid",
+        Message::join(
+            ["the API server refuses `Service/etcd-orders/orders`:", "port \u{1b}[31m0 is invalid"],
+            "\n",
+        ),
     );
     Draft { blocked: vec![unhealthy, refused], ..grow() }
 }
 
-pub fn without_help(code: &str, reason: &str) -> Blocked {
+pub fn without_help(code: &str, reason: impl Into<Message>) -> Blocked {
     Blocked {
         code: code.into(),
         reason: reason.into(),

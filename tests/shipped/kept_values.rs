@@ -7,7 +7,7 @@ use etcdctl_stack::stack::{
 };
 use serde_json::{Value, json};
 
-use crate::charts::settings;
+use crate::{charts::settings, texts::Texts as _};
 
 /// The values of etcd in most of these tests.
 const ETCD: &str = "{replicaCount: 5, persistence: {size: 30Gi}, auth: {rbac: {create: false}}}";
@@ -243,7 +243,7 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
             made(&[values], "").text.split(' ').filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
         assert!(text.contains(says) && !text.contains("hunter2"), "{values}: {says}:\n{text}");
     }
-    assert_eq!(made(&["ETCD", &secret], "").notes[1], "No values were taken from b.");
+    assert_eq!(made(&["ETCD", &secret], "").notes[1].text(), "No values were taken from b.");
 }
 
 #[test]
@@ -305,13 +305,17 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
     ];
     for (values, cause, offers) in rows {
         let UnusableValues { reason, help, .. } = init(&[values], "").expect_err(values);
-        assert!(reason.contains(cause) && !reason.contains("hunter2"), "{values}: {reason}");
-        assert!(help.contains("--values-") || help.contains("without --chart"), "{values}: {help}");
+        assert!(reason.text().contains(cause) && !reason.text().contains("hunter2"), "{values}: {reason:?}");
+        assert!(
+            help.text().contains("--values-") || help.text().contains("without --chart"),
+            "{values}: {help:?}"
+        );
         let is_flag = |part: &&str| part.starts_with("--") && !part.starts_with("--from");
-        let offered: Vec<&str> = help.split('`').filter(is_flag).collect();
+        let text = help.text();
+        let offered: Vec<&str> = text.split('`').filter(is_flag).collect();
         let short: Vec<&str> =
             offered.iter().map(|flags| flags.trim_start_matches("--values-path ")).collect();
-        assert_eq!(short, offers, "{values}: {help}");
+        assert_eq!(short, offers, "{values}: {help:?}");
         offered.into_iter().for_each(|flags| drop(made(&[values], flags)));
     }
 }
@@ -342,7 +346,7 @@ fn chart_conversion_explains_why_a_manifest_or_a_values_flag_cannot_be_used() {
     ];
     for (values, flags, says) in rows {
         let UnusableValues { reason, help, .. } = init(&[values], flags).expect_err(values);
-        let said = format!("{reason}; {help}");
+        let said = format!("{}; {}", reason.text(), help.text());
         assert!(said.contains(says) && !said.contains("hunter2"), "{values}: {said}");
     }
 }
@@ -355,7 +359,7 @@ fn init_finds_nested_etcd_values_and_rejects_a_disabled_subchart() {
     );
     let UnusableValues { reason, .. } =
         made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
-    assert!(reason.contains("`etcd.enabled` is false"), "{reason}");
+    assert!(reason.text().contains("`etcd.enabled` is false"), "{reason:?}");
 }
 
 #[test]
@@ -396,12 +400,15 @@ fn values_that_would_convert_incorrectly_are_rejected_even_with_values_path() {
         for flags in paths.iter().map(|path| format!("--values-path {path}")).chain([String::new()]) {
             let UnusableValues { reason, help, .. } =
                 init(&[text], &flags).expect_err(&format!("{text} {flags}"));
-            assert!(format!("{reason} {help}").contains(words), "{text} {flags}: {reason}; {help}");
+            assert!(
+                format!("{} {}", reason.text(), help.text()).contains(words),
+                "{text} {flags}: {reason:?}; {help:?}"
+            );
         }
     }
     assert!(made(&[kustomize], "--values-path helmCharts[0].valuesInline").text.contains("members = 5"));
     let of_operator = made(&[&operator], "--values-path spec.dependencies.etcd.inCluster.values");
-    assert!(of_operator.notes.concat().contains("its own defaults"));
+    assert!(of_operator.notes.texts().concat().contains("its own defaults"));
 }
 
 #[test]
@@ -436,19 +443,22 @@ fn values_path_flag_is_not_suggested_if_the_input_is_not_values_for_this_chart()
     for (text, path, cause) in cases {
         for flags in [String::new(), format!("--values-path {path}")] {
             let UnusableValues { reason, help, .. } = init(&[text], &flags).unwrap_err();
-            assert!(reason.contains(cause) && !help.contains("`--values-path"), "{text}: {reason}; {help}");
+            assert!(
+                reason.text().contains(cause) && !help.text().contains("`--values-path"),
+                "{text}: {reason:?}; {help:?}"
+            );
         }
     }
     let file = ValuesFile { name: "a".to_owned(), text: "ETCD_NAME=a\n".to_owned() };
     let error = from_values(CHARTS[3], &[file], &ValuesChoice::default(), names()).unwrap_err();
-    assert!(error.reason.contains("the environment of an etcd member"));
+    assert!(error.reason.text().contains("the environment of an etcd member"));
 }
 
 #[test]
 fn chart_conversion_says_which_chart_version_its_assumed_defaults_come_from() {
     let converted = made(&["{replicaCount: 3, image: {name: 'etcd:3.5.16'}}"], "");
     assert!(
-        converted.notes.concat().contains("version is unknown (ignored: image.name"),
+        converted.notes.texts().concat().contains("version is unknown (ignored: image.name"),
         "{:?}",
         converted.notes
     );
@@ -504,8 +514,11 @@ fn unused_storage_table_is_refused_even_without_a_member_count() {
         for flags in [String::new(), format!("--values-path {path}")] {
             let flags = format!("--chart incubator/etcd {flags}");
             let UnusableValues { reason, help, .. } = init(&[&values], &flags).expect_err(&flags);
-            assert!(reason.starts_with("`storage` configures the volumes"), "{values} {flags}: {reason}");
-            assert!(help.starts_with("to generate a stack file from the running cluster"), "{help}");
+            assert!(
+                reason.text().starts_with("`storage` configures the volumes"),
+                "{values} {flags}: {reason:?}"
+            );
+            assert!(help.text().starts_with("to generate a stack file from the running cluster"), "{help:?}");
         }
     }
 }
@@ -515,7 +528,10 @@ fn no_chart_is_suggested_or_accepted_if_it_would_lose_the_volume_settings() {
     let values = "etcd: {replicas: 3, storage: {requestedSize: 40Gi, className: fast}}";
     for chart in ["bitnami/etcd", "incubator/etcd", "kubernetes-etcd-cluster"] {
         let UnusableValues { help, .. } = init(&[values], &format!("--chart {chart}")).expect_err(chart);
-        assert!(help.starts_with("to generate a stack file from the running cluster"), "{chart}: {help}");
+        assert!(
+            help.text().starts_with("to generate a stack file from the running cluster"),
+            "{chart}: {help:?}"
+        );
     }
 }
 
@@ -540,8 +556,8 @@ fn defaults_of_a_wrapped_chart_are_reported_as_ignored_until_they_are_nested() {
     let defaults = "etcd: {replicaCount: 3, auth: {rbac: {create: false}}}";
     let values = "gateway: {etcd: {persistence: {storageClass: fast}}}";
     let advice = "nest its contents under `gateway`";
-    assert!(init(&[defaults, values], "").unwrap_err().help.contains(advice));
-    let notes = made(&[defaults, values], "--values-path gateway.etcd").notes.concat();
+    assert!(init(&[defaults, values], "").unwrap_err().help.text().contains(advice));
+    let notes = made(&[defaults, values], "--values-path gateway.etcd").notes.texts().concat();
     for text in ["found under `gateway.etcd` in b.", "no values under `gateway.etcd` in a.", advice] {
         assert!(notes.contains(text), "{notes}");
     }
@@ -553,7 +569,7 @@ fn defaults_of_a_wrapped_chart_are_reported_as_ignored_until_they_are_nested() {
 
 #[test]
 fn stated_chart_version_is_pointed_out_unless_its_defaults_are_used() {
-    let mentions = |text: String| made(&[&text], "").notes.concat().contains("The chart version is");
+    let mentions = |text: String| made(&[&text], "").notes.texts().concat().contains("The chart version is");
     assert!(mentions(flux("a", "etcd, version: 8.5.0", "values: ETCD")));
     assert!(mentions(argo_cd("etcd, targetRevision: 8.5.0", "{valuesObject: ETCD}")));
     assert!(mentions(object("HelmChart", "a", "spec: {chart: etcd, version: 8.5.0, values: ETCD}")));
@@ -602,8 +618,8 @@ fn values_that_are_named_after_an_unsupported_chart_are_rejected() {
     ] {
         let UnusableValues { reason, help, .. } = init(&[&text], flags).expect_err(&text);
         assert!(
-            reason.contains("a different etcd chart") && help.contains("running cluster"),
-            "{text}: {reason}"
+            reason.text().contains("a different etcd chart") && help.text().contains("running cluster"),
+            "{text}: {reason:?}"
         );
     }
 }
@@ -673,8 +689,8 @@ fn parent_values_without_etcd_lead_to_the_defaults_of_the_parent() {
     for flags in ["", "--values-path etcd", "--values-path .", "--values-path apisix"] {
         let UnusableValues { help, .. } = init(&[values], flags).expect_err(flags);
         assert!(
-            help.contains("`helm show values`, and pass that file as the first --from"),
-            "{flags}: {help}"
+            help.text().contains("`helm show values`, and pass that file as the first --from"),
+            "{flags}: {help:?}"
         );
     }
     same_stack(&["{apisix: {ssl: {enabled: false}}, etcd: ETCD}", values], "ETCD");
@@ -699,9 +715,9 @@ fn wrapper_that_is_named_after_etcd_is_not_mistaken_for_etcd() {
     for etcd in [ETCD, "{persistence: {size: 20Gi}}"] {
         let values = format!("orders-etcd-base: {{nameOverride: orders, etcd: {etcd}}}");
         same_stack(&[&values], etcd);
-        let notes = made(&[&values], "--values-path orders-etcd-base").notes.concat();
+        let notes = made(&[&values], "--values-path orders-etcd-base").notes.texts().concat();
         assert!(notes.contains("use `--values-path orders-etcd-base.etcd`"), "{notes}");
     }
     let both = "orders-etcd: {replicaCount: 3, etcd: ETCD}";
-    assert!(init(&[both], "").expect_err(both).reason.contains("could be under"));
+    assert!(init(&[both], "").expect_err(both).reason.text().contains("could be under"));
 }

@@ -23,6 +23,8 @@ mod reference;
 mod release;
 mod scripts;
 mod shell_blocks;
+#[path = "../messages/texts.rs"]
+mod texts;
 mod workflow_secrets;
 mod workflows;
 

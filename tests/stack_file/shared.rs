@@ -13,7 +13,7 @@ const NAMESPACE: &str = "[stack]\nnamespace = \"etcd\"\n";
 fn extended(own: &str, a: &str, b: &str) -> Result<Extended, Findings> {
     parse_extended("orders.toml", own, |path| {
         let text = [("_a.toml", a), ("_b.toml", b)].into_iter().find(|(name, _)| *name == path);
-        let missing = Unusable { why: "it does not exist".into(), help: "create it".into() };
+        let missing = Unusable { why: "it does not exist".into(), help: "create it" };
         text.map(|(name, text)| Shared { name: name.into(), text: text.into() }).ok_or(missing)
     })
 }

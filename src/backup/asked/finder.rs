@@ -24,7 +24,9 @@ use crate::{
     plan::{Restore, Warning, WarningCode, is_key_restore},
     stack::Stack,
     value::{
+        command::Command,
         key::Key,
+        message::{Message, message},
         point::Point,
         route::{FolderFrom, Route, Saver},
         shell::quoted,
@@ -35,12 +37,6 @@ use crate::{
         rules::way_back::{Judge, OwnClusters},
     },
 };
-
-const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm, which was raised on purpose to block \
-                          writes during a cluster move. The alarm will stop this run after the first \
-                          member starts. When that happens, make sure that the move's source cluster is \
-                          permanently stopped, run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, \
-                          and apply again";
 
 /// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {
@@ -90,37 +86,53 @@ pub enum Error {
 
 impl Error {
     /// Returns advice for the user.
-    pub fn help(&self) -> Option<String> {
-        let help = match self {
+    pub fn help(&self) -> Option<Message> {
+        let backups = Command::tool("backups");
+        Some(match self {
             Error::Store(error) => return error.help(),
             Error::OtherCluster { others, is_full_restore, .. } => {
-                return Some(help_for_other_cluster(others, *is_full_restore));
+                help_for_other_cluster(others, *is_full_restore)
             }
             Error::Snapshot(_) | Error::File { .. } => {
-                "`etcdctl-stack backups FILE` lists the stack's snapshots"
+                message!("{backups} lists the stack's snapshots", backups)
             }
-            Error::Unfit(_, why) => why.help(),
+            Error::Unfit(_, why) => why.help().into(),
             Error::NoLatest(_) => {
-                "`etcdctl-stack backups FILE` lists all snapshots; specify which snapshot to restore"
+                message!("{backups} lists all snapshots; specify which snapshot to restore", backups)
             }
-            Error::NoLogInFile | Error::NotInFile(_) => {
+            Error::NoLogInFile | Error::NotInFile(_) => message!(
                 "restoring to a later revision or to a time needs the change log, so specify the snapshot \
                  by its bucket URL"
-            }
-        };
-        Some(help.to_owned())
+            ),
+        })
     }
 }
 
-fn help_for_other_cluster(others: &[(String, String)], is_full_restore: bool) -> String {
-    let (purpose, before, after) = if is_full_restore {
-        let purpose = "to discard this cluster's writes and restore another cluster's data, run";
-        (purpose, "etcdctl-stack apply FILE --restore ", " --allow-downtime --allow-rollback")
+fn help_for_other_cluster(others: &[(String, String)], is_full_restore: bool) -> Message {
+    let purpose = if is_full_restore {
+        "to discard this cluster's writes and restore another cluster's data, run"
     } else {
-        ("to use another cluster's data, replace `latest` with", "", "")
+        "to use another cluster's data, replace `latest` with"
     };
-    let each = others.iter().map(|(path, what)| format!("`{before}{}{after}` for {what}", quoted(path)));
-    format!("{purpose} {}", each.collect::<Vec<_>>().join(". Or "))
+    let choices = others.iter().map(|(path, what)| {
+        if is_full_restore {
+            let restore =
+                Command::tool("apply").args(["--restore", path, "--allow-downtime", "--allow-rollback"]);
+            message!("{restore} for {what}", restore, what)
+        } else {
+            message!("`{path}` for {what}", path = quoted(path), what)
+        }
+    });
+    message!("{purpose} {choices}", purpose, choices = Message::join(choices, ". Or "))
+}
+
+fn describe_inherited_fence() -> Message {
+    message!(
+        "this snapshot contains the CORRUPT alarm, which was raised on purpose to block writes during a \
+         cluster move. The alarm will stop this run after the first member starts. When that happens, make \
+         sure that the move's source cluster is permanently stopped, run {disarm}, and apply again",
+        disarm = Command::tool("connect").syntax("-- etcdctl alarm disarm")
+    )
 }
 
 impl<'a> Finder<'a> {
@@ -152,7 +164,7 @@ impl<'a> Finder<'a> {
             Location::Local(file) => {
                 let plain = self.plain_copy(file).await?;
                 if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(&plain) {
-                    self.notes.push(WarningCode::SnapshotHasMoveAlarm.warning(FENCE_NOTE));
+                    self.notes.push(WarningCode::SnapshotHasMoveAlarm.warning(describe_inherited_fence()));
                 }
                 verify_file(&plain, file)
             }

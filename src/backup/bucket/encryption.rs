@@ -40,7 +40,8 @@ pub fn is_encrypted(address: &Address) -> bool {
     address.path.ends_with(ENCRYPTED)
 }
 
-/// Whether a pod's error message says that the pod has no private key, as opposed to a wrong one.
+/// Whether a pod's error message says that the pod has no private key, as opposed to a wrong one. The pod may run
+/// an older image, and its termination message only has text.
 pub fn reports_missing_key(message: &str) -> bool {
     [NOT_SET, NO_PRIVATE_KEY].iter().any(|why| message.contains(&format!("{VARIABLE} {why}")))
 }

@@ -1,7 +1,14 @@
 //! Advice for bucket errors.
 
 use super::{Error, has_credentials};
-use crate::{stack::Cloud, value::recipient::VARIABLE};
+use crate::{
+    stack::Cloud,
+    value::{
+        command::Command,
+        message::{Message, message},
+        recipient::VARIABLE,
+    },
+};
 
 /// The error codes for a bucket that does not exist. Google's XML API uses the same code as S3.
 const MISSING_BUCKET: [&str; 2] = ["NoSuchBucket", "ContainerNotFound"];
@@ -13,16 +20,17 @@ impl Error {
     }
 
     /// Returns advice for the user, or `None` if the cause is not recognised.
-    pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
+    pub(crate) fn help(&self, cloud: Cloud) -> Option<Message> {
         match self {
-            Error::Settings(_) => Some(credentials_help(cloud)),
+            Error::Settings(_) => Some(credentials_help(cloud).into()),
             Error::Refused { reason, .. } => {
                 let login = if has_credentials(cloud) { Login::Configured } else { Login::Missing };
                 help_for_failed_request(reason, cloud, login)
             }
-            Error::Key(_) => Some(format!(
+            Error::Key(_) => Some(message!(
                 "set {VARIABLE} to the private key for `backup.encrypt_to`. If the key was rotated, \
-                 include the earlier private keys too"
+                 include the earlier private keys too",
+                VARIABLE
             )),
             _ => None,
         }
@@ -49,7 +57,7 @@ pub(crate) fn help_for_wrong_setting(reason: &str) -> Option<&'static str> {
     }
 }
 
-fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<String> {
+fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<Message> {
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
     let help = if let Some(help) = help_for_wrong_setting(reason) {
         help
@@ -62,19 +70,22 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<S
     } else if mentions_any(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
     } else if mentions_any(&["NoSuchKey", "BlobNotFound"]) {
-        "`etcdctl-stack backups FILE` lists the backups in the bucket"
+        return Some(message!(
+            "{backups} lists the backups in the bucket",
+            backups = Command::tool("backups")
+        ));
     } else if login == Login::Missing
         || mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
     {
         // Without credentials in the environment, a connection error may come from the cloud's metadata service.
-        return Some(credentials_help(cloud));
+        return Some(credentials_help(cloud).into());
     } else if mentions_any(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
         "check `backup.endpoint` and this machine's network connection to the bucket. To access the bucket \
          from a pod instead, set `backup.image`"
     } else {
         return None;
     };
-    Some(help.to_owned())
+    Some(help.into())
 }
 
 fn credentials_help(cloud: Cloud) -> String {
@@ -105,7 +116,7 @@ mod tests {
             ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),
         ] {
             assert!(
-                help_for_failed_request(reason, Cloud::S3, Login::Configured).unwrap().contains(help),
+                help_for_failed_request(reason, Cloud::S3, Login::Configured).unwrap().text().contains(help),
                 "{reason}"
             );
         }

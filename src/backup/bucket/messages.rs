@@ -9,7 +9,7 @@ use std::{borrow::Cow, error::Error, iter};
 use object_store::client::HttpError;
 use quick_xml::{Reader, escape::unescape, events::Event};
 
-use crate::value::{object::NOT_SHOWN, shell::sanitize_untrusted, url::without_logins};
+use crate::value::{object::NOT_SHOWN, url::without_logins};
 
 /// How the library begins an error that consists of a server's response.
 const RESPONSES: [&str; 2] = ["Server returned ", "Received redirect "];
@@ -51,7 +51,7 @@ pub fn describe_required_form(variable: &str) -> String {
         _ if is_sent_as_header(variable) => "a single line, without a line break at its end",
         _ => "a value that the `object_store` library accepts for this option",
     };
-    format!("{} must be {form}", sanitize_untrusted(variable))
+    format!("{variable} must be {form}")
 }
 
 /// Whether the library puts the variable's value into an HTTP header.
@@ -85,7 +85,7 @@ pub fn describe_failed_request(error: &object_store::Error) -> String {
         || causes().any(|cause| cause.is::<HttpError>())
         || matches!(error, object_store::Error::Generic { store, .. } if STORES_WITHOUT_SETTINGS.contains(store));
     let message = if is_from_outside { server_message(&innermost) } else { without_quoted_text(&innermost) };
-    sanitize_untrusted(&without_logins(&message))
+    without_logins(&message)
 }
 
 /// Extracts the server's error code and message. The rest of the response may contain the string that was signed.

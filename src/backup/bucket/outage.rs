@@ -44,8 +44,16 @@ pub fn has_no_response(error: &object_store::Error) -> bool {
 
 /// Whether a request has failed because the server is down or cannot be reached.
 pub fn is_outage(error: &object_store::Error) -> bool {
-    // The library does not export the error type that has the status.
+    has_no_response(error) || statuses_in(error).iter().any(|status| GATEWAY_STATUSES.contains(status))
+}
+
+/// Whether the server itself has responded to a request with an error status, which shows that it is up.
+pub fn is_rejection(error: &object_store::Error) -> bool {
+    !statuses_in(error).is_empty() && !is_outage(error)
+}
+
+/// Returns the HTTP statuses in the library's message. The library does not export the error type that has the status.
+fn statuses_in(error: &object_store::Error) -> Vec<u16> {
     let text = error.to_string();
-    has_no_response(error)
-        || GATEWAY_STATUSES.iter().any(|status| text.contains(&format!("status code: {status}")))
+    text.split("status code: ").skip(1).filter_map(|rest| rest.get(..3)?.parse().ok()).collect()
 }

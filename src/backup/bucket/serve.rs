@@ -65,6 +65,7 @@ impl Bucket {
         let mut pieces = stream::empty().boxed_local();
         let to_message = |error: Error| match error {
             Error::Refused { reason, .. } => reason,
+            Error::PvcFull { .. } => super::describe_full_pvc().text(),
             Error::Key(why) => {
                 format!("{why} (checked both this machine and the Secret named in `backup.secret`)")
             }

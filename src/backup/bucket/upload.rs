@@ -15,20 +15,17 @@ use super::{
 use crate::{
     clients::progress::Meter,
     stack::{Address, Cloud},
-    value::backup_trouble::FULL_PVC_ADVICE,
 };
 
 /// How many parts are in memory at once.
 const CONCURRENT_PARTS: usize = 2;
 /// How long we wait for the server to abort an upload.
 const ABORT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The start of the reason in the error for a full PVC.
-const PVC_FULL: &str = "the PVC is full";
 
 impl Error {
     /// Whether a write failed because the backup PVC is full.
     pub(crate) fn is_pvc_full(&self) -> bool {
-        matches!(self, Error::Refused { reason, .. } if reason.starts_with(PVC_FULL))
+        matches!(self, Error::PvcFull { .. })
     }
 }
 
@@ -43,9 +40,7 @@ impl Bucket {
     /// Probes the server before an upload, whose client would retry for minutes before reporting it unreachable.
     pub(super) async fn require_reachable(&self, to: &Address) -> Result<(), Error> {
         match self.store.head(&object_key(to)).await {
-            Err(error @ object_store::Error::Generic { .. })
-                if outage::is_outage(&error) || !error.to_string().contains("status code") =>
-            {
+            Err(error @ object_store::Error::Generic { .. }) if !outage::is_rejection(&error) => {
                 Err(request_error(format!("writing {to}"), &error))
             }
             _ => Ok(()),
@@ -195,7 +190,7 @@ impl Bucket {
 fn explain_full_pvc(to: &Address, error: Error) -> Error {
     match error {
         Error::Refused { what, reason } if to.cloud == Cloud::Claim && is_out_of_space(&reason) => {
-            Error::Refused { what, reason: format!("{PVC_FULL}; {FULL_PVC_ADVICE}") }
+            Error::PvcFull { what }
         }
         other => other,
     }

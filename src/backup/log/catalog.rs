@@ -8,13 +8,12 @@ use std::{
 
 use jiff::Timestamp;
 
-use super::{Error, notes::Note, timeline::Timeline};
+use super::{Error, NearestPoint, notes::Note, timeline::Timeline};
 use crate::{
     backup::snapshot::{Kept, destroyed::Backup, listing::Listing},
     value::{
         member::Id,
         point::{Point, format_utc_seconds, split_url_and_revision},
-        shell::backquoted,
     },
     world::{
         observed::{
@@ -142,7 +141,7 @@ impl Catalog {
         let unreadable_reason = |backup: &KnownSnapshot| {
             unreadable.iter().find(|kept| kept.path == Path::new(&backup.path))?.unreadable.clone()
         };
-        self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason);
+        self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason).map(Into::into);
         self.known.found.retain(|backup| unreadable_reason(backup).is_none());
         let Some(chosen) =
             Judge::of(&self.known).chosen().filter(|backup| backup.is_change_log_end()).cloned()
@@ -166,8 +165,10 @@ impl Catalog {
             None => self.snapshots.iter().find(|kept| backup.path.starts_with(&*kept.path.to_string_lossy())),
         };
         judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
+            // The catalog was listed, so the reason suggests no command.
+            let why = judge.why_user_must_choose().unwrap_or_default().text();
             Error::Undecided {
-                what: format!("`@end` is ambiguous: {}", judge.why_user_must_choose().unwrap_or_default()),
+                what: format!("`@end` is ambiguous: {why}"),
                 choices: judge
                     .choices
                     .iter()
@@ -291,9 +292,9 @@ impl Catalog {
             .filter(|kept| kept.cluster_id == chosen.cluster_id)
             .find(is_other_install)?;
         Some(format!(
-            "another install has saved snapshots of the same cluster, most recently {}. If one of the two \
+            "another install has saved snapshots of the same cluster, most recently `{}`. If one of the two \
              installs is a clone, check that you are restoring the right one",
-            backquoted(&other.path.to_string_lossy())
+            other.path.display()
         ))
     }
 
@@ -407,8 +408,7 @@ impl Catalog {
 
     /// Formats `point` as `SNAPSHOT@POINT`, which also identifies the timeline.
     fn format_point_with_snapshot(&self, timeline: &Timeline, point: Point) -> String {
-        let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
-        let base = base.unwrap_or_default();
+        let base = self.base_path(timeline, point).unwrap_or_default();
         let last = timeline.end().0;
         // If a longer timeline has the same base, `@end` would select that timeline. Use the revision number in that
         // case.
@@ -417,13 +417,9 @@ impl Catalog {
         format!("{base}@{}", if is_overtaken { Point::Revision(last) } else { point })
     }
 
-    /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
-    fn format_shortest_point(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
-        if self.distinct_timelines_covering(among, point).len() == 1 {
-            format!("@{point}")
-        } else {
-            self.format_point_with_snapshot(timeline, point)
-        }
+    /// Returns the path of the snapshot from which a point is built.
+    fn base_path(&self, timeline: &Timeline, point: Point) -> Option<String> {
+        self.base_for(timeline, point).map(|base| base.path.display().to_string())
     }
 
     /// Builds the error for a point that no timeline covers, suggesting the nearest restorable points.
@@ -442,11 +438,13 @@ impl Catalog {
         let before = ends.clone().filter(|(_, end)| distance(*end) < 0).max_by_key(|(_, end)| distance(*end));
         let after = ends.filter(|(_, end)| distance(*end) >= 0).min_by_key(|(_, end)| distance(*end));
         let named = |(timeline, (revision, time)): (&Timeline, Moment)| {
-            format!(
-                "`{}`, from {}",
-                self.format_shortest_point(among, timeline, Point::Revision(revision)),
-                format_utc_seconds(time)
-            )
+            let point = Point::Revision(revision);
+            let needs_base = self.distinct_timelines_covering(among, point).len() != 1;
+            NearestPoint {
+                base: if needs_base { self.base_path(timeline, point) } else { None },
+                revision,
+                time: Some(time),
+            }
         };
         let what = match point {
             Point::Time(time) if time > now => format!("{time} is in the future"),
@@ -454,16 +452,7 @@ impl Catalog {
             Point::Revision(revision) => format!("the change log does not have revision {revision}"),
             Point::End => "there is no change log, or the change log has no base snapshot".to_owned(),
         };
-        let help = match (before.map(named), after.map(named)) {
-            (Some(before), Some(after)) => format!("the nearest points are {before}, and {after}"),
-            (Some(only), None) | (None, Some(only)) => format!("the nearest point is {only}"),
-            (None, None) => {
-                "specify a snapshot or `latest` instead. To record a change log for future restores, set \
-                 `backup.continuous`"
-                    .to_owned()
-            }
-        };
-        Error::NoSuchPoint { what, help }
+        Error::NoSuchPoint { what, nearest: before.into_iter().chain(after).map(named).collect() }
     }
 }
 

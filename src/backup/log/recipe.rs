@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use tokio::sync::mpsc;
 
 use super::{
-    Error, Log, build,
+    Error, Log, NearestPoint, build,
     catalog::Catalog,
     lazy::LazyCatalog,
     names::TimelineName,
@@ -23,7 +23,9 @@ use crate::{
     stack::Address,
     value::{
         canonical::sha256_of_text,
+        command::Command,
         member::{DataHash, Id},
+        message::{Message, message},
         point::{Point, format_utc_seconds},
     },
     world::rules::way_back::Judge,
@@ -53,7 +55,7 @@ pub enum PointNote {
     /// The point is in a range of revisions that failed verification.
     FailedVerification(String),
     /// The streamer was behind at the requested time.
-    StreamerLagged(String),
+    StreamerLagged(Message),
 }
 
 /// Which timelines to search for a point.
@@ -153,12 +155,15 @@ impl Log<'_> {
             let until =
                 next.map(|next| format!(" and {}", format_utc_seconds(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
-            notes.push(PointNote::StreamerLagged(format!(
+            notes.push(PointNote::StreamerLagged(message!(
                 "the streamer was behind at that time, so this restore point may lack writes made before \
-                 the requested time. The first excluded revision is {}, written {when} {}{until}. \
-                 `etcdctl-stack changes FILE --since {revision}` lists the excluded changes",
-                revision + 1,
-                format_utc_seconds(at(known))
+                 the requested time. The first excluded revision is {first}, written {when} {since}{until}. \
+                 {changes} lists the excluded changes",
+                first = revision + 1,
+                when,
+                since = format_utc_seconds(at(known)),
+                until,
+                changes = Command::tool("changes").arg("--since").arg(revision)
             )));
         }
         Ok((revision, notes))
@@ -197,7 +202,7 @@ impl Recipe {
                 what: format!(
                     "the change log does not cover the range from that snapshot to revision {revision}"
                 ),
-                help: format!("the nearest point is `{base}@{last}`"),
+                nearest: vec![NearestPoint { base: Some(base.to_string()), revision: last, time: None }],
             });
         };
         let listed =

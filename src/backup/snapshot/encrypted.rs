@@ -26,7 +26,6 @@ use crate::{
     value::{
         limit,
         recipient::{self, ENCRYPTED, VARIABLE},
-        shell::backquoted,
         snapshot_name::{self, is_compressed, stem},
     },
 };
@@ -100,15 +99,15 @@ pub(crate) async fn open(file: &Path, scratch: &Path, private_keys: String) -> R
 }
 
 fn decrypt(file: &Path, private_keys: &str) -> Result<Box<dyn Read>, Error> {
-    let shown = backquoted(&file.to_string_lossy());
+    let shown = file.display();
     let encrypted = BufReader::with_capacity(BUFFER, super::open_regular_file(file)?);
     let keys = recipient::identities(private_keys)
-        .map_err(|why| Error::Key(format!("{shown} is encrypted, but {VARIABLE} {why}")))?;
+        .map_err(|why| Error::Key(format!("`{shown}` is encrypted, but {VARIABLE} {why}")))?;
     let keys = keys.iter().map(|key| key.as_ref() as &dyn Identity);
     match Decryptor::new_buffered(encrypted).and_then(|header| header.decrypt(keys)) {
         Ok(decrypted) => Ok(Box::new(decrypted)),
         Err(DecryptError::NoMatchingKeys) => {
-            Err(Error::Key(format!("{shown} was not encrypted to any of the keys in {VARIABLE}")))
+            Err(Error::Key(format!("`{shown}` was not encrypted to any of the keys in {VARIABLE}")))
         }
         Err(_) => {
             Err(damaged_file_error(file, "it is damaged or truncated, and cannot be decrypted".to_owned()))

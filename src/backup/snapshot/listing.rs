@@ -29,7 +29,6 @@ use crate::value::{
     install::InstallMark,
     member::Id,
     recipient::ENCRYPTED,
-    shell::backquoted,
     snapshot_name::{is_compressed, plain, stem},
 };
 
@@ -98,9 +97,8 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
     let unlisted = files.keys().filter(|name| looks_like_snapshot(name, &prefix) && !is_listed(name));
     let skipped = unlisted.map(|name| {
         format!(
-            "{} looks like a snapshot of this stack, but is not listed, because it was renamed or \
-             repacked. To use it, pass its path to `--restore`",
-            backquoted(name)
+            "`{name}` looks like a snapshot of this stack, but is not listed, because it was renamed or \
+             repacked. To use it, pass its path to `--restore`"
         )
     });
     Listing {
@@ -170,7 +168,7 @@ impl Entry {
             }
             Err(why) => why,
         };
-        let reason = format!("{} cannot be used: {why}", backquoted(&self.name));
+        let reason = format!("`{}` cannot be used: {why}", self.name);
         match why {
             // The snapshot itself may be intact and proven, so it must not be passed over or deleted.
             Undescribed::NewerFormat => self.into_unreadable(reason),

@@ -15,7 +15,7 @@ use crate::{
         snapshot::{self, Kept, marks},
     },
     stack::{Address, Cloud},
-    value::{backup_trouble::KeptForever, install::Install, quantity::count},
+    value::{backup_trouble::KeptForever, install::Install, message::Message, quantity::count},
 };
 
 const UNKNOWN_INSTALL: &str = "an earlier release created the CronJob, so the Job cannot tell which backups are \
@@ -44,15 +44,15 @@ impl Store<'_> {
         retention: Retention,
         install: &Install,
         mut say: impl FnMut(&str),
-    ) -> Result<(), String> {
+    ) -> Result<(), Message> {
         let Location::Bucket(newest) = newest else { return Ok(()) };
         if retention.keep.is_none() && retention.since.is_none() {
             return Ok(());
         }
         if install.id.is_none() {
-            return Err(UNKNOWN_INSTALL.to_owned());
+            return Err(UNKNOWN_INSTALL.into());
         }
-        let catalog = self.catalog_for_retention().await.map_err(|error| error.to_string())?;
+        let catalog = self.catalog_for_retention().await.map_err(|error| error.message())?;
         let snapshots =
             self.delete_all(&retention.outdated(&catalog, newest.name(), install), &mut say).await;
         let Some(since) = retention.since else { return snapshots };
@@ -60,7 +60,7 @@ impl Store<'_> {
         if let Ok(segments @ 1..) = segments {
             say(&format!("Deleted {} of the change log", count(segments, "segment")));
         }
-        snapshots.and(segments.map(drop).map_err(|error| error.to_string()))
+        snapshots.and(segments.map(drop).map_err(|error| error.message()))
     }
 
     /// Applies `retention` although the new snapshot is not stored yet. Returns true if any snapshot had expired.
@@ -103,9 +103,9 @@ impl Store<'_> {
     }
 
     /// Deletes snapshots from the store's bucket or PVC. They share one client, which fetches its credentials once.
-    async fn delete_all(&self, snapshots: &[Kept], mut say: impl FnMut(&str)) -> Result<(), String> {
+    async fn delete_all(&self, snapshots: &[Kept], mut say: impl FnMut(&str)) -> Result<(), Message> {
         let Location::Bucket(below) = &self.place else { return Ok(()) };
-        let bucket = self.open(below).await.map_err(|error| error.to_string())?;
+        let bucket = self.open(below).await.map_err(|error| error.message())?;
         let mut first_failure = None;
         for snapshot in snapshots {
             let Ok(address) = snapshot.path.to_string_lossy().parse::<Address>() else { continue };
@@ -120,7 +120,7 @@ impl Store<'_> {
         match first_failure {
             None => Ok(()),
             // The advice for a PVC is about reading it, which has worked.
-            Some(error) if below.cloud == Cloud::Claim => Err(error.to_string()),
+            Some(error) if below.cloud == Cloud::Claim => Err(error.message()),
             Some(error) => Err(error.with_help()),
         }
     }

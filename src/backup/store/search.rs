@@ -12,7 +12,10 @@ use crate::{
         log::{Log, catalog::Catalog, lazy::LazyCatalog},
     },
     stack::{Address, Stack},
-    value::shell::backquoted,
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::observed::{KnownSnapshot, Snapshots},
 };
 
@@ -53,22 +56,25 @@ impl Store<'_> {
         let why = match listed {
             Ok(Ok(catalog)) => return self.describe_search(catalog.known),
             Ok(Err(error)) if error.is_missing_bucket() => return self.describe_search(Snapshots::default()),
-            Ok(Err(error)) if effort == Effort::Quick => error.to_string(),
+            Ok(Err(error)) if effort == Effort::Quick => error.message(),
             Ok(Err(error)) => match pod::start_failure().await {
                 Some(why) if self.has_credentials() => {
-                    format!("no pod can read it, because {why}. Neither can this machine: {error}")
+                    format!("no pod can read it, because {why}. Neither can this machine: {error}").into()
                 }
                 // The error is then only about the cloud's metadata service.
                 Some(why) => {
-                    format!("this machine has no credentials, and no pod can read it, because {why}")
+                    format!("this machine has no credentials, and no pod can read it, because {why}").into()
                 }
                 None => error.with_help(),
             },
             Err(why) => why,
         };
-        let place = backquoted(&self.place.to_string());
         Snapshots {
-            unread: Some(format!("{place} was not searched for snapshots: {why}")),
+            unread: Some(message!(
+                "`{place}` was not searched for snapshots: {why}",
+                place = self.place,
+                why
+            )),
             ..Snapshots::default()
         }
     }
@@ -94,13 +100,13 @@ impl Store<'_> {
     }
 
     /// A best-effort [`Store::catalog_for_restore`], for commands that can do without it.
-    pub async fn best_effort_catalog(&self) -> Result<Catalog, String> {
-        self.try_quickly().await?.map_err(|error| error.to_string())
+    pub async fn best_effort_catalog(&self) -> Result<Catalog, Message> {
+        self.try_quickly().await?.map_err(|error| error.message())
     }
 
     /// Reads the catalog, or says why the store was not asked or did not answer. Starts no relay pod unless the command
     /// has already used one, and never asks this machine's metadata service for credentials.
-    async fn try_quickly(&self) -> Result<Result<Catalog, Error>, String> {
+    async fn try_quickly(&self) -> Result<Result<Catalog, Error>, Message> {
         let below = match &self.place {
             Location::Bucket(below) if !pod::has_used_relay().await => below,
             _ => return Ok(self.catalog_for_restore(Catalog::restore_candidates).await),
@@ -112,13 +118,13 @@ impl Store<'_> {
             let is_pvc = below.pvc_name().is_some();
             let why = if is_pvc { "it is a PVC" } else { "no bucket credentials are set in the environment" };
             let how = if has_pods { "reads it through a pod" } else { "also tries this machine's identity" };
-            return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
+            return Err(message!("{why}; {backups} {how}", why, backups = Command::tool("backups"), how));
         }
         let store = Store { is_optional: true, ..self.clone() };
         tokio::select! {
             biased;
             catalog = store.catalog_for_restore(Catalog::restore_candidates) => Ok(catalog),
-            () = store.until_silent(below) => Err("it does not answer".to_owned()),
+            () = store.until_silent(below) => Err("it does not answer".into()),
         }
     }
 

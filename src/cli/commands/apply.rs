@@ -35,6 +35,7 @@ use crate::{
     },
     plan::{Caller, destination::Database},
     report::{Outcome, unfinished},
+    value::message::{Message, message},
 };
 
 mod chart;
@@ -54,7 +55,7 @@ pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Ou
         if arguments.approved {
             return Err(output.error(
                 "`--approved` needs the stack files",
-                Some("pass the stack files instead of `--namespace`"),
+                Some(message!("pass the stack files instead of `--namespace`")),
             ));
         }
         let loaded =
@@ -125,7 +126,7 @@ async fn plan_and_apply(
     if arguments.how.child {
         process::set_process_name();
     }
-    output.set_commands(commands::for_stack(&loaded, global));
+    output.set_target(commands::target(&loaded, global));
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.approval_from_arguments(output)?;
     let events = Events::of(arguments, output);
@@ -271,11 +272,11 @@ fn print_and_validate_plan(
         && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
         let advice = commands::for_stack(loaded, global).complete_advice_commands(advice, planned.found(now));
-        text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
+        text.push_str(&render::advice(&advice, &commands::target(loaded, global), style));
     }
     // With `--json`, the text goes to stderr, unless the parent process has printed it there already.
     if has_unseen_plan || arguments.how.json && !arguments.how.warned {
-        output.say(&text);
+        output.say_rendered(&text);
     }
     if arguments.how.json {
         let lines = render::planned_json(plan, about, now).into_iter();
@@ -287,7 +288,7 @@ fn print_and_validate_plan(
     required_digest::require(loaded, arguments, planned.observed.live.journal.found(), output)?;
     proposal.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
     approving.require_same_stack_and_cluster(loaded, plan, output)?;
-    let refuse = |what: &str, help: Option<&str>| {
+    let refuse = |what: String, help: Option<Message>| {
         Events::of(arguments, output).report_stop("apply::not_in_the_plan", what, help)
     };
     consent::check_named_deletions(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
@@ -306,7 +307,7 @@ fn report_not_ready(
         (NotReady::Clock(what), _) => events.report_stop(
             "apply::clock",
             what,
-            Some("nothing was changed; correct the clock and try again"),
+            Some(message!("nothing was changed; correct the clock and try again")),
         ),
         (NotReady::NoSnapshot(_), _) => {
             let help = match approving.saved {
@@ -315,13 +316,13 @@ fn report_not_ready(
                 }
                 None => "nothing was changed; add `--restore SNAPSHOT` with a copy of the snapshot",
             };
-            events.report_stop("apply::snapshot", &why.to_string(), Some(help))
+            events.report_stop("apply::snapshot", why.to_string(), Some(help.into()))
         }
         (NotReady::NotApproved(why), Some(planned)) => approving.report_not_approved(why, planned, output),
         (NotReady::Unread | NotReady::Blocked, Some(Planned { plan, .. })) => {
             plan::exit_code_for_plan(plan, &approving.possible_allowances(), Exit::Success)
         }
-        (_, None) => output.error(&why.to_string(), None),
+        (_, None) => output.error(why.to_string(), None),
     }
 }
 

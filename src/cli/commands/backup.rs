@@ -19,7 +19,7 @@ use crate::{
     engine::{handle::Handle, observe::look, stack_file::StackFile},
     output::render,
     plan::settle,
-    value::{recipient::ENCRYPTED, route::Saver},
+    value::{command::Command, message::message, recipient::ENCRYPTED, route::Saver},
     world::observed::{Members, Observed},
 };
 
@@ -47,8 +47,11 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
             "The snapshot passed a restore drill"
         });
     }
-    let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
-    Ok(output.print_result(&format!("{text}\n")))
+    Ok(if arguments.how.json {
+        output.print_result(&format!("{:#}\n", json!(stored)))
+    } else {
+        output.print_last_line(stored.location.to_string())
+    })
 }
 
 fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
@@ -56,11 +59,11 @@ fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
         Taken::ByPod(member, stored) => (member, stored.bytes),
         Taken::Here(made) => (&made.member, made.saved.bytes),
     };
-    output.say(&format!("Saved a snapshot of {member} ({})", render::size(bytes)));
+    output.say(format!("Saved a snapshot of {member} ({})", render::size(bytes)));
     if let Members::Read(reading) = &observed.members {
         let persistent_alarms = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
         for alarm in persistent_alarms.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
-            output.say(&format!(
+            output.say(format!(
                 "The {alarm} alarm is active, so a cluster restored from this snapshot will also have the \
                  alarm"
             ));
@@ -97,7 +100,7 @@ async fn run_drill(
         None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?).await,
     };
     let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
-    finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, &note.message)));
+    finder.notes.iter().for_each(|note| output.note(&note.message));
     let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
     let local_sha256 = if let Location::Local(path) = &location
@@ -120,8 +123,8 @@ async fn run_drill(
             json!({ "path": display_path, "revision": revision, "sha256": sha256, "proven_at": proven_at });
         return Ok(output.print_result(&format!("{value:#}\n")));
     }
-    Ok(output.print_result(&format!(
-        "{display_path} can be restored: all data up to revision {revision} was read\n"
+    Ok(output.print_last_line(format!(
+        "{display_path} can be restored: all data up to revision {revision} was read"
     )))
 }
 
@@ -130,7 +133,10 @@ async fn newest_snapshot_path(loaded: &StackFile, given: &Folder, output: &Outpu
         snapshots::list_backups(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
     all.snapshots.first().map(|snapshot| snapshot.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
-        output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
+        output.error(
+            what,
+            Some(message!("save one with {backup}, or name a file", backup = Command::tool("backup"))),
+        )
     })
 }
 
@@ -146,7 +152,7 @@ async fn observe_stack(
         stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|backup| backup.pods())
     {
         let account = pods.service_account.map(|name| format!(" as ServiceAccount `{name}`"));
-        output.say(&format!(
+        output.say(format!(
             "The stack's snapshot pods run image `{}`{}",
             pods.image,
             account.unwrap_or_default()
@@ -195,5 +201,5 @@ impl<'a> InterruptibleWork<'a> {
 }
 
 fn report_failure(failure: &Failure, output: &Output) -> Exit {
-    output.error(&failure.to_string(), failure.help().as_deref())
+    output.error(failure.message(), failure.help())
 }

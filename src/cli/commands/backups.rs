@@ -28,7 +28,12 @@ use crate::{
     },
     output::render::{Style, count, size, when},
     stack::{Cloud, Stack},
-    value::{install::Install, member::Id, point::format_utc_seconds},
+    value::{
+        install::Install,
+        member::Id,
+        message::{Message, message},
+        point::format_utc_seconds,
+    },
     world::{
         observed::{
             Lookup,
@@ -98,13 +103,13 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     };
     let printed = output.print_result(&text);
     for note in &skipped {
-        output.say(&output.progress.wrap("! ", 2, note));
+        output.note(note);
     }
     if let (Lookup::Failed(reason), Some(_)) = (&own, arguments.max_age) {
         let note = format!(
             "`--max-age` counts every cluster's snapshots, because the journal cannot be read: {reason}"
         );
-        output.say(&output.progress.wrap("! ", 2, &note));
+        output.note(note);
     }
     let is_recent_and_tested = |SnapshotRow { snapshot, other_cluster, .. }: &SnapshotRow<'_>| {
         let age =
@@ -259,7 +264,7 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
                     .map(|origin| format!("begins with a {origin}")),
             )
             .chain(abandoned.then(|| "abandoned".to_owned()))
-            .chain(end.iter().map(|end| format!("--restore {end}")));
+            .chain(end.iter().map(|end| message!("--restore {end}", end).text()));
         let _infallible =
             writeln!(text, "\n{}\n{}", style.join(2, &first), style.join(4, &second.collect::<Vec<_>>()));
     }
@@ -268,7 +273,7 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
 
 /// Formats a heading, followed by one paragraph per snapshot.
 fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style: Style) -> String {
-    let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
+    let parts = [style.bold(&count(all.len(), "snapshot")), Message::from(folder).text()];
     let mut text = format!("{}\n", style.join(2, &parts));
     let installs: BTreeSet<&str> = all.iter().filter_map(|row| row.install).collect();
     for SnapshotRow { snapshot, install, other_cluster, kept_for } in all {
@@ -290,15 +295,15 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
             first.push(style.bad("of another cluster"));
         }
         if installs.len() > 1 {
-            first.extend(install.map(|id| format!("install {id}")));
+            first.extend(install.map(|id| message!("install {id}", id).text()));
         }
         let path = snapshot.path.display().to_string();
-        let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
+        let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, path));
         if let Some(why) = snapshot.unreadable.as_ref().or(snapshot.unusable.as_ref()) {
             let _infallible = writeln!(text, "{}", style.wrap("  ", 4, why));
         }
         if let Some(reasons) = kept_for {
-            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &describe_reasons(reasons)));
+            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, describe_reasons(reasons)));
         }
     }
     if all.is_empty() && Cloud::of(folder).is_none() {

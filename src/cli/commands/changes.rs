@@ -10,16 +10,18 @@ use crate::{
     cli::{
         arguments::{Changes as Arguments, Global},
         exit::Exit,
-        files::{applied, snapshots, stacks},
+        files::{applied, snapshots},
         terminal::output::Output,
     },
     clients::etcd::Client,
     desired::desired,
     engine::{observe::glance, stack_file::StackFile},
-    output::render::{Style, count, quoted},
+    output::render::{Style, count},
     value::{
+        command::Command,
         key::Key,
         member::Id,
+        message::{Message, message},
         point::{Point, WATCHES_FROM, format_utc_seconds},
     },
 };
@@ -44,26 +46,29 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
             Err(error) if needs_log || member.is_err() => {
                 return Err(snapshots::report_store_error(&error, output));
             }
-            Err(error) => output
-                .warning(&error.to_string(), "showing etcd's own history instead, which has no timestamps"),
+            Err(error) => {
+                output.warning(error.message(), "showing etcd's own history instead, which has no timestamps")
+            }
             Ok(()) => {}
         }
     } else if needs_log {
         return Err(output.error(
             "this value of --since needs a change log, but the stack has none",
-            Some("pass a revision number to --since, or omit the flag"),
+            Some(message!("pass a revision number to --since, or omit the flag")),
         ));
     }
     let revision = if let Some(Point::Revision(revision)) = since { Some(*revision) } else { None };
     let history = match member {
-        Ok((_, member)) => found.read_history(&member, revision).await.map_err(|error| error.to_string()),
+        Ok((_, member)) => {
+            found.read_history(&member, revision).await.map_err(|error| error.to_string().into())
+        }
         Err(why) => Err(why),
     };
-    match history.map_err(|why| format!("etcd's history cannot be read: {why}")) {
+    match history.map_err(|why| message!("etcd's history cannot be read: {why}", why)) {
         Err(what) if found.range.is_none() => {
-            return Err(output.error(&what, Some("`status` says what is wrong")));
+            return Err(output.error(what, Some(message!("`status` says what is wrong"))));
         }
-        Err(what) => output.warning(&what, "showing only the change log, so recent changes may be missing"),
+        Err(what) => output.warning(what, "showing only the change log, so recent changes may be missing"),
         Ok(()) => {}
     }
     found.update_largest_delete();
@@ -72,13 +77,13 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
             "revisions {first} to {last} are not shown, because they are not in the change \
                             log yet"
         );
-        output.warning(&what, "run `status` to check that the change log streamer is running");
+        output.warning(what, "run `status` to check that the change log streamer is running");
     }
     if let Some((first, last)) = found.gap {
         let what = format!("the change log has a gap: it lacks revisions {first} to {last}");
         output.warning(
-            &what,
-            &format!(
+            what,
+            format!(
                 "a very large delete can cause a gap; `@{}` is the last restore point before the gap",
                 first - 1
             ),
@@ -87,47 +92,48 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     let (after, up_to) = found.range.unwrap_or_default();
     if after > up_to {
         return Err(
-            output.error(&format!("revision {after} is in the future: the cluster is at {up_to}"), None)
+            output.error(format!("revision {after} is in the future: the cluster is at {up_to}"), None)
         );
     }
-    Ok(output.print_result(&match json {
-        true => format!(
-            "{:#}\n",
-            json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "gap": found.gap, "count": found.count, "revisions": found.rows })
-        ),
-        false => {
-            format_table(&found, output.answer) + &undo_hint(&found, &stacks::target_arguments(&loaded, global)).unwrap_or_default()
-        }
-    }))
+    if *json {
+        let document = json!({
+            "after": after,
+            "up_to": up_to,
+            "skipped": found.skipped,
+            "gap": found.gap,
+            "count": found.count,
+            "revisions": found.rows,
+        });
+        return Ok(output.print_result(&format!("{document:#}\n")));
+    }
+    output.print_partial_result(&format_table(&found, output.answer))?;
+    Ok(undo_hint(&found).map_or(Exit::Success, |hint| output.print_last_line(hint)))
 }
 
 /// Returns a client for a healthy member, preferring a follower.
-pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, String> {
-    let cluster = global.cluster_for(loaded).await.map_err(error_text)?;
+pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, Message> {
+    let cluster = global.cluster_for(loaded).await.map_err(|error| error.message())?;
     let desired = &desired(&loaded.checked.stack);
-    let observed = glance(&cluster.reader(), desired).await.map_err(error_text)?;
+    let observed = glance(&cluster.reader(), desired).await.map_err(|error| error.message())?;
     let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
     let (_, member) = source.connect_to_follower(&observed).await.map_err(|error| match error {
-        backup::Error::Nobody(why) => format!("no member is healthy: {why}"),
-        other => other.to_string(),
+        backup::Error::Nobody(why) => message!("no member is healthy: {why}", why),
+        other => other.to_string().into(),
     })?;
     Ok(member)
 }
 
-async fn watchable_member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
+async fn watchable_member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), Message> {
     let member = healthy_member(loaded, global).await?;
-    let status = member.status().await.map_err(error_text)?;
+    let status = member.status().await.map_err(|error| error.message())?;
     if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
-        return Err(format!(
-            "etcd {WATCHES_FROM} or newer is required, but the member runs {}",
-            status.version
+        return Err(message!(
+            "etcd {required} or newer is required, but the member runs {running}",
+            required = WATCHES_FROM,
+            running = status.version
         ));
     }
     Ok((status.cluster_id, member))
-}
-
-fn error_text(error: impl ToString) -> String {
-    error.to_string()
 }
 
 fn format_table(found: &Changes, style: Style) -> String {
@@ -136,7 +142,7 @@ fn format_table(found: &Changes, style: Style) -> String {
     let range =
         format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under_prefix_phrase());
     if found.rows.is_empty() {
-        return format!("{}\n", style.wrap("", 0, &format!("No revision has {range}.")));
+        return format!("{}\n", style.wrap("", 0, format!("No revision has {range}.")));
     }
     let has_times = found.rows.iter().any(|row| row.time.is_some());
     let width = up_to.to_string().len().max("revision".len());
@@ -144,7 +150,8 @@ fn format_table(found: &Changes, style: Style) -> String {
     let mut text = format!("{}\n", style.bold(&format!("{:>width$}  {}keys", "revision", time("time"))));
     for row in &found.rows {
         let when = time(&row.time.map_or("not in the log yet".to_owned(), format_utc_seconds));
-        let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, format_keys(row));
+        let _infallible =
+            writeln!(text, "{:>width$}  {when}{}", row.revision, Message::from(format_keys(row)).text());
     }
     let hidden = found.count - found.rows.len();
     let hidden = if hidden > 0 {
@@ -155,7 +162,7 @@ fn format_table(found: &Changes, style: Style) -> String {
     let have = if found.count == 1 { "has" } else { "have" };
     format!(
         "{text}\n{}\n",
-        style.wrap("", 0, &format!("{} {have} {range}{hidden}.", count(found.count, "revision")))
+        style.wrap("", 0, format!("{} {have} {range}{hidden}.", count(found.count, "revision")))
     )
 }
 
@@ -176,7 +183,7 @@ fn format_keys(row: &Row) -> String {
 /// The suggested `--prefix` is the common prefix of the deleted keys. If there are several keys, the prefix is
 /// truncated at its last `/`, but never to less than the prefix that the user searched for. Returns `None` if nothing
 /// was deleted or the prefix is empty.
-fn undo_hint(found: &Changes, target: &str) -> Option<String> {
+fn undo_hint(found: &Changes) -> Option<Message> {
     let Row { revision, deleted: Keys { count: keys, prefix: Key(common_prefix), .. }, .. } =
         found.worst.as_ref()?;
     let last_slash =
@@ -185,10 +192,8 @@ fn undo_hint(found: &Changes, target: &str) -> Option<String> {
     let prefix = Key(common_prefix[..length].to_vec()).to_string();
     let first = format!("To put back the {} of revision {revision}:", count(*keys, "deleted key"));
     (!prefix.is_empty()).then(|| {
-        format!(
-            "{first}  etcdctl-stack plan {target} --restore @{} --prefix {}\n",
-            revision - 1,
-            quoted(&prefix)
-        )
+        let plan =
+            Command::tool("plan").args(["--restore", &format!("@{}", revision - 1), "--prefix", &prefix]);
+        message!("{first}  {plan}", first, plan = plan.bare())
     })
 }

@@ -19,6 +19,7 @@ use crate::{
         self, Stack,
         production::{self, Gap},
     },
+    value::message::Message,
 };
 
 /// Validates stack files and reports all their problems, including conflicts between files.
@@ -45,7 +46,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         let (findings, verdict) = match parse_with_shared_files(&name, &content) {
             Ok(read) => {
                 if arguments.print {
-                    merged.push(format!("# {}\n{}", name.escape_debug(), read.annotated()));
+                    merged.push(format!("# {}\n{}", Message::from(&name).text(), read.annotated()));
                 }
                 let gaps = if arguments.production {
                     production::unmet_checklist_items(&read.checked.stack)
@@ -84,12 +85,13 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
             }
             Err(findings) => {
                 exit = Exit::Error;
-                let verdict = stacks::summarize_findings(&name, &findings);
+                let verdict = Message::from(stacks::summarize_findings(&name, &findings)).text();
                 (findings.all, verdict)
             }
         };
         let findings = reported.take_unreported(&findings);
-        text.push_str(&format!("{}{name}: {verdict}\n", stacks::render_findings(&findings, style)));
+        text += &stacks::render_findings(&findings, style);
+        text += &format!("{}: {verdict}\n", Message::from(&name).text());
         all.extend(findings.iter().map(|finding| json!(finding)));
     }
     let valid_stacks: Vec<(&str, &Stack)> =
@@ -98,7 +100,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let snapshots =
         clashes::find_snapshot_clashes(&valid_stacks).map(|clash| ("stack::same_snapshots", clash));
     for (code, (file, Refusal { what, help })) in duplicates.chain(snapshots) {
-        exit = output.error(&what, Some(help));
+        exit = output.error(&what, Some(help.into()));
         all.push(stacks::finding_without_location(code, file, what, help));
     }
     if let Some((file, what)) =
@@ -111,7 +113,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         all.push(finding);
     }
     if arguments.print {
-        output.say(&text);
+        output.say_rendered(&text);
         text = merged.join("\n");
     }
     let printed = if arguments.json {

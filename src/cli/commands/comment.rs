@@ -18,7 +18,7 @@ use crate::{
         comment::{Body, Followed, Marker, Missing, Part, Run, State, UnreadableEvents, body},
         forge::{Error, Forge},
     },
-    value::limit::EVENTS,
+    value::{limit::EVENTS, message::message},
 };
 
 mod follow;
@@ -122,7 +122,7 @@ impl Task<'_> {
         }
         if self.arguments.events.is_some() && files.len() > 1 {
             let what = "--events is for a single plan, but you named several";
-            return Err(self.output.error(what, Some("name only the plan that is being applied")));
+            return Err(self.output.error(what, Some(message!("name only the plan that is being applied"))));
         }
         let duplicate = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
         match (duplicate, &self.arguments.combine) {
@@ -131,7 +131,7 @@ impl Task<'_> {
                     "two of these plans are for `{file}`, so their comments would \
                                     overwrite each other"
                 );
-                Err(self.output.error(&what, Some("pass --combine, or name only one of them")))
+                Err(self.output.error(what, Some(message!("pass --combine, or name only one of them"))))
             }
             _ => Ok(()),
         }
@@ -159,9 +159,11 @@ impl Task<'_> {
             Some(path) if !is_stdin(path) => format!("`{}`", path.display()),
             _ => "standard input".to_owned(),
         };
-        let help = "no result was posted, so check the log of the apply. --events needs the unchanged output of \
-            `apply --json`";
-        self.output.error(&format!("cannot read {source}: {reason}"), Some(help))
+        let help = message!(
+            "no result was posted, so check the log of the apply. --events needs the unchanged output of \
+            `apply --json`"
+        );
+        self.output.error(format!("cannot read {source}: {reason}"), Some(help))
     }
 
     /// Builds one comment per plan, or a single comment with `--combine`.
@@ -209,7 +211,7 @@ impl Task<'_> {
     /// Prints each request that would be sent, as `METHOD URL` and a line of JSON.
     fn print_dry_run(&self, job: &CiJob, forge: &Forge, progress: &Progress) -> Result<Exit, Exit> {
         if job.number.is_none() {
-            let help = "pass the pull request number with --number; --dry-run does not look it up";
+            let help = message!("pass the pull request number with --number; --dry-run does not look it up");
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
         let mut text = String::new();
@@ -233,7 +235,7 @@ impl Task<'_> {
         let why = "this CI job's token is read-only, which is normal for pull requests from forks";
         let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
         let prefix = if non_empty_env("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
-        self.output.say(&format!("{prefix}{notice}"));
+        self.output.say(format!("{prefix}{notice}"));
         if is_written {
             Ok(Exit::Success)
         } else {
@@ -253,7 +255,7 @@ impl Task<'_> {
         let written =
             outputs::append_summary(path.as_ref(), |limit| self.text_without_marker(progress, limit));
         if let Err(error) = &written {
-            self.output.say(&format!("cannot write the job summary: {error}"));
+            self.output.say(format!("cannot write the job summary: {error}"));
         }
         written.is_ok()
     }
@@ -261,7 +263,7 @@ impl Task<'_> {
     fn write_outputs(&self, url: Option<&str>) {
         let Some(path) = non_empty_env("GITHUB_OUTPUT") else { return };
         if let Err(error) = outputs::append_outputs(path.as_ref(), &self.plans, url) {
-            self.output.say(&format!("cannot write the GitHub Actions step outputs: {error}"));
+            self.output.say(format!("cannot write the GitHub Actions step outputs: {error}"));
         }
     }
 }

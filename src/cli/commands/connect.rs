@@ -22,7 +22,7 @@ use crate::{
     cli::{
         arguments::{Connect as Arguments, Global},
         exit::Exit,
-        files::{applied, stacks},
+        files::applied,
         terminal::{output::Output, signal::Signals},
     },
     clients::{
@@ -31,7 +31,7 @@ use crate::{
         tunnel::{client_port, dial},
     },
     desired::{Desired, desired, is_without_clients},
-    value::{certificate::Side, object::ObjectKey},
+    value::{certificate::Side, command::Command, message::message, object::ObjectKey},
     world::observed::Lookup,
 };
 
@@ -54,30 +54,27 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Absent if is_plain && arguments.user.is_none() => None,
         Lookup::Absent => {
             return Err(output.error(
-                &format!("`{secret}` does not exist"),
-                Some("apply the stack first to issue the certificate"),
+                format!("`{secret}` does not exist"),
+                Some(message!("apply the stack first to issue the certificate")),
             ));
         }
-        Lookup::Failed(reason) => return Err(output.error(&reason, None)),
+        Lookup::Failed(reason) => return Err(output.error(reason, None)),
     };
     // Without pods, some etcdctl commands hang, and the others report a misleading TLS handshake error.
     if pods.is_some_and(Vec::is_empty) {
-        let help = format!("`etcdctl-stack status {}` says why", stacks::target_arguments(&loaded, global));
-        return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
+        let help = message!("{status} says why", status = Command::tool("status"));
+        return Err(output.error("cannot connect: the stack has no pods", Some(help)));
     }
     if let Lookup::Found(pod) = reader.object(&desired.names.pod(ordinals[0])).await
         && is_without_clients(&pod)
     {
-        let help = format!(
-            "to let clients connect again, run `etcdctl-stack apply {} --abandon`",
-            stacks::target_arguments(&loaded, global)
-        );
-        return Err(output.error(CLIENTS_DISCONNECTED, Some(&help)));
+        let help = message!("to let clients connect again, run {abandon}", abandon = Command::abandon());
+        return Err(output.error(CLIENTS_DISCONNECTED, Some(help)));
     }
     // From here on, forward signals to the command. This process must outlive the command to remove the credential
     // files.
     let mut signals = Signals::listen();
-    let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
+    let failed = |error: std::io::Error| output.error(format!("cannot prepare the command: {error}"), None);
     let verbose = global.verbose > 0;
     let endpoints = forward_endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
     let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
@@ -89,7 +86,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         .map_or_else(|error| report_start_failure(&arguments.command[0], &error, output), Exit::Command);
     files.map_or(Ok(()), Files::close).map_err(|error| {
         let what = format!("cannot remove the credentials: {error}");
-        output.error(&what, Some("delete the folder by hand"))
+        output.error(what, Some(message!("delete the folder by hand")))
     })?;
     Ok(exit)
 }
@@ -111,7 +108,7 @@ fn credentials_secret(arguments: &Arguments, desired: &Desired, output: &Output)
             } else {
                 "add it to [[tls.users]] and run `apply`"
             };
-            Err(output.error(&format!("the stack file has no user `{name}`; {known}"), Some(help)))
+            Err(output.error(format!("the stack file has no user `{name}`; {known}"), Some(help.into())))
         }
     }
 }
@@ -145,7 +142,7 @@ fn selected_ordinals(arguments: &Arguments, desired: &Desired, output: &Output) 
             let names: Vec<String> =
                 all.map(|ordinal| format!("`{}`", desired.names.member(ordinal))).collect();
             let help = format!("its members are {}", names.join(", "));
-            Err(output.error(&format!("the stack has no member `{name}`"), Some(&help)))
+            Err(output.error(format!("the stack has no member `{name}`"), Some(help.into())))
         }
     }
 }
@@ -164,7 +161,7 @@ async fn forward_endpoints(
         let pod = names.pod(ordinal);
         let live = reader.pod(names, ordinal).await;
         if live.is_absent() {
-            output.say(&format!("{} has no pod, so its endpoint is unreachable", names.member(ordinal)));
+            output.say(format!("{} has no pod, so its endpoint is unreachable", names.member(ordinal)));
         }
         let live = live.found();
         let port = live.map_or(names.ports.client, |live| client_port(names, live));
@@ -177,7 +174,7 @@ async fn forward_endpoints(
         // The command reports connection failures itself, so we only print the cause with `--verbose`.
         let on_error = move |error: &std::io::Error| {
             if verbose {
-                output.say(&format!("cannot reach {member}: {error}"));
+                output.say(format!("cannot reach {member}: {error}"));
             }
         };
         endpoints.push(format!("{scheme}://{}", forward(dial, Arc::new(on_error)).await?));

@@ -19,6 +19,7 @@ use crate::{
     plan::{self, Drift, Intent},
     report::{LastApply, last_apply},
     stack::parse_stored,
+    value::message::{Message, message},
 };
 
 /// Prints the drift of each stack. With `as_list`, the JSON output is an array even for a single stack.
@@ -36,7 +37,7 @@ pub async fn drift(
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
     contexts::report_errors(failed, output);
     let found = all.into_iter().map(|found| {
-        found.unwrap_or_else(|error| Outcome::Unknown(error_diagnostics(&error.to_string(), error.help())))
+        found.unwrap_or_else(|error| Outcome::Unknown(error_diagnostics(&error.message(), error.help())))
     });
     let mut all: Vec<(String, Outcome)> = entries.iter().map(|entry| entry.found.name()).zip(found).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
@@ -76,16 +77,16 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
         Ok(loaded) => loaded,
         Err(findings) => return Ok(Outcome::Unknown(json!(findings))),
     };
-    let report_unknown = |reason: &str, help: &str| {
-        output.error(&format!("{}: {reason}", loaded.file), Some(help));
-        Ok(Outcome::Unknown(error_diagnostics(reason, Some(help))))
+    let report_unknown = |reason: &str, help: Message| {
+        output.error(format!("{}: {reason}", loaded.file), Some(help.clone()));
+        Ok(Outcome::Unknown(error_diagnostics(&reason.into(), Some(help))))
     };
     let reader = look.cluster_for(loaded).await?.reader();
     // This result is shared by all stacks in a context, so an unreachable API server only times out once.
     reader.target().await?;
     let since = match last_apply(&reader.journal(&loaded.names()).await?) {
         Ok(since) => since,
-        Err((reason, help)) => return report_unknown(&reason, help),
+        Err((reason, help)) => return report_unknown(&reason, help.into()),
     };
     if since.destroyed {
         let found = StackDrift { stack: loaded.names().stack, since, drift: Drift::default() };
@@ -96,7 +97,7 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
         Err(reason) => {
             return report_unknown(
                 &reason,
-                "run `plan` to compare the cluster with the current stack file instead",
+                message!("run `plan` to compare the cluster with the current stack file instead"),
             );
         }
     };
@@ -111,7 +112,7 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
     Ok(Outcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 
-fn error_diagnostics(reason: &str, help: Option<&str>) -> Value {
+fn error_diagnostics(reason: &Message, help: Option<Message>) -> Value {
     json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
 }
 

@@ -9,7 +9,7 @@ use crate::{
     cli::{
         arguments::{Global, Guard as Arguments},
         exit::Exit,
-        files::{applied, stacks},
+        files::applied,
         metrics::{Served, serve},
         process,
         terminal::{output::Output, signal::Signals},
@@ -20,7 +20,11 @@ use crate::{
         handle::Handle,
     },
     output::render::when,
-    value::{object::Kind, shell::plain},
+    value::{
+        command::{Command, Target},
+        message::{Message, message},
+        object::Kind,
+    },
     world::observed::Lookup,
 };
 
@@ -52,10 +56,11 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
     };
     serve(PORT, served)
         .await
-        .map_err(|error| output.error(&format!("cannot serve metrics: {error}"), None))?;
-    // A line may quote text from the cluster, which must not forge other lines or control the terminal.
-    let log = |line: &str| output.say(&format!("{:.0} {}", output.now(), plain(line)));
-    log(&format!("etcdctl-stack {} guards {namespace}/{stack}", env!("CARGO_PKG_VERSION")));
+        .map_err(|error| output.error(format!("cannot serve metrics: {error}"), None))?;
+    output.set_target(Target::named(namespace, stack));
+    let log =
+        |line: Message| output.say(message!("{now} {line}", now = format!("{:.0}", output.now()), line));
+    log(format!("etcdctl-stack {} guards {namespace}/{stack}", env!("CARGO_PKG_VERSION")).into());
     let (stop_sender, stop_receiver) = watch::channel(false);
     let until_signal = async {
         signals.next().await;
@@ -66,19 +71,22 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
 }
 
 async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let (cluster, names, target) = require_guard(file, global, output).await?;
+    let (cluster, names) = require_guard(file, global, output).await?;
     let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
     let pause =
         cluster.pause_guard(&names, time).await.map_err(|error| output.report_cluster_error(&error))?;
     let stack = &names.stack;
     let until = when(pause.until);
-    Ok(output.print_result(&format!(
-        "The guard of {stack} is paused and will make no repairs until {until}.\nTo resume earlier: etcdctl-stack guard resume {target}\n"
+    Ok(output.print_last_line(message!(
+        "The guard of {stack} is paused and will make no repairs until {until}.\nTo resume earlier: {resume}",
+        stack,
+        until,
+        resume = Command::tool("guard resume").bare()
     )))
 }
 
 async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let (cluster, names, _) = require_guard(file, global, output).await?;
+    let (cluster, names) = require_guard(file, global, output).await?;
     let (closed, paused) =
         cluster.resume_guard(&names).await.map_err(|error| output.report_cluster_error(&error))?;
     let stack = &names.stack;
@@ -88,32 +96,26 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
     if outcomes.is_empty() {
         outcomes.push("is not paused, and none of its repairs are suspended".to_owned());
     }
-    Ok(output.print_result(
-        &outcomes.iter().map(|outcome| format!("The guard of {stack} {outcome}.\n")).collect::<String>(),
-    ))
+    let lines = outcomes.iter().map(|outcome| format!("The guard of {stack} {outcome}."));
+    Ok(output.print_last_line(Message::join(lines, "\n")))
 }
 
-/// Fails unless the stack has a guard. Returns the cluster, the stack's object names, and the arguments that
-/// identify the stack in suggested commands.
-async fn require_guard(
-    file: &Path,
-    global: &Global,
-    output: &Output,
-) -> Result<(Handle, Names, String), Exit> {
+/// Fails unless the stack has a guard. Returns the cluster and the stack's object names.
+async fn require_guard(file: &Path, global: &Global, output: &Output) -> Result<(Handle, Names), Exit> {
     let loaded = applied::load(file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let names = loaded.names();
-    let target = stacks::target_arguments(&loaded, global);
+
     // Check the cluster, because the stack file may differ from what has been applied.
     match cluster.reader().object(&names.guard(Kind::ConfigMap)).await {
-        Lookup::Found(_) => Ok((cluster, names, target)),
-        Lookup::Failed(reason) => Err(output.error(&reason, None)),
+        Lookup::Found(_) => Ok((cluster, names)),
+        Lookup::Failed(reason) => Err(output.error(reason, None)),
         Lookup::Absent => {
-            let help = format!(
-                "to start a guard, make sure the stack file has a `[guard]` section and run `etcdctl-stack \
-                 apply {target}`"
+            let help = message!(
+                "to start a guard, make sure the stack file has a `[guard]` section and run {apply}",
+                apply = Command::plain_apply()
             );
-            Err(output.error(&format!("stack `{}` has no guard", names.stack), Some(&help)))
+            Err(output.error(format!("stack `{}` has no guard", names.stack), Some(help)))
         }
     }
 }

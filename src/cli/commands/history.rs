@@ -25,7 +25,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
     let journal = match journal.map_err(failed)? {
         Lookup::Found((journal, _)) => journal,
         Lookup::Absent => Journal::default(),
-        Lookup::Failed(reason) => return Err(output.error(&reason, None)),
+        Lookup::Failed(reason) => return Err(output.error(reason, None)),
     };
     if arguments.print_file {
         let text = journal

@@ -6,6 +6,7 @@ use crate::{
     backup::image::{Built, architecture, build_image_archive, libraries},
     cli::{arguments::Image, exit::Exit, terminal::output::Output},
     output::render::size,
+    value::message::message,
 };
 
 const NEEDS_LINUX_HELP: &str = "use a released image, or build dist/image.tar from a clone of the \
@@ -19,11 +20,13 @@ const STATIC_BINARY_HELP: &str = "use a statically linked Linux binary, either f
 pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
     let to_terminal = arguments.file == Path::new("-") && std::io::stdout().is_terminal();
     if to_terminal {
-        return Err(output.error("refusing to write an image to the terminal", Some("name a file")));
+        return Err(output.error("refusing to write an image to the terminal", Some(message!("name a file"))));
     }
     if !cfg!(target_os = "linux") {
-        return Err(output
-            .error("building an image requires the Linux binary of etcdctl-stack", Some(NEEDS_LINUX_HELP)));
+        return Err(output.error(
+            "building an image requires the Linux binary of etcdctl-stack",
+            Some(NEEDS_LINUX_HELP.into()),
+        ));
     }
     let name = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
     let Built { archive, unique_name } = build_archive(name, output)?;
@@ -33,25 +36,28 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
     } else {
         let file = arguments.file.display();
         fs::write(&arguments.file, &archive)
-            .map_err(|error| output.error(&format!("cannot write `{file}`: {error}"), None))?;
+            .map_err(|error| output.error(format!("cannot write `{file}`: {error}"), None))?;
         file.to_string()
     };
-    output.say(&format!(
-        "Wrote {name} for linux/{} to {destination} ({})\n\
+    output.say(message!(
+        "Wrote {name} for linux/{architecture} to {destination} ({size})\n\
          Push it as {unique_name}, because nodes keep an image whose tag they already have.",
-        architecture(),
-        size(archive.len() as u64)
+        name,
+        architecture = architecture(),
+        destination,
+        size = size(archive.len() as u64),
+        unique_name
     ));
     Ok(Exit::Success)
 }
 
 /// Builds an image archive from the running executable and its shared libraries.
 fn build_archive(name: &str, output: &Output) -> Result<Built, Exit> {
-    let unreadable = |error| output.error(&format!("cannot read this program: {error}"), None);
+    let unreadable = |error| output.error(format!("cannot read this program: {error}"), None);
     let path = env::current_exe().map_err(unreadable)?;
     // If we were started as `ld.so PROGRAM`, `current_exe` returns the dynamic loader.
     if path.file_name().is_some_and(|file| file.as_encoded_bytes().starts_with(b"ld-")) {
-        let help = "run it directly, without the loader";
+        let help = message!("run it directly, without the loader");
         return Err(output.error(
             "cannot locate the etcdctl-stack binary, because it was started through the dynamic loader \
              (ld.so)",
@@ -61,10 +67,10 @@ fn build_archive(name: &str, output: &Output) -> Result<Built, Exit> {
     let program = fs::read(&path).map_err(unreadable)?;
     let needed = libraries::files_needed_by(&path, &program).map_err(|error| {
         output.error(
-            &format!("cannot read the shared libraries that etcdctl-stack links to: {error}"),
-            Some(STATIC_BINARY_HELP),
+            format!("cannot read the shared libraries that etcdctl-stack links to: {error}"),
+            Some(STATIC_BINARY_HELP.into()),
         )
     })?;
     build_image_archive(&program, &needed, name)
-        .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))
+        .map_err(|error| output.error(format!("cannot make the image: {error}"), None))
 }

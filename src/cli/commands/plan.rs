@@ -21,6 +21,7 @@ use crate::{
     output::render,
     plan::{Allowances, Plan},
     report::Unfinished,
+    value::message::{Message, message},
 };
 
 mod asked;
@@ -51,8 +52,10 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
             .await?,
         ),
         Some(_) if arguments.out.is_some() => {
-            let help = "save the stack file with `history --print-file` and plan from that file, or use \
-                        `apply --expect` instead of a saved plan";
+            let help = message!(
+                "save the stack file with `history --print-file` and plan from that file, or use \
+                        `apply --expect` instead of a saved plan"
+            );
             return Err(output.error("cannot save a plan without a local stack file", Some(help)));
         }
         Some(namespace) => single_stack(
@@ -68,9 +71,8 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     };
     let only = folders::single_named_file(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
-        return Err(
-            output.error("`--drift` supports only text and JSON output", Some("leave out `--format`"))
-        );
+        return Err(output
+            .error("`--drift` supports only text and JSON output", Some(message!("leave out `--format`"))));
     }
     if arguments.drift {
         let entries = match (applied, &only) {
@@ -94,7 +96,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         (Some(_), _) if arguments.changed_since.is_some() => {
             let what =
                 "--changed-since requires a folder or several stack files, but you named a single file";
-            Err(output.error(what, Some("name its folder, or leave out --changed-since")))
+            Err(output.error(what, Some(message!("name its folder, or leave out --changed-since"))))
         }
         (Some(file), _) => {
             let entry = applied.unwrap_or_else(|| fleet::open(vec![file], output).remove(0));
@@ -102,14 +104,14 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         }
         (None, Some(flag)) => {
             let what = format!("{flag} is for a single stack, but you named several files or a folder");
-            Err(output.error(&what, Some("pass a single stack file")))
+            Err(output.error(what, Some(message!("pass a single stack file"))))
         }
         (None, None) => several::plan_many(files, &named, arguments, &options, output).await,
     }
 }
 
 async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) -> Result<Exit, Exit> {
-    entry.loaded.iter().for_each(|loaded| output.set_commands(commands::for_stack(loaded, options.global)));
+    entry.loaded.iter().for_each(|loaded| output.set_target(commands::target(loaded, options.global)));
     let planned = options.plan(entry, &Look::new(options.global), output).await;
     if let Err(PlanError::Cluster(error)) = &planned {
         output.report_cluster_error(error);
@@ -126,7 +128,7 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
     let printed = output.print_result(&text);
     let exit = options.exit_code(&planned);
     let planned = planned.map_err(|_| Exit::Error)?;
-    let refuse = |what: &str, help: Option<&str>| output.error(what, help);
+    let refuse = |what: String, help: Option<Message>| output.error(what, help);
     let names = planned.loaded.names();
     consent::check_named_deletions(
         &options.allowances,

@@ -16,7 +16,11 @@ use crate::{
     clients::etcd::{Client, Error, KeyWrite},
     desired::desired,
     plan::applications::probes,
-    value::key::Key,
+    value::{
+        command::Command,
+        key::Key,
+        message::{Message, message},
+    },
 };
 
 /// Runs the probe. One healthy member is enough, because both a write and a linearizable read need a quorum.
@@ -25,24 +29,21 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
     if let Some(namespace) = &arguments.from {
         return Box::pin(from::probe_from_namespace(namespace, arguments, &loaded, global, output)).await;
     }
-    let failed = |why: &str| {
-        output
-            .error(&format!("the probe failed: {why}"), Some("`etcdctl-stack status FILE` shows the members"))
+    let failed = |why: Message| {
+        output.error(
+            message!("the probe failed: {why}", why),
+            Some(message!("{status} shows the members", status = Command::tool("status"))),
+        )
     };
-    let member = healthy_member(&loaded, global).await.map_err(|why| failed(&why))?;
+    let member = healthy_member(&loaded, global).await.map_err(failed)?;
     let key = format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond());
     let started_at = Instant::now();
-    if !round_trip_key(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
-        return Err(failed(&format!("another client has changed {key}")));
+    if !round_trip_key(&member, &key).await.map_err(|error| failed(error.message()))? {
+        return Err(failed(message!("another client has changed {key}", key)));
     }
     let hint = probes::command(&desired(&loaded.checked.stack))
-        .map(|command| format!(" To test the Service and the clients' network, run `{command}`."));
-    output.say(
-        &output.complete_commands(&format!(
-            "The probe went through a port-forward.{}",
-            hint.unwrap_or_default()
-        )),
-    );
+        .map(|command| message!(" To test the Service and the clients' network, run {command}.", command));
+    output.say(message!("The probe went through a port-forward.{hint}", hint = hint.unwrap_or_default()));
     Ok(output.print_result(&format!(
         "Wrote, read and deleted {key} in {} ms.\n",
         started_at.elapsed().as_millis()

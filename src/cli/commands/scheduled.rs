@@ -35,6 +35,8 @@ use crate::{
     value::{
         backup_trouble::{BackupTrouble, describe_unadopted},
         certificate::Credentials,
+        command::Target,
+        message::{Message, message},
         retention::Policy,
         snapshot_name::Encoding,
         transfer::DAMAGED,
@@ -56,7 +58,10 @@ pub fn main() -> ExitCode {
     let output = Output::new(&global);
     let command = match Scheduled::try_parse_from(std::env::args_os().skip(1)) {
         Ok(command) => command,
-        Err(error) => return ExitCode::from(output.error(&error.to_string(), None).code()),
+        Err(error) => {
+            let lines = Message::join(error.to_string().lines(), "\n");
+            return ExitCode::from(output.error(lines, None).code());
+        }
     };
     let audience = match &command {
         Scheduled::Save { of, .. } | Scheduled::Store { of, .. } if of.report => Audience::PodCreator,
@@ -88,7 +93,7 @@ pub fn main() -> ExitCode {
 async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
     let say = |text: &str| output.say(text);
     let failed = |failure: Failure| {
-        let exit = output.error(&failure.to_string(), None);
+        let exit = output.error(failure.message(), None);
         if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
     if let Scheduled::Test { delay, .. } = command {
@@ -177,8 +182,9 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             }
             // The backup itself has succeeded, so the Job must not fail.
             if let Err(why) = store.prune(&stored.location, retention, &install, say).await {
-                say(&format!("Not all old backups were deleted: {why}"));
-                reporting::report_to_status(&BackupTrouble::NotPruned(why), output);
+                let why = why.with_target(&Target::named(&of.namespace, &of.stack));
+                output.say(message!("Not all old backups were deleted: {why}", why));
+                reporting::report_to_status(&BackupTrouble::NotPruned(why.text()), output);
             }
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }
@@ -187,5 +193,5 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
 }
 
 fn load_credentials(of: &MemberOptions, output: &Output) -> Result<Option<Credentials>, Exit> {
-    of.certificate.as_deref().map(read_certificate).transpose().map_err(|why| output.error(&why, None))
+    of.certificate.as_deref().map(read_certificate).transpose().map_err(|why| output.error(why, None))
 }

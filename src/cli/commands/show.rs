@@ -8,7 +8,7 @@ use crate::{
         document,
         exit::Exit,
         files::plan_file,
-        terminal::output::Output,
+        terminal::{commands, output::Output},
     },
     output::{
         plan_file::{Content, Saved},
@@ -16,6 +16,7 @@ use crate::{
     },
     plan::Allowances,
     stack::parse_stored,
+    value::{command::Target, message::Message},
 };
 
 /// Prints a saved plan in the requested format.
@@ -29,16 +30,13 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
             render::plans_html(&[saved], made_at)
         }
         Format::Text => {
-            let file = arguments.plan.display().to_string();
-            let Global { context, kubeconfig, verbose, .. } = global;
-            let target = render::target(&file, context.as_deref(), kubeconfig.as_deref());
-            as_text(&saved, &target, *verbose, output)
+            as_text(&saved, &commands::target_of_file(&arguments.plan, global), global.verbose, output)
         }
     };
     Ok(output.print_result(&text))
 }
 
-fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String {
+fn as_text(saved: &Saved, target: &Target, verbose: u8, output: &Output) -> String {
     let style = output.answer;
     let Saved { tool_version, made_at, file, content } = saved;
     let made_at = render::when(*made_at);
@@ -55,15 +53,18 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
                 hint,
                 shared_warnings: &[],
             };
-            format!("{}\n\n{}", style.wrap("", 0, &line), render::plan(&made.plan, view, style))
+            format!("{}\n\n{}", style.wrap("", 0, line), render::plan(&made.plan, view, style))
         }
         Content::NoPlan(diagnostics) => {
             let line = format!("{file} could not be planned at {made_at}:");
-            let reasons = diagnostics.iter().filter_map(|diagnostic| diagnostic["summary"].as_str());
+            let reasons = diagnostics
+                .iter()
+                .filter_map(|diagnostic| diagnostic["summary"].as_str())
+                .map(Message::from_rendered);
             let reasons: String = reasons
                 .map(|reason| format!("{}\n", style.wrap(&format!("{} ", style.bad("✗")), 2, reason)))
                 .collect();
-            format!("{}\n{reasons}", style.wrap("", 0, &line))
+            format!("{}\n{reasons}", style.wrap("", 0, line))
         }
     }
 }

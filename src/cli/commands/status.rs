@@ -33,6 +33,7 @@ use crate::{
         status::{self, ClusterStatus, State},
     },
     stack::Stack,
+    value::message::{Message, message},
 };
 
 /// The number of stacks that are read concurrently in each kubeconfig context.
@@ -42,12 +43,12 @@ pub const AT_ONCE: u16 = 10;
 pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     if arguments.format() == Format::Markdown {
         let what = "the status is printed as text, JSON, HTML or metrics, not as Markdown";
-        return Err(output.error(what, Some("choose another `--format`")));
+        return Err(output.error(what, Some(message!("choose another `--format`"))));
     }
     for (format, name) in [(Format::Html, "html"), (Format::Prometheus, "prometheus")] {
         if arguments.watch && arguments.format() == format {
             let what = format!("`--watch` cannot be combined with `--format {name}`");
-            return Err(output.error(&what, Some("leave out `--watch`")));
+            return Err(output.error(what, Some(message!("leave out `--watch`"))));
         }
     }
     let needs_single_stack = arguments.watch || arguments.against.against.is_some();
@@ -71,7 +72,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             let name = names.first().and_then(|name| name.to_str());
             applied::print_helm_failures(namespace, name, global, output).await;
             let loaded = loaded?;
-            output.set_commands(commands::for_stack(&loaded, global));
+            output.set_target(commands::target(&loaded, global));
             return report_single_stack(loaded, arguments, global, output).await;
         }
         (None, _) => {}
@@ -89,7 +90,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
         _ if needs_single_stack => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
-            Err(output.error(what, Some("pass a single stack file")))
+            Err(output.error(what, Some(message!("pass a single stack file"))))
         }
         _ => {
             let entries = fleet::open_in_selected_contexts(files, global, output)?;
@@ -113,7 +114,7 @@ async fn report_single_stack(
         print_unreadable_metric(&loaded.file, Some(&loaded.checked.stack), arguments, output);
         output.report_cluster_error(error)
     };
-    let target = stacks::target_arguments(&loaded, global);
+    let target = commands::target(&loaded, global);
     if let Some(path) = &arguments.against.against {
         let planned =
             recording::plan(&loaded, Path::new(""), path, &Intent::default(), Caller::default(), output)
@@ -136,7 +137,7 @@ async fn report_single_stack(
                         requested_metrics(global),
                         output.answer,
                     ),
-                    Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
+                    Err(error) => output.error_text(error.message(), error.help()) + "\n",
                 };
                 // Show the time, because a hanging API server leaves stale output on the screen.
                 screen.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
@@ -188,13 +189,13 @@ fn metric_samples(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
 }
 
 /// A stack's status and metrics, or an error message.
-type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
+type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), Message>;
 
 /// Reads the status and metrics of one stack in a fleet.
 pub async fn read_entry_status(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
-    let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
-    let planned = plan_for_status(loaded, &cluster).await.map_err(|error| error.to_string())?;
+    let cluster = look.cluster_for(loaded).await.map_err(|error| error.message())?;
+    let planned = plan_for_status(loaded, &cluster).await.map_err(|error| error.message())?;
     Ok((status_of(loaded, &planned, global, cluster.now()), metric_samples(&planned, cluster.now())))
 }
 
@@ -230,12 +231,20 @@ async fn report_several_stacks(
             });
             format!("{:#}\n", Value::from_iter(values))
         }
-        Format::Html => render::clusters_html(&Vec::from_iter(rows), output.now()),
+        Format::Html => {
+            let targets = entries.iter().map(|entry| match &entry.loaded {
+                Ok(loaded) => commands::target(loaded, global),
+                Err(_) => commands::target_of_file(&entry.found.path, global),
+            });
+            let rows =
+                rows.zip(targets).map(|((file, status, context), target)| (file, status, context, target));
+            render::clusters_html(&Vec::from_iter(rows), output.now())
+        }
         Format::Prometheus => {
             let mut samples = Vec::new();
             for (file, entry, fetched) in &all {
                 if let Err(reason) = fetched {
-                    output.error(&format!("{file}: {reason}"), None);
+                    output.error(message!("{file}: {reason}", file, reason), None);
                 }
                 let fetched = fetched.as_ref().ok().map(|(status, samples)| (status, samples.as_slice()));
                 samples.extend(metrics::stack_file_samples(file, entry.stack(), fetched));
@@ -277,9 +286,11 @@ fn print_status(
     let stack = &loaded.checked.stack;
     let context = loaded.checked.stack.context.as_deref();
     let status = status_of(loaded, planned, global, output.now());
-    let target = &stacks::target_arguments(loaded, global);
+    let target = &commands::target(loaded, global);
     let text = if arguments.format() == Format::Html {
-        render::clusters_html(&[(target, Ok(&status), context)], output.now())
+        let words = target.stack.iter().chain(&target.connection).map(|word| render::quoted(word));
+        let name = Vec::from_iter(words).join(" ");
+        render::clusters_html(&[(&name, Ok(&status), context, target.clone())], output.now())
     } else if arguments.format() == Format::Prometheus {
         render::prometheus(&metrics::stack_file_samples(
             &loaded.file,

@@ -18,6 +18,7 @@ use crate::{
         identity::{self, Liveness},
     },
     output::render::when,
+    value::message::message,
 };
 
 /// The maximum time that an active run needs to notice that it has lost the lock.
@@ -33,8 +34,8 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
     let held = cluster.reader().held(&names).await.map_err(|error| output.report_cluster_error(&error))?;
     let Some(held) = held else { return Ok(output.print_result("Nobody holds the lock.\n")) };
     if held.until <= output.now() {
-        let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
-        return Ok(output.print_result(&text));
+        let text = format!("Nobody holds the lock: the lock of {} has expired.", held.identity);
+        return Ok(output.print_last_line(text));
     }
     let liveness = identity::liveness(&held.identity);
     output.print_partial_result(&describe_lock(&held, liveness, output))?;
@@ -61,10 +62,10 @@ fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
     );
     let style = output.answer;
     let lines = [
-        style.wrap("The lock is held by ", 2, &format!("{identity}{since}.")),
-        style.wrap("", 0, &liveness_text),
+        style.wrap("The lock is held by ", 2, format!("{identity}{since}.")),
+        style.wrap("", 0, liveness_text),
     ];
-    let consequences = (liveness != Liveness::Over).then(|| style.wrap("", 0, &consequences));
+    let consequences = (liveness != Liveness::Over).then(|| style.wrap("", 0, consequences));
     lines.into_iter().chain(consequences).map(|line| format!("{line}\n")).collect()
 }
 
@@ -79,21 +80,24 @@ fn require_confirmation(
         Some(named) if named == identity => Ok(()),
         Some(named) => {
             let what = format!("the lock is held by {identity}, not by {named}");
-            let help = "nothing was changed; pass the identity of the lock holder, exactly as shown";
-            output.error(&what, Some(help));
+            let help =
+                message!("nothing was changed; pass the identity of the lock holder, exactly as shown");
+            output.error(what, Some(help));
             Err(Exit::Locked)
         }
         None if approval::can_prompt() => {
             let stack = &names.stack;
             let question = format!("Type the stack's name, `{stack}`, to take the lock away from that run:");
-            if consent::prompt_for_answer(&question, stack, output) {
+            if consent::prompt_for_answer(question, stack, output) {
                 return Ok(());
             }
             output.say("Nothing was changed.");
             Err(Exit::Error)
         }
         None => {
-            let help = "pass --force-unlock-of with the identity of the lock holder, exactly as shown above";
+            let help = message!(
+                "pass --force-unlock-of with the identity of the lock holder, exactly as shown above"
+            );
             Err(output
                 .error("unlock asks for confirmation, but there is no terminal for the prompt", Some(help)))
         }
@@ -110,15 +114,16 @@ async fn break_and_free_lock(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let failed = |error: kubernetes::Error| {
-        let help = error.help().unwrap_or("run `unlock` again to see who holds the lock now");
-        output.error(&error.to_string(), Some(help))
+        let help =
+            error.help().unwrap_or_else(|| message!("run `unlock` again to see who holds the lock now"));
+        output.error(error.message(), Some(help))
     };
     let writer = cluster.writer();
     let me = identity::without_liveness_check(cluster.now());
     let lock =
         writer.break_lock(names, held, &me, output.now(), TAKEOVER_SECONDS + 5).await.map_err(failed)?;
     if liveness != Liveness::Over {
-        output.say(&format!("Waiting {TAKEOVER_SECONDS} s for that run to stop, in case it is still alive."));
+        output.say(format!("Waiting {TAKEOVER_SECONDS} s for that run to stop, in case it is still alive."));
         tokio::time::sleep(Duration::from_secs(u64::from(TAKEOVER_SECONDS))).await;
     }
     writer.unlock(lock).await.map_err(failed)?;

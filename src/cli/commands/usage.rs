@@ -8,13 +8,17 @@ use crate::{
     cli::{
         arguments::{Global, Usage as Arguments, snapshot_folder},
         exit::Exit,
-        files::{applied, stacks},
-        terminal::{output::Output, signal::Signals, transfers::with_progress},
+        files::applied,
+        terminal::{commands, output::Output, signal::Signals, transfers::with_progress},
     },
     desired::desired,
     engine::observe::glance,
     output::render,
-    value::usage::{Scope, Usage},
+    value::{
+        command::Command,
+        message::message,
+        usage::{Scope, Usage},
+    },
 };
 
 const LISTED_PREFIXES: usize = 20;
@@ -51,7 +55,7 @@ pub async fn usage(arguments: &Arguments, global: &Global, output: &Output) -> R
     let text = if arguments.json {
         format!("{:#}\n", json!(Document { member: &member, usage: &usage }))
     } else {
-        render::usage(&usage, &member, &stacks::target_arguments(&loaded, global), output.answer)
+        render::usage(&usage, &member, &commands::target(&loaded, global), output.answer)
     };
     Ok(output.print_result(&text))
 }
@@ -68,10 +72,13 @@ fn scope(arguments: &Arguments, global: &Global) -> Scope {
 fn report_failure(error: &backup::Error, output: &Output) -> Exit {
     let help = match error {
         backup::Error::Snapshot(snapshot::Error::Folder { .. }) => {
-            format!("set {} to a writable folder with room for the database", snapshot_folder::VARIABLE)
+            message!(
+                "set {variable} to a writable folder with room for the database",
+                variable = snapshot_folder::VARIABLE
+            )
         }
-        backup::Error::Snapshot(error) => error.help().to_owned(),
-        _ => "`etcdctl-stack status FILE` says what is wrong".to_owned(),
+        backup::Error::Snapshot(error) => error.help().into(),
+        _ => message!("{status} says what is wrong", status = Command::tool("status")),
     };
-    output.error(&error.to_string(), Some(&help))
+    output.error(error.to_string(), Some(help))
 }

@@ -15,7 +15,7 @@ use crate::{
     output::render::when,
     report::short_name,
     stack::parse_stored,
-    value::shell::sanitize_untrusted,
+    value::{command::Command, message::message},
     world::observed::{Lookup, journal::Run},
 };
 
@@ -31,7 +31,7 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
             stacks::open(path, &mut stacks::Reported::without_warnings(), output).map_err(|_| Exit::Error)?
         }
     };
-    output.set_commands(commands::for_stack(&loaded, global));
+    output.set_target(commands::target(&loaded, global));
     Ok(loaded)
 }
 
@@ -52,7 +52,8 @@ pub async fn require_stack(
     find(named, namespace, global, output).await?.ok_or_else(|| {
         let name = named.first().map(|name| format!(" `{}`", name.display())).unwrap_or_default();
         let what = format!("namespace `{namespace}` has no stack{name}");
-        output.error(&what, Some("`etcdctl-stack status -A` lists the stacks of this Kubernetes cluster"))
+        let list = Command::fixed("etcdctl-stack status -A").args(commands::connection_flags(global));
+        output.error(what, Some(message!("{list} lists the stacks of this Kubernetes cluster", list)))
     })
 }
 
@@ -80,22 +81,21 @@ pub async fn find(
                 "this command works on a single stack, but several were selected in namespace \
                  `{namespace}`"
             );
-            return Err(output.error(&what, Some(&format!("name one of {}", all.join(", ")))));
+            return Err(output.error(what, Some(format!("name one of {}", all.join(", ")).into())));
         }
     };
     let read =
-        read_last_applied(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
+        read_last_applied(&reader, namespace, name).await.map_err(|reason| output.error(reason, None))?;
     Ok(read.map(|(loaded, run)| {
-        let target = stacks::target_arguments(&loaded, global);
-        let who = sanitize_untrusted(short_name(&run.who));
-        output.say(&output.progress.wrap(
-            "",
-            0,
-            &format!(
-                "Using the stack file of the last run, {} by {who}: `etcdctl-stack history {target} --print-file`",
-                when(run.started_at)
-            ),
-        ));
+        let history =
+            Command::tool("history").arg("--print-file").with_target(&commands::target(&loaded, global));
+        let note = message!(
+            "Using the stack file of the last run, {started} by {who}: {history}",
+            started = when(run.started_at),
+            who = short_name(&run.who),
+            history
+        );
+        output.say_wrapped("", 0, note);
         loaded
     }))
 }
@@ -147,7 +147,7 @@ async fn find_refused(
     let Some(text) = text.map_err(|error| output.report_cluster_error(&error))? else { return Ok(None) };
     let loaded = parse_stored_file(namespace, &name, text).map_err(|why| {
         let what = format!("the record of the failed Helm Job of {namespace}/{name} {why}");
-        output.error(&what, Some("pass the path of a stack file instead"))
+        output.error(what, Some(message!("pass the path of a stack file instead")))
     })?;
     output.say("The stack has no journal. Using the values that its Helm release could not apply.");
     Ok(Some(loaded))
@@ -162,7 +162,7 @@ pub async fn print_helm_failures(namespace: &str, stack: Option<&str>, global: &
         return;
     }
     for reason in cluster.reader().read_refusals(namespace, stack).await {
-        output.say(&output.progress.wrap(&output.progress.mind("warning: "), 2, &reason));
+        output.say_wrapped(&output.progress.mind("warning: "), 2, reason);
     }
 }
 
@@ -179,8 +179,10 @@ pub async fn list_stacks(
 ) -> Result<Vec<(String, String)>, Exit> {
     namespace.map(|namespace| require_valid_name(Path::new(namespace), output)).transpose()?;
     reader.list_stacks(namespace).await.map_err(|error| {
-        let help = error.help().unwrap_or("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`");
-        output.error(&format!("cannot list the stacks: {error}"), Some(help))
+        let help = error
+            .help()
+            .unwrap_or_else(|| message!("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`"));
+        output.error(message!("cannot list the stacks: {error}", error = error.message()), Some(help))
     })
 }
 
@@ -194,9 +196,11 @@ fn require_valid_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     if is_valid_name(&name) {
         return Ok(name);
     }
-    let help = "use `--namespace` with the name of a running stack, as in `-n etcd-orders orders`. With a \
-                stack file, omit the flag and set `stack.namespace` in the file";
-    Err(output.error(&format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
+    let help = message!(
+        "use `--namespace` with the name of a running stack, as in `-n etcd-orders orders`. With a \
+                stack file, omit the flag and set `stack.namespace` in the file"
+    );
+    Err(output.error(format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
 }
 
 /// Reads the last run and its stack file from the journal. Returns `None` if the stack does not exist.

@@ -9,6 +9,7 @@ use std::{
 use crate::{
     cli::{arguments::Depth, exit::Exit, terminal::output::Output},
     engine::stack_file::{is_shared_file, is_stack_file},
+    value::{command::Command, message::message},
 };
 
 /// A file, and where it was found.
@@ -86,7 +87,7 @@ pub fn collect_files(
     {
         return match kind {
             Kind::Remaining => Ok(Vec::new()),
-            _ => Err(output.error(&missing_folder_message(only), Some(CHECK_THE_NAME))),
+            _ => Err(output.error(missing_folder_message(only), Some(CHECK_THE_NAME.into()))),
         };
     }
     let mut all = Vec::new();
@@ -110,7 +111,7 @@ pub fn collect_files(
 
 fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
     let unreadable = |(folder, error): (PathBuf, io::Error)| {
-        output.error(&format!("cannot read folder `{}`: {error}", folder.display()), None)
+        output.error(format!("cannot read folder `{}`: {error}", folder.display()), None)
     };
     let found = filter_by_kind(list_entries(path, Path::new(""), depth).map_err(unreadable)?, kind);
     if !found.is_empty() {
@@ -118,19 +119,22 @@ fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Re
     }
     let deeper = list_entries(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
     let has_deeper = !filter_by_kind(deeper, kind).is_empty();
-    let recursive = "add --recursive to include its subfolders";
+    let recursive = message!("add --recursive to include its subfolders");
     let (what, help) = match kind {
         Kind::Stacks | Kind::Remaining if has_deeper => ("stack files", recursive),
         Kind::Plans if has_deeper => ("saved plans", recursive),
         Kind::Either if has_deeper => ("stack files or saved plans", recursive),
         Kind::Remaining => return Ok(found),
-        Kind::Stacks => ("stack files", "stack file names must end in `.toml`"),
+        Kind::Stacks => ("stack files", message!("stack file names must end in `.toml`")),
         Kind::Plans | Kind::Either => (
             "saved plans",
-            "save a plan with `etcdctl-stack plan FILE --out PLAN`. The file name must end in `.json`",
+            message!(
+                "save a plan with {save}. The file name must end in `.json`",
+                save = Command::tool("plan").syntax("--out PLAN")
+            ),
         ),
     };
-    Err(output.error(&format!("folder `{}` contains no {what}", path.display()), Some(help)))
+    Err(output.error(format!("folder `{}` contains no {what}", path.display()), Some(help)))
 }
 
 fn filter_by_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {

@@ -18,7 +18,7 @@ use crate::{
     },
     engine::stack_file::StackFile,
     output::plan_file::{Made, Saved, Unreadable},
-    value::limit,
+    value::{limit, message::message},
 };
 
 /// The destination of `plan --out`.
@@ -52,14 +52,16 @@ impl Out {
                     "the plans of `{other}` and `{file}` would both be saved as `{}`",
                     name.display()
                 );
-                return Err(output.error(&what, Some("nothing was planned. Save them to different folders")));
+                return Err(
+                    output.error(what, Some(message!("nothing was planned. Save them to different folders")))
+                );
             }
         }
         let subfolders = stack_files.iter().map(|file| folder.join(&file.below));
         std::iter::once(folder.clone()).chain(subfolders).try_for_each(|folder| {
             fs::create_dir_all(&folder).map_err(|error| {
                 let what = format!("cannot create folder `{}`: {error}", folder.display());
-                output.error(&what, Some("for several files or a folder, --out must name a folder"))
+                output.error(what, Some(message!("for several files or a folder, --out must name a folder")))
             })
         })
     }
@@ -71,9 +73,8 @@ fn relative_plan_path(stack_file: &Found) -> PathBuf {
 
 /// Saves a plan to a file that only the file's owner can read.
 pub fn write(path: &Path, saved: &Saved, output: &Output) -> Result<(), Exit> {
-    disk::write_atomically(path, &saved.text(), Readers::Owner).map_err(|error| {
-        output.error(&format!("cannot save the plan to `{}`: {error}", path.display()), None)
-    })
+    disk::write_atomically(path, &saved.text(), Readers::Owner)
+        .map_err(|error| output.error(format!("cannot save the plan to `{}`: {error}", path.display()), None))
 }
 
 /// Reads a saved plan.
@@ -100,7 +101,7 @@ pub fn peek(path: &Path) -> Option<Result<Saved, Unreadable>> {
 
 fn parse_saved_plan(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
     Saved::read(text).map_err(|error| {
-        output.error(&format!("cannot use `{}`: {error}", path.display()), Some(error.help()))
+        output.error(format!("cannot use `{}`: {error}", path.display()), Some(error.help()))
     })
 }
 
@@ -121,7 +122,7 @@ pub fn read_stack_or_plan(
     let Saved { file, content, .. } = parse_saved_plan(path, &text, output)?;
     let crate::output::plan_file::Content::Plan(made) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
-        return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));
+        return Err(output.error(what, Some(message!("`etcdctl-stack show PLAN` says why"))));
     };
     let loaded = checked(&file, &made.stack)?;
     warn_if_edited(&loaded, output);
@@ -135,7 +136,7 @@ fn warn_if_edited(loaded: &StackFile, output: &Output) {
     if on_disk.is_some_and(|on_disk| {
         on_disk != loaded.text && parse_stack(&on_disk).as_ref() != Some(&loaded.checked.stack)
     }) {
-        output.say(&format!(
+        output.say(format!(
             "`{}` was edited after this plan was saved; the edits are not part of this plan.",
             loaded.file
         ));

@@ -22,7 +22,11 @@ use crate::{
         stack_file::StackFile,
     },
     plan::{Against, Caller, Intent},
-    value::{limit, shell::quoted},
+    value::{
+        command::{Command, Target},
+        limit,
+        message::{Message, message},
+    },
     world::recording::Recording,
 };
 
@@ -32,22 +36,22 @@ pub const DEFAULT_FOLDER: &str = "state";
 /// A failure to read or write a recording.
 struct FileError {
     reason: String,
-    help: String,
+    help: Message,
 }
 
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
-    let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
+    let failed = |reason: Message| output.error(message!("nothing was recorded: {reason}", reason), None);
     let recording = record_live_state(&loaded, &cluster).await.map_err(failed)?;
     let file = arguments.out.clone().unwrap_or_else(|| default_path(&loaded));
     if file == Path::new("-") {
         return Ok(output.print_result(&recording.text()));
     }
     let what = write_recording(&recording, &file)
-        .map_err(|FileError { reason, help }| output.error(&reason, Some(&help)))?;
-    output.say(&what);
+        .map_err(|FileError { reason, help }| output.error(reason, Some(help)))?;
+    output.say(what);
     Ok(Exit::Success)
 }
 
@@ -71,12 +75,12 @@ pub async fn record_after_apply(
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
         Ok(recording) => write_recording(&recording, file)
-            .map_err(|FileError { reason, help }| format!("{reason}; {help}")),
-        Err(reason) => Err(format!("`{}` was not updated: {reason}", file.display())),
+            .map_err(|FileError { reason, help }| message!("{reason}; {help}", reason, help)),
+        Err(reason) => Err(message!("`{file}` was not updated: {reason}", file = file.display(), reason)),
     };
     match what {
-        Ok(what) => output.say(&what),
-        Err(reason) => output.say(&output.progress.wrap("warning: ", 2, &reason)),
+        Ok(what) => output.say(what),
+        Err(reason) => output.say_wrapped("warning: ", 2, reason),
     }
 }
 
@@ -91,14 +95,14 @@ pub fn path_in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBu
 }
 
 /// Records the live state. Fails if any of it cannot be read.
-async fn record_live_state(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
+async fn record_live_state(loaded: &StackFile, cluster: &Handle) -> Result<Recording, Message> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
     let observed = found.map_err(|error| match error.help() {
-        Some(help) => format!("{error}; {help}"),
-        None => error.to_string(),
+        Some(help) => message!("{error}; {help}", error = error.message(), help),
+        None => error.message(),
     })?;
-    Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| unread.join("; "))
+    Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| Message::join(unread, "; "))
 }
 
 /// Writes a recording and returns a confirmation to print. Only overwrites an empty file, or a recording of the
@@ -107,7 +111,7 @@ fn write_recording(recording: &Recording, file: &Path) -> Result<String, FileErr
     let shown = file.display();
     let text = recording.text();
     let not_written = |why: &str, help: &str| {
-        Err(FileError { reason: format!("`{shown}` was not written: {why}"), help: help.to_owned() })
+        Err(FileError { reason: format!("`{shown}` was not written: {why}"), help: help.into() })
     };
     match input::text(file, limit::RECORDING) {
         Ok(existing) if existing == text => return Ok(format!("Recorded: {shown} has not changed.")),
@@ -155,7 +159,7 @@ pub fn plan(
 ) -> Result<Planned, String> {
     let file = if is_folder_path(path) { path_in_folder(path, below, loaded) } else { path.to_owned() };
     let recording = read_recording(loaded, &file).map_err(|FileError { reason, help }| {
-        output.error(&reason, Some(&help));
+        output.error(&reason, Some(help));
         reason
     })?;
     let against = Against { file: file.display().to_string(), applied_at: recording.applied_at() };
@@ -173,18 +177,18 @@ pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> 
 
 fn read_recording(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {
     let shown = file.display();
-    let out = (file != default_path(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
-    let record = format!("etcdctl-stack record {}{}", quoted(&loaded.file), out.unwrap_or_default());
+    let record = Command::tool("record").with_target(&Target::file(&loaded.file));
+    let record = if file == default_path(loaded) { record } else { record.arg("--out").arg(&shown) };
     let text = input::text(file, limit::RECORDING).map_err(|error| {
         let reason = match error.kind() {
             ErrorKind::NotFound => format!("there is no recording `{shown}`"),
             _ => format!("cannot read `{shown}`: {error}"),
         };
-        FileError { reason, help: format!("create one with `{record}`") }
+        FileError { reason, help: message!("create one with {record}", record) }
     })?;
-    let unusable = |why: String, help: &str| FileError {
+    let unusable = |why: String, help: Message| FileError {
         reason: format!("cannot plan against `{shown}`: {why}"),
-        help: help.to_owned(),
+        help,
     };
     let recording = Recording::read(&text).map_err(|why| unusable(why.to_string(), why.help()))?;
     let stack = &loaded.checked.stack;
@@ -193,8 +197,8 @@ fn read_recording(loaded: &StackFile, file: &Path) -> Result<Recording, FileErro
             "it is a recording of stack `{}` in namespace `{}`, but `{}` describes stack `{}` in namespace `{}`",
             recording.stack, recording.namespace, loaded.file, stack.name, stack.namespace
         );
-        let help = "specify a recording of this stack, or create a recording with \
-                    `etcdctl-stack record FILE`";
+        let record = Command::tool("record").with_target(&Target::file(&loaded.file));
+        let help = message!("specify a recording of this stack, or create a recording with {record}", record);
         return Err(unusable(why, help));
     }
     Ok(recording)

@@ -23,7 +23,10 @@ use crate::{
     },
     plan::{Caller, Intent, helm},
     stack::helm::{Allow, Presence, RENDERED, Release},
-    value::limit,
+    value::{
+        limit,
+        message::{Message, message},
+    },
     world::observed::Lookup,
 };
 
@@ -35,7 +38,7 @@ pub async fn read_from_stdin(
     output: &Output,
 ) -> Result<StackFile, Exit> {
     let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(|bytes| input::decode(&bytes));
-    let text = text.map_err(|error| output.error(&format!("cannot read standard input: {error}"), None))?;
+    let text = text.map_err(|error| output.error(format!("cannot read standard input: {error}"), None))?;
     let releases: Vec<Release> =
         Release::extract_stack_files(&text).iter().filter_map(|file| Release::of(file)).collect();
     let name = |release: &Release| {
@@ -47,8 +50,9 @@ pub async fn read_from_stdin(
     let release = match releases.as_slice() {
         [only] => only.clone(),
         [] => {
-            let help =
-                "pipe the output of `helm template RELEASE CHART --namespace NAMESPACE` into this command";
+            let help = message!(
+                "pipe the output of `helm template RELEASE CHART --namespace NAMESPACE` into this command"
+            );
             return Err(
                 output.error("standard input contains no Job from this tool's Helm chart", Some(help))
             );
@@ -58,9 +62,10 @@ pub async fn read_from_stdin(
                 "the release has several stacks: {}",
                 Vec::from_iter(several.iter().map(name)).join(", ")
             );
-            let help =
-                "plan one at a time: add `--show-only charts/ALIAS/templates/apply.yaml` to `helm template`";
-            return Err(output.error(&what, Some(help)));
+            let help = message!(
+                "plan one at a time: add `--show-only charts/ALIAS/templates/apply.yaml` to `helm template`"
+            );
+            return Err(output.error(what, Some(help)));
         }
     };
     let file = format!("{RENDERED}{}", name(&release));
@@ -72,7 +77,7 @@ pub async fn read_from_stdin(
     } else {
         let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
         let completed = complete_from_cluster(release, Purpose::Preview, &cluster, global).await;
-        completed.map_err(|reason| output.error(&reason, None))?.0
+        completed.map_err(|reason| output.error(reason, None))?.0
     };
     if let Some(settings) = &release.settings {
         settings.granted.iter().chain([&settings.allow]).for_each(|allowed| add_allowances(intents, allowed));
@@ -88,7 +93,7 @@ pub async fn complete_from_cluster(
     purpose: Purpose,
     cluster: &Handle,
     global: &Global,
-) -> Result<(Release, Option<String>), String> {
+) -> Result<(Release, Option<String>), Message> {
     let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
     let StackState { last_file, is_running } =
         read_stack_state(&cluster.reader(), &Names::with_default_settings(&name, &namespace)).await?;
@@ -117,10 +122,10 @@ pub async fn plan(
     caller: &Caller,
     cluster: &Handle,
     global: &Global,
-) -> Result<Planned, String> {
+) -> Result<Planned, Message> {
     let intent = Intent::default();
     let planned = cluster.plan_for(purpose, loaded, &intent, caller);
-    with_reader_pod(loaded, global, Reads::Names, planned).await.map_err(|error| error.to_string())
+    with_reader_pod(loaded, global, Reads::Names, planned).await.map_err(|error| error.message())
 }
 
 struct StackState {
@@ -133,11 +138,11 @@ struct StackState {
 /// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
 /// stack right now. That Job writes the journal first and the StatefulSet second. We read them in the opposite
 /// order, so we never see a new StatefulSet without its journal.
-async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, String> {
+async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, Message> {
     let stateful_set = reader.object(&names.stateful_set()).await;
-    let journal = reader.journal(names).await.map_err(|error| error.to_string())?;
+    let journal = reader.journal(names).await.map_err(|error| error.message())?;
     if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&stateful_set, &journal) {
-        return Err(reason.clone());
+        return Err(reason.into());
     }
     let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
     Ok(StackState {

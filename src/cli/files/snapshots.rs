@@ -78,7 +78,7 @@ pub async fn with_reader_pod<T>(
 
 /// Prints a backup store error and its help.
 pub fn report_store_error(error: &store::Error, output: &Output) -> Exit {
-    output.error(&error.to_string(), error.help().as_deref())
+    output.error(error.message(), error.help())
 }
 
 pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output) -> Finder<'a> {
@@ -167,5 +167,5 @@ async fn restore_started_at(loaded: &StackFile, global: &Global) -> Option<Times
 
 /// Prints why the requested backup could not be found or used.
 pub fn report_backup_not_found(error: &asked::Error, output: &Output) -> Exit {
-    output.error(&error.to_string(), error.help().as_deref())
+    output.error(error.to_string(), error.help())
 }

@@ -10,19 +10,16 @@ use miette::{GraphicalReportHandler, GraphicalTheme, Report};
 use serde_json::{Value, json};
 
 use crate::{
-    cli::{
-        arguments::{DEFAULT_STACK_FILE, Global},
-        exit::Exit,
-        terminal::{commands::stack_arguments, output::Output},
-    },
+    cli::{arguments::DEFAULT_STACK_FILE, exit::Exit, terminal::output::Output},
     clients::input,
     engine::stack_file::{StackFile, is_shared_file},
-    output::{
-        plan_file::Saved,
-        render::{self, Style},
-    },
+    output::{plan_file::Saved, render::Style},
     stack::{Finding, Findings},
-    value::limit,
+    value::{
+        command::Command,
+        limit,
+        message::{Message, message},
+    },
 };
 
 /// Returns the given paths. If there are none, defaults to `stack.toml` or `stacks/` in the current folder.
@@ -34,17 +31,18 @@ pub fn paths_or_default(named: Vec<PathBuf>, output: &Output) -> Result<Vec<Path
         [DEFAULT_STACK_FILE, "stacks"].into_iter().filter(|name| Path::new(name).exists()).collect();
     match defaults.as_slice() {
         [name] => {
-            output.say(&format!("Using {name}."));
+            output.say(format!("Using {name}."));
             Ok(vec![PathBuf::from(name)])
         }
         [] => {
-            let help = "name a stack file, or create stack.toml with `etcdctl-stack init`";
+            let help = message!("name a stack file, or create stack.toml with `etcdctl-stack init`");
             Err(output.error(
                 "no stack file was specified, and this folder has no stack.toml or stacks/",
                 Some(help),
             ))
         }
-        _ => Err(output.error("this folder has both `stack.toml` and `stacks/`", Some("name one of them"))),
+        _ => Err(output
+            .error("this folder has both `stack.toml` and `stacks/`", Some(message!("name one of them")))),
     }
 }
 
@@ -71,18 +69,18 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
 }
 
 /// Prints an error about a whole file and returns it as a JSON finding.
-fn report_unusable_file(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
-    output.error(&what, help);
+fn report_unusable_file(file: &str, what: String, help: Option<Message>, output: &Output) -> Value {
+    output.error(&what, help.clone());
     finding_without_location("stack::unreadable", file, what, help.unwrap_or_default())
 }
 
 /// Builds a JSON finding that has no source location.
-pub fn finding_without_location(code: &str, file: &str, what: String, help: &str) -> Value {
+pub fn finding_without_location(code: &str, file: &str, what: String, help: impl Into<Message>) -> Value {
     json!({
         "code": code,
         "severity": "error",
         "summary": what,
-        "detail": help,
+        "detail": help.into(),
         "file": file,
         "range": null,
         "snippet": null,
@@ -98,26 +96,28 @@ pub fn describe_read_error(error: &io::Error) -> String {
     }
 }
 
-fn help_for_read_error(error: &io::Error, wanted: Wanted) -> Option<&'static str> {
-    let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
-    let (for_stack, for_plan) = match error.kind() {
-        ErrorKind::InvalidData => ("save the stack file as UTF-8 text", create),
-        ErrorKind::FileTooLarge => (
+fn help_for_read_error(error: &io::Error, wanted: Wanted) -> Option<Message> {
+    Some(match (error.kind(), wanted) {
+        (ErrorKind::InvalidData, Wanted::Stack) => message!("save the stack file as UTF-8 text"),
+        (ErrorKind::NotFound, Wanted::Stack) => message!(
+            "create one with `etcdctl-stack init FILE`, or name a running stack with `-n NAMESPACE NAME`"
+        ),
+        (ErrorKind::InvalidData | ErrorKind::NotFound, Wanted::Plan) => {
+            message!("create one with {save}", save = Command::tool("plan").syntax("--out PLAN"))
+        }
+        (ErrorKind::FileTooLarge, Wanted::Stack) => message!(
             "check that this is the right file; stack files are limited in size because they are stored in \
-             the journal ConfigMap",
-            "check that this is the right file",
+             the journal ConfigMap"
         ),
-        ErrorKind::NotFound => (
-            "create one with `etcdctl-stack init FILE`, or name a running stack with `-n NAMESPACE NAME`",
-            create,
-        ),
-        ErrorKind::IsADirectory => (
-            "name one stack file; only `plan`, `apply`, `status` and `check` accept folders",
-            "name one saved plan; only `apply` and `comment` accept folders",
-        ),
+        (ErrorKind::FileTooLarge, Wanted::Plan) => message!("check that this is the right file"),
+        (ErrorKind::IsADirectory, Wanted::Stack) => {
+            message!("name one stack file; only `plan`, `apply`, `status` and `check` accept folders")
+        }
+        (ErrorKind::IsADirectory, Wanted::Plan) => {
+            message!("name one saved plan; only `apply` and `comment` accept folders")
+        }
         _ => return None,
-    };
-    Some(if wanted == Wanted::Stack { for_stack } else { for_plan })
+    })
 }
 
 /// Reads and validates a stack file. On failure, prints the findings and returns them as JSON.
@@ -135,24 +135,26 @@ pub fn parse_and_report(
 ) -> Result<StackFile, Vec<Value>> {
     if Saved::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
-        let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
+        let help = message!("if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`");
         return Err(vec![report_unusable_file(file, what, Some(help), output)]);
     }
     match StackFile::of(file, text) {
         Ok(loaded) => {
             let warnings = reported.take_unreported(&loaded.checked.warnings);
             if !warnings.is_empty() && !reported.is_quiet {
-                output.say(&render_findings(&warnings, output.progress));
+                output.say_rendered(&render_findings(&warnings, output.progress));
             }
             Ok(loaded)
         }
         Err(_) if is_shared_file(Path::new(file)) => Err(vec![report_shared_file(file, output)]),
         Err(findings) => {
             let shown = render_findings(&reported.take_unreported(&findings.all), output.progress);
-            output.say(&format!(
-                "{shown}{file}: {}. Nothing was changed.",
-                summarize_findings(file, &findings)
-            ));
+            let summary = message!(
+                "{file}: {count}. Nothing was changed.",
+                file,
+                count = summarize_findings(file, &findings)
+            );
+            output.say_rendered(&(shown + &summary.text()));
             Err(findings.all.iter().map(|finding| json!(finding)).collect())
         }
     }
@@ -164,10 +166,9 @@ pub fn report_shared_file(file: &str, output: &Output) -> Value {
     report_unusable_file(
         file,
         what,
-        Some(
-            "specify the stack files that extend this shared file, or the folder \
-                                      that contains them",
-        ),
+        Some(message!(
+            "specify the stack files that extend this shared file, or the folder that contains them"
+        )),
         output,
     )
 }
@@ -224,10 +225,4 @@ fn render_finding(finding: &Finding, style: Style) -> String {
         Ok(()) => text,
         Err(_) => format!("{finding}\n"),
     }
-}
-
-/// Returns the arguments that select this stack and cluster, for use in a suggested command.
-pub fn target_arguments(loaded: &StackFile, global: &Global) -> String {
-    let whole = render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref());
-    whole.replacen(&render::quoted(&loaded.file), &stack_arguments(loaded, global), 1)
 }

@@ -16,7 +16,7 @@ use crate::{
     clients::input,
     engine::stack_file::{parent_directory, shared::normalized},
     stack::{Shared, Stack, Unusable, is_shared, parse_extended},
-    value::limit,
+    value::{limit, message::message},
 };
 
 /// How the working tree differs from its merge base with another commit.
@@ -116,18 +116,20 @@ fn stack_of_deleted_file(base: &Base, file: &Path) -> Option<Stack> {
 fn parse_with_base_shared_files(base: &Base, file: &Path, text: &str) -> Option<Stack> {
     let read = |path: &str| {
         let text = base.read_file(&normalized(&parent_directory(file).join(path)));
-        let missing = || Unusable { why: "it did not exist".to_owned(), help: String::new() };
+        let missing = || Unusable::new("it did not exist", "");
         text.map(|text| Shared { name: path.to_owned(), text }).ok_or_else(missing)
     };
     parse_extended("", text, read).ok().map(|read| read.checked.stack)
 }
 
 fn warn_about_deleted_file(file: &Path, Stack { name, namespace, .. }: &Stack, output: &Output) {
-    let what = format!(
-        "`{}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If the \
+    let what = message!(
+        "`{file}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If the \
          stack is still running, restore the file, run `etcdctl-stack destroy` or `release`, and then \
          delete the file again",
-        file.display()
+        file = file.display(),
+        name,
+        namespace
     );
-    output.say(&output.progress.wrap("warning: ", 2, &what));
+    output.say_wrapped("warning: ", 2, what);
 }

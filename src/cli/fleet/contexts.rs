@@ -11,6 +11,7 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     output::render::count,
     stack::Stack,
+    value::message::message,
 };
 
 /// Removes the stacks whose `stack.context` differs from `--context`, and prints how many were skipped.
@@ -30,10 +31,8 @@ pub fn retain_selected(
         });
     }
     if entries.len() < all {
-        output.say(&format!(
-            "Skipped {} whose context is not `{wanted}`.",
-            count(all - entries.len(), "stack")
-        ));
+        output
+            .say(format!("Skipped {} whose context is not `{wanted}`.", count(all - entries.len(), "stack")));
     }
     Ok(())
 }
@@ -77,7 +76,7 @@ pub fn require_unambiguous(
         );
     }
     let what = mixed_contexts_warning(&stacks, &fallback).map(|(_, what)| what).unwrap_or_default();
-    output.warning(&format!("{what}. No other context is used"), NAME_ALL);
+    output.warning(format!("{what}. No other context is used"), NAME_ALL);
     Ok(())
 }
 
@@ -171,12 +170,13 @@ pub fn report_errors<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)
     for (entry, error) in failed {
         groups.entry((entry.context(), error.to_string())).or_default().push((entry, error));
     }
-    for ((context, what), all) in groups {
+    for ((context, _), all) in groups {
         let affected = match (all.as_slice(), context) {
             ([(entry, _)], _) => entry.found.name(),
             (all, Some(context)) => format!("{} in context `{context}`", count(all.len(), "stack")),
             (all, None) => count(all.len(), "stack"),
         };
-        output.error(&format!("{affected}: {what}"), all[0].1.help());
+        let (_, error) = all[0];
+        output.error(message!("{affected}: {error}", affected, error = error.message()), error.help());
     }
 }

@@ -73,6 +73,6 @@ pub async fn print_stacks_without_files(entries: &[Entry], global: &Global, outp
             .then(|| format!("Stacks{place} with no matching stack file: {names}. `status -A` shows them."))
     };
     for line in futures::future::join_all(files.into_iter().map(others)).await.into_iter().flatten() {
-        output.say(&output.progress.wrap("", 0, &line));
+        output.say_wrapped("", 0, line);
     }
 }

@@ -78,7 +78,7 @@ async fn apply_decision(
         What::Nothing(id) => url(id),
         What::Leave(id) => {
             let name = &wanted.marker.name;
-            output.say(&format!("{name}: the comment was not updated, because a newer run wrote it"));
+            output.say(format!("{name}: the comment was not updated, because a newer run wrote it"));
             url(id)
         }
         What::Create | What::None => None,
@@ -86,7 +86,7 @@ async fn apply_decision(
     for note in notes.iter().filter(|note| hide.contains(&note.id)) {
         // Failing to hide a duplicate is not fatal, because the comment that we keep is correct.
         if let Err(error) = forge.hide(note).await {
-            output.say(&format!("cannot hide a duplicate comment: {error}"));
+            output.say(format!("cannot hide a duplicate comment: {error}"));
         }
     }
     Ok(kept_url)

@@ -1,41 +1,66 @@
-//! Builds the [`Commands`] for a stack from the command line, and completes the commands in advice and in a status.
+//! Builds a stack's [`Target`] from the command line, and completes the commands in advice and in a status.
 
-use std::mem::take;
-
-use clap::Parser as _;
+use std::path::Path;
 
 use crate::{
-    cli::arguments::{Apply, Arguments, Command, Global},
+    cli::arguments::Global,
     engine::stack_file::StackFile,
     plan::{
         Advice, LastResort, Remedy,
-        commands::{Commands, Found, Parsed},
+        commands::{Commands, Found},
     },
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
-    value::shell::{self, FILE, PROGRAM, quoted},
+    value::command::Target,
 };
 
 /// Returns what completes the suggested commands for this stack, so that they reach the same cluster.
 pub fn for_stack(loaded: &StackFile, global: &Global) -> Commands {
-    let flags = |context: Option<&str>| -> String {
-        let kubeconfig = global.kubeconfig.as_ref().map(|path| path.display().to_string());
-        let all = [("context", context), ("kubeconfig", kubeconfig.as_deref())].into_iter();
-        all.filter_map(|(name, value)| Some(format!(" --{name} {}", quoted(value?)))).collect()
-    };
-    let typed = global.context.as_deref();
-    let connection = flags(typed);
-    let kubectl_connection = flags(typed.or(loaded.checked.stack.context.as_deref()));
     let values_hash =
         if is_from_helm(loaded) { Release::of(&loaded.text).map(|release| release.hash()) } else { None };
-    Commands {
-        stack: stack_arguments(loaded, global),
-        file: quoted(&loaded.file),
-        connection,
-        kubectl_connection,
-        values_hash,
-        parse,
+    Commands { target: target(loaded, global), values_hash }
+}
+
+/// Returns how suggested commands select this stack. They use its namespace and name if the user gave
+/// `--namespace` or the stack comes from Helm, and otherwise the stack file.
+pub fn target(loaded: &StackFile, global: &Global) -> Target {
+    let stack = &loaded.checked.stack;
+    let selected = if global.namespace.is_some() || is_from_helm(loaded) {
+        Target::named(&stack.namespace, &stack.name)
+    } else {
+        Target::file(&loaded.file)
+    };
+    let kubectl_context = global.context.as_deref().or(stack.context.as_deref());
+    Target {
+        connection: connection_flags(global),
+        kubectl_connection: flags_for_context(kubectl_context, global),
+        ..selected
     }
+}
+
+/// Returns the target for a file that has not been loaded as a stack file, such as a saved plan.
+pub fn target_of_file(path: &Path, global: &Global) -> Target {
+    Target {
+        connection: connection_flags(global),
+        kubectl_connection: connection_flags(global),
+        ..Target::file(&path.display().to_string())
+    }
+}
+
+/// Returns the `--context` and `--kubeconfig` flags that the user gave, with their values.
+pub fn connection_flags(global: &Global) -> Vec<String> {
+    flags_for_context(global.context.as_deref(), global)
+}
+
+fn flags_for_context(context: Option<&str>, global: &Global) -> Vec<String> {
+    let context = context.map(|context| ["--context".to_owned(), context.to_owned()]);
+    let kubeconfig =
+        global.kubeconfig.as_ref().map(|path| ["--kubeconfig".to_owned(), path.display().to_string()]);
+    context.into_iter().chain(kubeconfig).flatten().collect()
+}
+
+fn is_from_helm(loaded: &StackFile) -> bool {
+    loaded.is_from_helm_template() || loaded.file == IN_JOBS
 }
 
 impl Commands {
@@ -43,101 +68,86 @@ impl Commands {
     pub fn complete_in_status(&self, status: &mut ClusterStatus, found: Found<'_>) {
         let clues =
             status.members.iter_mut().flat_map(|member| &mut member.evidence).map(|clue| &mut clue.text);
-        let reasons = status.path.iter_mut().filter_map(|checked| match &mut checked.verdict {
-            Verdict::NotChecked { reason } => Some(reason),
-            Verdict::Ok | Verdict::Failed { .. } => None,
+        let of_path = status.path.iter_mut().flat_map(|checked| match &mut checked.verdict {
+            Verdict::NotChecked { reason } => vec![reason],
+            Verdict::Failed { failures } => {
+                failures.iter_mut().flat_map(|failure| &mut failure.seen).map(|seen| &mut seen.text).collect()
+            }
+            Verdict::Ok => Vec::new(),
         });
-        let texts = status.notes.iter_mut().chain(&mut status.attention).chain(clues).chain(reasons);
-        texts.for_each(|text| *text = self.complete_in_text(text, Some(found)));
-        status.remedy = status.remedy.take().map(|remedy| self.complete_remedy_commands(remedy, found));
-        status.last_resort =
-            status.last_resort.take().map(|resort| self.complete_last_resort_commands(resort, found));
+        let findings = status.problems.iter_mut().chain(&mut status.notes).chain(&mut status.attention);
+        for message in findings.chain(clues).chain(of_path) {
+            self.complete(message, found);
+        }
+        if let Some(remedy) = &mut status.remedy {
+            self.complete_in_remedy(remedy, found);
+        }
+        if let Some(last_resort) = &mut status.last_resort {
+            self.complete_in_last_resort(last_resort, found);
+        }
     }
 
     /// Completes the commands in the remedy and the last resort.
-    pub(crate) fn complete_advice_commands(
-        &self,
-        Advice { remedy, last_resort }: Advice,
-        found: Found<'_>,
-    ) -> Advice {
-        Advice {
-            remedy: self.complete_remedy_commands(remedy, found),
-            last_resort: last_resort.map(|resort| self.complete_last_resort_commands(resort, found)),
+    pub(crate) fn complete_advice_commands(&self, mut advice: Advice, found: Found<'_>) -> Advice {
+        self.complete_in_remedy(&mut advice.remedy, found);
+        if let Some(last_resort) = &mut advice.last_resort {
+            self.complete_in_last_resort(last_resort, found);
         }
+        advice
     }
 
-    fn complete_last_resort_commands(
-        &self,
-        LastResort { try_first, condition, step }: LastResort,
-        found: Found<'_>,
-    ) -> LastResort {
-        LastResort {
-            try_first: self.complete_remedy_commands(try_first, found),
-            condition,
-            step: self.complete_remedy_commands(step, found),
-        }
+    fn complete_in_last_resort(&self, last_resort: &mut LastResort, found: Found<'_>) {
+        last_resort.messages_mut().for_each(|message| self.complete(message, found));
+        self.add_context_of_stack_file(&mut last_resort.try_first);
+        self.add_context_of_stack_file(&mut last_resort.step);
     }
 
-    /// Completes the commands in a remedy's text, and adds the stack file's context to a kubectl remedy.
-    fn complete_remedy_commands(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
-        if self.connection != self.kubectl_connection
-            && let Remedy::Kubectl { arguments, .. } = &mut remedy
-        {
-            arguments
-                .splice(..0, shell::split(&self.kubectl_connection).unwrap_or_default().into_iter().take(2));
-        }
-        match &mut remedy {
-            Remedy::ByHand { what } | Remedy::NoCopy { what } => {
-                *what = self.complete_in_text(what, Some(found))
+    /// Completes the commands in a remedy's texts, and adds the stack file's context to a kubectl remedy.
+    fn complete_in_remedy(&self, remedy: &mut Remedy, found: Found<'_>) {
+        remedy.messages_mut().for_each(|message| self.complete(message, found));
+        self.add_context_of_stack_file(remedy);
+    }
+
+    /// Puts `stack.context` in front of a kubectl remedy's arguments, unless the user gave `--context`.
+    fn add_context_of_stack_file(&self, remedy: &mut Remedy) {
+        let Target { connection, kubectl_connection, .. } = &self.target;
+        match remedy {
+            Remedy::Kubectl { arguments, .. } if connection != kubectl_connection => {
+                arguments.splice(..0, kubectl_connection.iter().take(2).cloned());
             }
-            Remedy::Apply { purpose, .. }
-            | Remedy::Kubectl { purpose, .. }
-            | Remedy::Save { purpose, .. } => *purpose = self.complete_in_text(purpose, Some(found)),
             Remedy::Choose { choices, .. } => {
-                *choices = take(choices)
-                    .into_iter()
-                    .map(|choice| self.complete_remedy_commands(choice, found))
-                    .collect();
+                choices.iter_mut().for_each(|choice| self.add_context_of_stack_file(choice))
             }
-            Remedy::Edit { .. } => {}
+            _ => {}
         }
-        remedy
     }
-}
-
-fn is_from_helm(loaded: &StackFile) -> bool {
-    loaded.is_from_helm_template() || loaded.file == IN_JOBS
-}
-
-/// Returns the arguments that select the stack. These are its namespace and name if the user gave `--namespace` or
-/// the stack comes from Helm. Otherwise the argument is the stack file.
-pub fn stack_arguments(loaded: &StackFile, global: &Global) -> String {
-    if global.namespace.is_some() || is_from_helm(loaded) {
-        loaded.names().as_cli_arguments()
-    } else {
-        quoted(&loaded.file)
-    }
-}
-
-/// Parses the flags of an `apply` or `destroy` command. Returns `None` for other commands and for invalid flags.
-fn parse(verb: &str, flags: &str) -> Option<Parsed> {
-    let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shell::split(flags)?);
-    let intents = match Arguments::try_parse_from(line).ok()?.command {
-        Command::Apply(arguments) => arguments.intents,
-        Command::Destroy(arguments) => Apply::from(arguments).intents,
-        _ => return None,
-    };
-    Some(Parsed { intent: intents.unresolved_intent(), allowances: intents.allowances() })
 }
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser as _;
+
     use super::*;
     use crate::{
-        plan::{self, Against, Caller, Ending, Intent, Restore},
-        value::shell::verb_and_flags,
+        cli::arguments::{self, Apply, Arguments},
+        plan::{Against, Caller, Ending, Intent, Restore},
+        value::{
+            command::{Command, PROGRAM},
+            message::{Message, message},
+            shell,
+        },
         world::recording::Recording,
     };
+
+    /// Parses an `apply` or `destroy` command as it is printed.
+    fn parse(line: &str) -> Intent {
+        let intents = match Arguments::try_parse_from(shell::split(line).unwrap()).unwrap().command {
+            arguments::Command::Apply(arguments) => arguments.intents,
+            arguments::Command::Destroy(arguments) => Apply::from(arguments).intents,
+            _ => panic!("`{line}` is neither `apply` nor `destroy`"),
+        };
+        intents.unresolved_intent()
+    }
 
     #[test]
     fn suggested_commands_include_the_stack_file_and_context_and_allow_flags() {
@@ -151,28 +161,34 @@ mod tests {
         let planned =
             loaded.plan_offline(recording.observed(), &Intent::default(), Caller::default(), now, against);
         let commands = for_stack(&loaded, &global);
-        let complete = |text: &str| commands.complete_in_text(text, Some(planned.found(now)));
+        let complete = |mut message: Message| {
+            commands.complete(&mut message, planned.found(now));
+            message
+        };
         let apply = "etcdctl-stack apply 'my stack.toml' --context eu";
-        let replace =
-            format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it");
-        assert_eq!(complete(&format!("{} rebuilds it", plan::Command::replace("quickstart-1"))), replace);
-        assert_eq!(complete(&replace), replace);
+        let replace = complete(message!("{replace} rebuilds it", replace = Command::replace("quickstart-1")));
         assert_eq!(
-            complete(&plan::Command::restore("a.db").to_string()),
+            replace.text(),
+            format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it")
+        );
+        assert_eq!(complete(replace.clone()), replace);
+        assert_eq!(
+            complete(Command::restore("a.db").into()).text(),
             format!(
-                "`{apply} --restore a.db --allow-downtime --allow-rollback` (which discards any writes that the snapshot lacks)"
+                "`{apply} --restore a.db --allow-downtime --allow-rollback` (which discards any writes \
+                 that the snapshot lacks)"
             )
         );
-        assert_eq!(complete("`kubectl delete node a`"), "`kubectl --context eu delete node a`");
         assert_eq!(
-            complete("`etcdctl-stack backups FILE`"),
+            complete(Command::kubectl(["delete", "node", "a"]).into()).text(),
+            "`kubectl --context eu delete node a`"
+        );
+        assert_eq!(
+            complete(Command::tool("backups").into()).text(),
             "`etcdctl-stack backups 'my stack.toml' --context eu`"
         );
-        let mentions =
-            "`apply`, `--replace`, `--replace NAME`, `--restore previous`, `kubectl uncordon`, `plan FILES`";
-        assert_eq!(complete(mentions), mentions);
-        let operations = "`--restore a.db`, `--replace quickstart-1`, `--recover`, `apply --restart`";
-        assert_eq!(complete(operations), operations);
+        let mentions = message!("`apply --restart`, `--replace quickstart-1`, `kubectl uncordon`");
+        assert_eq!(complete(mentions.clone()), mentions);
     }
 
     #[test]
@@ -208,9 +224,8 @@ mod tests {
             },
             Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..none() },
         ] {
-            let printed = plan::Command::apply(intent.clone()).to_string();
-            let (verb, flags) = verb_and_flags(printed.trim_matches('`'), FILE).unwrap();
-            assert_eq!(parse(verb, flags).map(|parsed| parsed.intent), Some(intent), "{printed}");
+            let printed = Command::apply(intent.clone()).line();
+            assert_eq!(parse(&printed), intent, "{printed}");
         }
     }
 }

@@ -9,7 +9,11 @@ use crate::{
     desired::{Names, ORDINALS},
     plan::{Allowances, Consent, Needs, Plan, Which, needed},
     report::Unfinished,
-    value::{limit, object::Named},
+    value::{
+        limit,
+        message::{Message, message},
+        object::Named,
+    },
     world::observed::journal::Ending,
 };
 
@@ -22,11 +26,11 @@ pub fn check_named_deletions(
     plan: &Plan,
     names: &Names,
     unfinished: Option<&Unfinished>,
-    refuse: impl FnOnce(&str, Option<&str>) -> Exit,
+    refuse: impl FnOnce(String, Option<Message>) -> Exit,
 ) -> Result<(), Exit> {
     match explain_unneeded_allowance(allowances, plan, names, unfinished) {
         None => Ok(()),
-        Some((what, help)) => Err(refuse(&what, Some(&help))),
+        Some((what, help)) => Err(refuse(what, Some(help.into()))),
     }
 }
 
@@ -87,10 +91,13 @@ pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output)
     }
     let flags = missing.join(" ");
     let (start, advice) = match plan.lost_cluster_warning() {
-        Some(warning) => ("Nothing was changed: ", format!("{warning}. To start empty anyway, add {flags}")),
-        None => ("Nothing was changed. ", format!("To allow it, add {flags}")),
+        Some(warning) => (
+            "Nothing was changed: ",
+            message!("{warning}. To start empty anyway, add {flags}", warning = warning.message, flags),
+        ),
+        None => ("Nothing was changed. ", message!("To allow it, add {flags}", flags)),
     };
-    output.say(&output.progress.wrap(&output.progress.bad(start), 2, &advice));
+    output.say_wrapped(&output.progress.bad(start), 2, advice);
     Err(Exit::Blocked)
 }
 
@@ -118,21 +125,29 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     } else {
         (deletion_prompt(&deletions, plan), plan.stack.as_str())
     };
-    if prompt_for_answer(
-        &format!("{}{}{question}", safeguard_warnings(plan), autoscaler_warning(&missing.at_risk)),
-        expected_answer,
-        output,
-    ) {
+    let question = message!(
+        "{safeguards}{autoscaler}{question}",
+        safeguards = safeguard_warnings(plan),
+        autoscaler = autoscaler_warning(&missing.at_risk),
+        question
+    );
+    if prompt_for_answer(question, expected_answer, output) {
         return Ok(());
     }
     output.say("Nothing was changed.");
     Err(Exit::Error)
 }
 
-/// Returns a warning for each safeguard that the plan gives up, or an empty string if there is none.
-fn safeguard_warnings(plan: &Plan) -> String {
-    let warning = |safeguard| format!("In stack `{}`, {}. ", plan.stack, plan.explain_safeguard(safeguard));
-    plan.safeguards_given_up().into_iter().map(warning).collect()
+/// Returns a warning for each safeguard that the plan gives up. The message is empty if there is none.
+fn safeguard_warnings(plan: &Plan) -> Message {
+    let warning = |safeguard| {
+        message!(
+            "In stack `{stack}`, {effect}. ",
+            stack = plan.stack,
+            effect = plan.explain_safeguard(safeguard)
+        )
+    };
+    Message::join(plan.safeguards_given_up().into_iter().map(warning), "")
 }
 
 /// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
@@ -189,7 +204,7 @@ fn restart_notice(plan: &Plan) -> String {
 }
 
 /// Builds the prompt for applying several plans together.
-pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
+pub fn prompt_for_several_plans(plans: &[&Plan]) -> Message {
     let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
     let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
     let objects: Vec<Named> = plans.iter().flat_map(|plan| needed(plan).deleted_objects()).collect();
@@ -210,8 +225,13 @@ pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
     let costs = costs.iter().filter(|(_, names)| !names.is_empty());
     let costs: String = costs.map(|(what, names)| format!(" {what} {names}.")).collect();
     let stacks: Vec<&str> = plans.iter().map(|plan| plan.stack.as_str()).collect();
-    let safeguards: String = plans.iter().map(|plan| safeguard_warnings(plan)).collect();
-    format!("{safeguards}Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
+    let safeguards = Message::join(plans.iter().map(|plan| safeguard_warnings(plan)), "");
+    message!(
+        "{safeguards}Apply the plans of {stacks}?{costs} Only `yes` will be accepted:",
+        safeguards,
+        stacks = stacks.join(", "),
+        costs
+    )
 }
 
 /// Builds the prompt for a plan that destroys or releases a stack.
@@ -235,12 +255,12 @@ fn destroy_or_release_prompt(end: Ending, deletions: &[String], stack: &str) -> 
 }
 
 /// Prints the question, and returns true if the user types the expected answer.
-pub fn prompt_for_answer(question: &str, expected_answer: &str, output: &Output) -> bool {
-    output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
+pub fn prompt_for_answer(question: impl Into<Message>, expected_answer: &str, output: &Output) -> bool {
+    output.say_rendered(&format!("\n{}", output.progress.wrap("", 0, output.with_target(question))));
     match input::line(io::stdin().lock(), limit::ANSWER) {
         Ok(answer) => answer.is_some_and(|answer| answer.trim() == expected_answer),
         Err(error) => {
-            output.error(&format!("cannot read the answer: {error}"), None);
+            output.error(format!("cannot read the answer: {error}"), None);
             false
         }
     }
@@ -287,7 +307,7 @@ mod tests {
             plan.warnings = vec![WarningCode::BackupsDeleted.warning("backups will be deleted")];
         });
         assert_eq!(
-            prompt_for_several_plans(&[&plan]),
+            prompt_for_several_plans(&[&plan]).text(),
             "In stack `orders`, backups will be deleted. Apply the plans of orders? Only `yes` will be accepted:"
         );
     }
@@ -374,7 +394,7 @@ mod tests {
             plan.steps[0].costs = down;
         });
         assert_eq!(
-            prompt_for_several_plans(&[&deletes, &down]),
+            prompt_for_several_plans(&[&deletes, &down]).text(),
             "Apply the plans of orders, users? They permanently delete the data of data-orders-4. They restart users-0. \
              These stacks will be unavailable: users. Only `yes` will be accepted:"
         );

@@ -1,4 +1,7 @@
 //! Handles all printing. Results go to standard output, and progress and errors go to standard error.
+//!
+//! Methods that take a [`Message`] escape its foreign text, and point its commands at the user's stack.
+//! Methods that take a `&str` print it unchanged, so they are only for documents and for a renderer's output.
 
 use std::{
     io::{self, IsTerminal, Write},
@@ -13,8 +16,7 @@ use crate::{
     },
     clients::kubernetes,
     output::render::{Style, live},
-    plan::commands::Commands,
-    value::{transfer::ERROR_PREFIX, url::without_logins},
+    value::{command::Target, message::Message, transfer::ERROR_PREFIX, url::without_logins},
 };
 
 /// Prints to standard output and standard error, with the right colour and width settings for each.
@@ -29,8 +31,8 @@ pub struct Output {
     /// Whether `live` is true and standard output is also a terminal.
     pub redraws: bool,
     clock: kubernetes::Clock,
-    /// Completes the commands suggested in messages. Set once a single-stack command has loaded its stack.
-    commands: Arc<OnceLock<Commands>>,
+    /// The stack that suggested commands refer to. Set once a single-stack command has loaded its stack.
+    target: Arc<OnceLock<Target>>,
 }
 
 impl Output {
@@ -51,18 +53,26 @@ impl Output {
             live,
             redraws: stdout && live,
             clock: global.connection.clock.clone(),
-            commands: Arc::default(),
+            target: Arc::default(),
         }
     }
 
-    /// Sets the stack that suggested commands in errors and warnings refer to. Only the first call has an effect.
-    pub fn set_commands(&self, commands: Commands) {
-        self.commands.get_or_init(|| commands);
+    /// Sets the stack that suggested commands refer to. Only the first call has an effect.
+    pub fn set_target(&self, target: Target) {
+        self.target.get_or_init(|| target);
     }
 
-    /// Completes the suggested commands in `text`. Returns the text unchanged if no stack has been set.
-    pub fn complete_commands(&self, text: &str) -> String {
-        self.commands.get().map_or_else(|| text.to_owned(), |commands| commands.complete_in_text(text, None))
+    /// Returns the stack that suggested commands refer to, if one has been set.
+    pub fn target(&self) -> Option<&Target> {
+        self.target.get()
+    }
+
+    /// Points the message's commands at the stack, if one has been set.
+    pub fn with_target(&self, message: impl Into<Message>) -> Message {
+        match self.target() {
+            Some(target) => message.into().with_target(target),
+            None => message.into(),
+        }
     }
 
     /// Returns the current time, for timestamps in the output.
@@ -86,14 +96,25 @@ impl Output {
         drop(io::stderr().write_all(live::redraw(picture, columns, rows).as_bytes()));
     }
 
-    /// Prints a command's result to standard output. A closed pipe, as with `| head`, counts as success, but other
-    /// write errors do not.
+    /// Prints a line of a command's result to standard output. `Err` is as for
+    /// [`print_partial_result`](Self::print_partial_result).
+    pub fn print_line(&self, message: impl Into<Message>) -> Result<(), Exit> {
+        self.print_partial_result(&(self.with_target(message).text() + "\n"))
+    }
+
+    /// Like [`print_line`](Self::print_line), for the last line of the result.
+    pub fn print_last_line(&self, message: impl Into<Message>) -> Exit {
+        self.print_line(message).err().unwrap_or(Exit::Success)
+    }
+
+    /// Prints a rendered result to standard output, without escaping it. A closed pipe, as with `| head`,
+    /// counts as success, but other write errors do not.
     pub fn print_result(&self, text: &str) -> Exit {
         self.print_partial_result(text).err().unwrap_or(Exit::Success)
     }
 
-    /// Prints part of a command's result. `Err` tells the caller to stop, and holds `Exit::Success` if the pipe was
-    /// closed.
+    /// Prints part of a rendered result. `Err` tells the caller to stop, and holds `Exit::Success` if the
+    /// pipe was closed.
     pub fn print_partial_result(&self, text: &str) -> Result<(), Exit> {
         self.write(text.as_bytes())
     }
@@ -104,13 +125,28 @@ impl Output {
         match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
             Ok(()) => Ok(()),
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Err(Exit::Success),
-            Err(error) => Err(self.error(&format!("cannot write to standard output: {error}"), None)),
+            Err(error) => Err(self.error(format!("cannot write to standard output: {error}"), None)),
         }
     }
 
-    /// Prints a line to standard error, without the logins of any URLs that it quotes. Write errors are ignored,
-    /// because there is nowhere to report them.
-    pub fn say(&self, text: &str) {
+    /// Prints a message to standard error.
+    pub fn say(&self, message: impl Into<Message>) {
+        self.say_rendered(&self.with_target(message).text());
+    }
+
+    /// Prints a message to standard error, wrapped as by [`Style::wrap`].
+    pub fn say_wrapped(&self, first: &str, indent: usize, message: impl Into<Message>) {
+        self.say_rendered(&self.progress.wrap(first, indent, self.with_target(message)));
+    }
+
+    /// Prints a side note to standard error.
+    pub fn note(&self, message: impl Into<Message>) {
+        self.say_wrapped("! ", 2, message);
+    }
+
+    /// Prints rendered text to standard error, without escaping it. The logins of any URLs are left out.
+    /// Write errors are ignored, because there is nowhere to report them.
+    pub fn say_rendered(&self, text: &str) {
         let text = without_logins(text);
         let mut stderr = io::stderr().lock();
         if stderr.write_all(text.as_bytes()).is_ok() && !text.ends_with('\n') {
@@ -119,30 +155,31 @@ impl Output {
     }
 
     /// Prints an error and what to do about it.
-    pub fn error(&self, message: &str, help: Option<&str>) -> Exit {
-        self.say(&self.error_text(message, help));
+    pub fn error(&self, message: impl Into<Message>, help: Option<Message>) -> Exit {
+        self.say_rendered(&self.error_text(message, help));
         Exit::Error
     }
 
     /// Prints a warning and what to do about it.
-    pub fn warning(&self, message: &str, help: &str) {
-        self.say(&self.format_with_help(&self.progress.mind("warning: "), message, Some(help)));
+    pub fn warning(&self, message: impl Into<Message>, help: impl Into<Message>) {
+        let label = self.progress.mind("warning: ");
+        self.say_rendered(&self.format_with_help(&label, message.into(), Some(help.into())));
     }
 
     /// Formats an error and its help text, without a trailing newline.
-    pub fn error_text(&self, message: &str, help: Option<&str>) -> String {
-        self.format_with_help(&self.progress.bad(ERROR_PREFIX), message, help)
+    pub fn error_text(&self, message: impl Into<Message>, help: Option<Message>) -> String {
+        self.format_with_help(&self.progress.bad(ERROR_PREFIX), message.into(), help)
     }
 
-    fn format_with_help(&self, label: &str, message: &str, help: Option<&str>) -> String {
-        let help = help
-            .map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, &self.complete_commands(help))));
-        self.progress.wrap(label, 2, &self.complete_commands(message)) + &help.unwrap_or_default()
+    fn format_with_help(&self, label: &str, message: Message, help: Option<Message>) -> String {
+        let help =
+            help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, self.with_target(help))));
+        self.progress.wrap(label, 2, self.with_target(message)) + &help.unwrap_or_default()
     }
 
     /// Prints a Kubernetes error and returns the matching exit code.
     pub fn report_cluster_error(&self, error: &kubernetes::Error) -> Exit {
-        self.error(&error.to_string(), error.help());
+        self.error(error.message(), error.help());
         match error {
             kubernetes::Error::Locked { .. } | kubernetes::Error::Unrenewed { .. } => Exit::Locked,
             _ => Exit::Error,

@@ -18,7 +18,11 @@ use crate::{
         Event, Outcome, ROLLED_BACK, Report, WayBack,
         status::{self, MemberStatus},
     },
-    value::transfer::Transfer,
+    value::{
+        command::{Command, Target},
+        message::{Message, message},
+        transfer::Transfer,
+    },
     world::observed::journal::Ending,
 };
 
@@ -88,7 +92,7 @@ impl Progress {
         let elapsed = self.track_event(event);
         let event = &mut event.clone();
         if let Event::Warning { text, .. } = event {
-            *text = self.output.complete_commands(text);
+            *text = self.output.with_target(&*text);
         }
         match (self.mode, &*event) {
             (DisplayMode::Json, _) => {
@@ -106,7 +110,7 @@ impl Progress {
             }
             (DisplayMode::Live | DisplayMode::Lines, _) => {
                 if let Some(line) = render::event(event, self.output.resized().progress) {
-                    self.say(&line);
+                    self.say_rendered(&line);
                 }
             }
         }
@@ -141,9 +145,14 @@ impl Progress {
     }
 
     /// Clears the live display and prints a message.
-    pub fn say(&self, text: &str) {
+    pub fn say(&self, message: impl Into<Message>) {
         self.erase();
-        self.output.say(text);
+        self.output.say(message);
+    }
+
+    fn say_rendered(&self, text: &str) {
+        self.erase();
+        self.output.say_rendered(text);
     }
 
     /// Polls the members and redraws the live display, if there is one. Never returns.
@@ -198,15 +207,15 @@ impl Progress {
         &self,
         report: &Report,
         plan: &Plan,
-        target: &str,
-        flags: &str,
+        target: &Target,
+        flags: &[String],
         clients: Option<Clients>,
     ) {
         let is_finished = report.outcome == Outcome::Completed && report.left.is_empty();
         let clients = if is_finished && plan.intended.end.is_none() { clients } else { None };
         let report = &mut report.clone();
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
-            details.iter_mut().chain([reason]).for_each(|text| *text = self.output.complete_commands(text));
+            details.iter_mut().chain([reason]).for_each(|text| text.set_target(target));
         }
         if self.mode == DisplayMode::Json {
             let mut lines = render::report_json(report, plan, self.output.now());
@@ -219,20 +228,19 @@ impl Progress {
         } else {
             let style = self.output.resized().progress;
             if let Some(Clients { address, probe }) = clients {
-                self.say(&format!("Clients connect to {address}"));
+                self.say(format!("Clients connect to {address}"));
                 if let Some(command) = probe {
-                    let hint = format!("To test the connection from a pod: `{command}`");
-                    self.say(&self.output.complete_commands(&hint));
+                    self.say(message!("To test the connection from a pod: {command}", command));
                 }
             }
-            self.say(&render::report(report, plan.intended.end, target, flags, style));
+            self.say_rendered(&render::report(report, plan.intended.end, target, flags, style));
             if let Some(warning) = self.rolled_back.take().and_then(|event| render::event(&event, style)) {
-                self.say(&warning);
+                self.say_rendered(&warning);
             }
             if let Some(Outage { way_back }) = self.outage.get()
                 && !matches!(report.outcome, Outcome::LockLost(_))
             {
-                self.say(&render::cluster_down(way_back, self.end, target, flags, style));
+                self.say_rendered(&render::cluster_down(way_back, self.end, target, flags, style));
             }
         }
     }
@@ -242,7 +250,7 @@ impl Progress {
 pub struct Clients {
     pub address: String,
     /// A command that tests the clients' network path, if that path is new.
-    pub probe: Option<String>,
+    pub probe: Option<Command>,
 }
 
 impl Drop for Progress {

@@ -9,7 +9,10 @@ use super::output::Output;
 use crate::{
     clients::progress::watched,
     output::render::{self, live},
-    value::transfer::{Transfer, Update},
+    value::{
+        message::message,
+        transfer::{Transfer, Update},
+    },
 };
 
 /// The minimum interval between log lines about a running transfer.
@@ -61,12 +64,14 @@ pub async fn with_progress<T>(work: impl Future<Output = T>, output: &Output) ->
                 return output.draw(&live::transfer(&transfer, output.resized().progress));
             }
             Update::Moved(transfer) if !throttle.is_due(&transfer) => return,
-            Update::Moved(transfer) => format!("… {}", render::transfer(&transfer)),
-            Update::Waits(what) => format!("… waiting for {what}"),
-            Update::Note(text) => output.progress.wrap("! ", 2, &text),
+            Update::Moved(transfer) => {
+                message!("… {transfer}", transfer = render::transfer(&transfer)).text()
+            }
+            Update::Waits(what) => message!("… waiting for {what}", what).text(),
+            Update::Note(text) => output.progress.wrap("! ", 2, output.with_target(text)),
         };
         bar.erase();
-        output.say(&line);
+        output.say_rendered(&line);
     };
     watched(work, show).await
 }

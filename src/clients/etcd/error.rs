@@ -15,12 +15,13 @@ use thiserror::Error;
 use tokio::time::error::Elapsed;
 use tonic::{Code, ConnectError, Status, TimeoutExpired};
 
-use super::CONNECT_TIMEOUT;
-use crate::value::{
-    access::REFUSED,
-    limit::{self, Exceeded},
-    policy_delay::NO_CONNECTION,
-    shell::sanitize_untrusted,
+use crate::{
+    value::unreached::Unreached,
+    value::{
+        access::REFUSED,
+        limit::{self, Exceeded},
+        message::{Message, message},
+    },
 };
 
 /// etcd's error message when auth is enabled and the client has neither a certificate nor a password.
@@ -36,10 +37,7 @@ pub enum Error {
     #[error("all voters must be connected for 5 s first")]
     UnhealthyCluster,
     /// A voter in the member list never started, or too few voters would remain.
-    #[error(
-        "too few members have started for this change; start or remove the member that has never \
-             started (`etcdctl member list` shows it without a name)"
-    )]
+    #[error("{}", describe_too_few_started().text())]
     NotEnoughStarted,
     /// A member already has this peer URL. An earlier request of ours may have added that member.
     #[error("a member with this peer URL already exists")]
@@ -97,7 +95,7 @@ pub enum Error {
     },
     /// There was no connection, so nothing was sent.
     #[error("cannot be reached: {0}")]
-    Unreachable(String),
+    Unreachable(Unreached),
     /// TLS or authentication failed on either side, so nothing was done.
     #[error("{REFUSED}{0}")]
     Refused(String),
@@ -115,6 +113,19 @@ pub enum Error {
 }
 
 impl Error {
+    /// Builds the error for a connection that could not be opened, where the reason only matters to the user.
+    pub fn unreachable(reason: impl Into<String>) -> Error {
+        Error::Unreachable(Unreached::Other(reason.into()))
+    }
+
+    /// Describes the error for the user.
+    pub fn message(&self) -> Message {
+        match self {
+            Error::NotEnoughStarted => describe_too_few_started(),
+            other => other.to_string().into(),
+        }
+    }
+
     /// Adds the length of the deadline to a timeout's message. Other errors are unchanged.
     pub(super) fn with_deadline(self, deadline: Duration) -> Error {
         match self {
@@ -160,6 +171,13 @@ impl Error {
     }
 }
 
+fn describe_too_few_started() -> Message {
+    message!(
+        "too few members have started for this change; start or remove the member that has never \
+         started (`etcdctl member list` shows it without a name)"
+    )
+}
+
 impl From<Status> for Error {
     fn from(status: Status) -> Error {
         match status.source() {
@@ -177,7 +195,7 @@ fn classify_response(code: Code, message: &str) -> Error {
     }
     let text = match text {
         "context deadline exceeded" | "request timed out" => "the member did not reach a quorum in time",
-        _ => &sanitize_untrusted(text),
+        _ => text,
     };
     match code {
         Code::Unauthenticated | Code::PermissionDenied => Error::Refused(text.to_owned()),
@@ -215,7 +233,7 @@ fn classify_message(text: &str) -> Option<Error> {
         }
         // In 3.5, some errors come directly from the auth store, without a meaningful gRPC code.
         _ if let Some(reason) = text.strip_prefix("auth: ") => Error::Refused(reason.to_owned()),
-        _ if text.starts_with("Service was not ready") => Error::Unreachable(text.to_owned()),
+        _ if text.starts_with("Service was not ready") => Error::unreachable(text),
         _ => return None,
     })
 }
@@ -226,11 +244,11 @@ fn classify_message(text: &str) -> Option<Error> {
 fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();
-    if chain.iter().any(|cause| cause.is::<DialFailed>()) {
-        return Error::Unreachable(text);
+    if let Some(DialFailed(error)) = chain.iter().find_map(|cause| cause.downcast_ref()) {
+        return Error::Unreachable(error.into());
     }
     if chain.iter().any(|cause| is_connect_timeout(*cause)) {
-        return Error::Unreachable(format!("{NO_CONNECTION} {} s", CONNECT_TIMEOUT.as_secs()));
+        return Error::Unreachable(Unreached::Timeout(super::CONNECT_TIMEOUT));
     }
     if text.contains("received fatal alert") {
         return Error::Refused(describe_tls_error(&text));
@@ -243,7 +261,7 @@ fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     }
     let has_stream_failed = chain.iter().any(|cause| is_stream_failure(*cause));
     if has_stream_failed {
-        Error::Unreachable(describe_disconnect(&text))
+        Error::unreachable(describe_disconnect(&text))
     } else {
         Error::Refused(describe_tls_error(&text))
     }
@@ -405,7 +423,7 @@ mod tests {
             .promote(crate::value::member::Id(1))
             .await
             .unwrap_err();
-        assert_eq!(error, Error::Unreachable("pod `orders-0` is gone".to_owned()));
+        assert_eq!(error, Error::unreachable("pod `orders-0` is gone"));
     }
 
     #[tokio::test]
@@ -421,7 +439,7 @@ mod tests {
         let client = Client::new("orders-0", dial, &credentials).unwrap();
         assert_eq!(
             client.status().await,
-            Err(Error::Unreachable("the connection was closed during the TLS handshake".to_owned()))
+            Err(Error::unreachable("the connection was closed during the TLS handshake"))
         );
     }
 

@@ -54,9 +54,9 @@ pub(super) async fn send_request(
     request: http::Result<Request<Body>>,
 ) -> Result<Response<Incoming>, Error> {
     let request = request.map_err(|error| Error::Unusable(error.to_string()))?;
-    let unreachable = |error: &dyn std::fmt::Display| Error::Unreachable(error.to_string());
-    let opened = http1::handshake(TokioIo::new(stream.map_err(|error| unreachable(&error))?)).await;
-    let (mut sender, connection) = opened.map_err(|error| unreachable(&error))?;
+    let stream = stream.map_err(|error| Error::Unreachable((&error).into()))?;
+    let opened = http1::handshake(TokioIo::new(stream)).await;
+    let (mut sender, connection) = opened.map_err(|error| Error::unreachable(error.to_string()))?;
     // The task exits once the response body has been read or dropped.
     tokio::spawn(connection);
     sender.send_request(request).await.map_err(|error| {

@@ -80,8 +80,8 @@ impl Login {
                 return answer;
             }
         }
-        Err(Error::Unreachable(
-            "the member is a learner and cannot verify passwords, and no voting member responded".to_owned(),
+        Err(Error::unreachable(
+            "the member is a learner and cannot verify passwords, and no voting member responded",
         ))
     }
 

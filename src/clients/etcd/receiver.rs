@@ -148,7 +148,7 @@ pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
 async fn fetch_cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
     let request = async { send_request(dial().await, build_get_request("receiver", "/members")).await };
     let response = with_timeout(SMALL_REQUEST_TIMEOUT, request).await.map_err(|error| match error {
-        Error::Ambiguous(reason) => Error::Unreachable(reason),
+        Error::Ambiguous(reason) => Error::unreachable(reason),
         other => other,
     })?;
     let cluster = response.headers().get(CLUSTER_ID_HEADER).cloned();

@@ -16,7 +16,7 @@ use crate::value::{
     canonical::sha256,
     member::{DataHash, Id, Role, Status},
     object::ObjectKey,
-    source::{Answerer, Fence, Position, RequestLimits, SourceReading, UNNAMED},
+    source::{Answerer, Fence, Position, RequestLimits, SourceError, SourceReading},
     version::Version,
     vitals,
 };
@@ -74,7 +74,7 @@ impl Source {
         journal: &ObjectKey,
         uid: Option<&String>,
         limits: Option<RequestLimits>,
-    ) -> Result<SourceReading, String> {
+    ) -> Result<SourceReading, SourceError> {
         let ask = async |index: usize| {
             let endpoint = &self.endpoints[index];
             (
@@ -88,9 +88,12 @@ impl Source {
         };
         let Some(voter) = endpoints.iter().position(is_voter).map(|index| &self.endpoints[index]) else {
             let describe_failure = |(url, status): (String, Result<Status, String>)| {
-                format!("{url}: {}", status.err().unwrap_or_else(|| "it is a learner".to_owned()))
+                SourceError::Failed(format!(
+                    "{url}: {}",
+                    status.err().unwrap_or_else(|| "it is a learner".to_owned())
+                ))
             };
-            return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), describe_failure));
+            return Err(endpoints.into_iter().next().map_or(SourceError::Unnamed, describe_failure));
         };
         let client = &voter.client;
         let shows = self.endpoints.iter().map(Endpoint::observed_tls_mode).min();
@@ -106,7 +109,7 @@ impl Source {
             client.get(key, true),
             client.get("/registry/namespaces/kube-system", true)
         )
-        .map_err(|error| format!("{}: {error}", voter.url))?;
+        .map_err(|error| SourceError::Failed(format!("{}: {error}", voter.url)))?;
         let has_our_uid =
             kube_system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
         let habits = match limits.zip(shows) {
@@ -157,7 +160,7 @@ impl Source {
     /// Finds the first member of `cluster_id` that serves a linearizable read. Returns its client and the current
     /// revision.
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
-        let mut last_error = Error::Unusable(UNNAMED.to_owned());
+        let mut last_error = Error::Unusable(SourceError::Unnamed.to_string());
         for Endpoint { client, .. } in &self.endpoints {
             match client.cluster_id_and_revision().await {
                 Ok((id, revision)) if id == cluster_id => return Ok((client, revision)),

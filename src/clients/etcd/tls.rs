@@ -72,7 +72,7 @@ pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hel
 async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello, Error> {
     let has_identity = identity.is_some();
     let tls = Tls::with_ca(PROBE_SERVER_NAME, None, identity)?;
-    let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
+    let stream = dial().await.map_err(|error| Error::Unreachable((&error).into()))?;
     // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
     let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
         Ok(Ok(mut stream)) => tokio::time::timeout(REJECTION_TIMEOUT, stream.read(&mut [0])).await,
@@ -80,11 +80,9 @@ async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello,
     };
     let last_hello = tls.last_hello();
     match answer {
-        Err(_) if last_hello.presents.is_none() => {
-            Err(Error::Unreachable("no answer to a TLS handshake".to_owned()))
-        }
+        Err(_) if last_hello.presents.is_none() => Err(Error::unreachable("no answer to a TLS handshake")),
         Ok(Err(error)) if last_hello.presents.is_none() && as_tls_error(&error).is_none() => {
-            Err(Error::Unreachable(error.to_string()))
+            Err(Error::unreachable(error.to_string()))
         }
         Ok(Err(error)) if has_identity => Ok(Hello { refused: rejection_reason(&error), ..last_hello }),
         Ok(_) | Err(_) => Ok(last_hello),

@@ -135,7 +135,7 @@ impl Client {
 impl Watch {
     /// Waits for the next notification. This method is cancel-safe.
     pub async fn next(&mut self) -> Result<Watched, Ended> {
-        let ended = |why: String| Ended::Failed(Error::Unreachable(why));
+        let ended = |why: String| Ended::Failed(Error::unreachable(why));
         loop {
             let response = self.responses.message().await.map_err(|status| match status.code() {
                 Code::OutOfRange if status.message().contains("too large") => Ended::TooLarge(self.limit),
@@ -172,6 +172,6 @@ impl Watch {
             let progress_request = Some(proto::WatchProgressRequest {});
             drop(self.requests.try_send(proto::WatchRequest { create_request: None, progress_request }));
         }
-        Err(Error::Unreachable(format!("the watch received no response for {} s", SILENCE.as_secs())).into())
+        Err(Error::unreachable(format!("the watch received no response for {} s", SILENCE.as_secs())).into())
     }
 }

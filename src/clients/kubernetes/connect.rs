@@ -30,9 +30,7 @@ use tokio::sync::Mutex;
 use tower::{BoxError, ServiceBuilder, ServiceExt as _};
 
 use super::{
-    Error,
-    error::UNUSABLE_PROXY,
-    plugin,
+    Error, plugin,
     request::{Heard, Http},
     session::{Clients, Need, Session},
     spares::Spares,
@@ -123,7 +121,7 @@ async fn open_clients(login: &mut Login, need: Need) -> Result<Clients, Error> {
     let (requests, upgrades, spares) = opened.map_err(|error| match error {
         kube::Error::Auth(error) => plugin::convert_auth_error(plugin.as_deref(), &error),
         kube::Error::ProxyProtocolUnsupported { proxy_url } => {
-            Error::Context(format!("{UNUSABLE_PROXY} `{}`", without_login(&proxy_url.to_string())))
+            Error::UnusableProxy(without_login(&proxy_url.to_string()))
         }
         other => Error::Context(format!("context `{}` cannot be used: {other}", login.context)),
     })?;

@@ -5,18 +5,13 @@ use thiserror::Error;
 
 use super::webhook;
 use crate::{
-    value::{object::ObjectKey, shell::sanitize_untrusted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        object::ObjectKey,
+    },
     world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
 };
-
-/// The prefix of every error about a failed OIDC token refresh.
-pub const NOT_REFRESHED: &str = "cannot refresh the OIDC token";
-
-/// The phrase in every error about a credential plugin that cannot be found.
-pub const NOT_INSTALLED: &str = "is not installed";
-
-/// The prefix of the error about a proxy URL with an unsupported scheme.
-pub const UNUSABLE_PROXY: &str = "cannot use the proxy";
 
 /// Why a request failed.
 #[derive(Clone, Debug, Error, PartialEq)]
@@ -27,9 +22,23 @@ pub enum Error {
     /// The kubeconfig's context is wrong, missing or incomplete.
     #[error("{0}")]
     Context(String),
-    /// The kubeconfig's credential plugin or OIDC provider returned no credentials.
+    /// The proxy's URL has an unsupported scheme. Holds that URL without its login.
+    #[error("cannot use the proxy `{0}`")]
+    UnusableProxy(String),
+    /// The kubeconfig's credential plugin returned no credentials.
     #[error("{0}")]
     Plugin(String),
+    /// The kubeconfig's credential plugin cannot be found.
+    #[error("{0}")]
+    PluginNotInstalled(String),
+    /// The kubeconfig's OIDC provider returned no token.
+    #[error("cannot refresh the OIDC token of user `{user}`: {reason}")]
+    TokenNotRefreshed {
+        /// The user's name in the kubeconfig.
+        user: String,
+        /// Why the refresh failed.
+        reason: String,
+    },
     /// The connection failed, or the server's certificate is not trusted.
     #[error("cannot reach the API server at {server}: {reason}")]
     Unreachable {
@@ -57,7 +66,7 @@ pub enum Error {
     #[error("{0}")]
     NotFound(String),
     /// 409, because other field managers own some of the fields.
-    #[error("fields are owned by other managers: {}", .0.iter().map(|conflict| format!("{} by {}", sanitize_untrusted(&conflict.field), sanitize_untrusted(&conflict.manager))).collect::<Vec<_>>().join(", "))]
+    #[error("fields are owned by other managers: {}", .0.iter().map(|conflict| format!("{} by {}", conflict.field, conflict.manager)).collect::<Vec<_>>().join(", "))]
     Conflict(Vec<Conflict>),
     /// The object was modified, recreated or deleted after we read it. Usually a 409.
     #[error("the object has changed since it was read: {0}")]
@@ -81,7 +90,7 @@ pub enum Error {
     #[error("the API server returned an error: {0}")]
     Server(String),
     /// Another run holds the lock.
-    #[error("{} holds the lock: {}, until {until} unless it is renewed", if is_guard(holder) { "the guard" } else { "another run" }, sanitize_untrusted(holder))]
+    #[error("{} holds the lock: {holder}, until {until} unless it is renewed", if is_guard(holder) { "the guard" } else { "another run" })]
     Locked {
         /// The holder's identity.
         holder: String,
@@ -90,9 +99,8 @@ pub enum Error {
     },
     /// The lock is held, but its holder may have died.
     #[error(
-        "{} holds the lock but may no longer be running. The lock expires if it is not renewed for \
-         {seconds} s",
-        sanitize_untrusted(holder)
+        "{holder} holds the lock but may no longer be running. The lock expires if it is not renewed for \
+         {seconds} s"
     )]
     Unrenewed {
         /// The holder's identity.
@@ -102,9 +110,8 @@ pub enum Error {
     },
     /// A newer version of the tool has written the journal, so this version must not change the stack.
     #[error(
-        "a newer version of etcdctl-stack manages this stack: `{journal}` has format {}, but this version only \
-         reads formats up to {FORMAT_VERSION}",
-        sanitize_untrusted(format)
+        "a newer version of etcdctl-stack manages this stack: `{journal}` has format {format}, but this \
+         version only reads formats up to {FORMAT_VERSION}"
     )]
     NewerJournal {
         /// The ConfigMap.
@@ -134,7 +141,10 @@ impl Error {
                 | Error::Timeout { .. }
                 | Error::Kubeconfig(_)
                 | Error::Context(_)
+                | Error::UnusableProxy(_)
                 | Error::Plugin(_)
+                | Error::PluginNotInstalled(_)
+                | Error::TokenNotRefreshed { .. }
         )
     }
 
@@ -146,51 +156,68 @@ impl Error {
         }
     }
 
+    /// Describes the error for the user. The message of an admission policy or a credential plugin may have
+    /// several lines. They are joined, so that none of them can start a line of our output.
+    pub fn message(&self) -> Message {
+        let text = self.to_string();
+        Vec::from_iter(text.lines().map(str::trim).filter(|line| !line.is_empty())).join(" ").into()
+    }
+
     /// Returns advice on how to fix the error.
-    pub fn help(&self) -> Option<&'static str> {
+    pub fn help(&self) -> Option<Message> {
         Some(match self {
-            Error::Context(message) if message.starts_with(UNUSABLE_PROXY) => {
-                "the proxy's URL must start with `http://`, `https://` or `socks5://`. It is set by `proxy-url` in \
-                 the kubeconfig, or else by HTTPS_PROXY"
-            }
-            Error::Context(_) => {
+            Error::UnusableProxy(_) => message!(
+                "the proxy's URL must start with `http://`, `https://` or `socks5://`. It is set by \
+                 `proxy-url` in the kubeconfig, or else by HTTPS_PROXY"
+            ),
+            Error::Context(_) => message!(
                 "pass --context, or change the current context with `kubectl config use-context`; `kubectl \
                  config get-contexts` lists them"
-            }
-            Error::Unreachable { reason, .. } if reason.contains("UnknownIssuer") => {
-                "the server's certificate was signed by a CA that the kubeconfig does not trust: check `certificate-authority` of this cluster in the kubeconfig"
-            }
+            ),
+            Error::Unreachable { reason, .. } if reason.contains("UnknownIssuer") => message!(
+                "the server's certificate was signed by a CA that the kubeconfig does not trust: check \
+                 `certificate-authority` of this cluster in the kubeconfig"
+            ),
             Error::Invalid { message, .. } if message.contains("HTTP request to an HTTPS server") => {
-                "use `https://` in the `server` URL of this cluster in the kubeconfig"
+                message!("use `https://` in the `server` URL of this cluster in the kubeconfig")
             }
             Error::Kubeconfig(_) => {
-                "set KUBECONFIG or pass --kubeconfig; `kubectl config get-contexts` lists contexts"
+                message!("set KUBECONFIG or pass --kubeconfig; `kubectl config get-contexts` lists contexts")
             }
-            Error::Plugin(message) if message.starts_with(NOT_REFRESHED) => {
-                "log in again, and check the settings under `auth-provider` in the kubeconfig"
+            Error::TokenNotRefreshed { .. } => {
+                message!("log in again, and check the settings under `auth-provider` in the kubeconfig")
             }
-            Error::Plugin(message) if message.contains(NOT_INSTALLED) => {
-                "install the plugin, or add its directory to PATH"
-            }
-            Error::Plugin(_) => "log in again, or run the plugin yourself to see what is wrong",
+            Error::PluginNotInstalled(_) => message!("install the plugin, or add its directory to PATH"),
+            Error::Plugin(_) => message!("log in again, or run the plugin yourself to see what is wrong"),
             Error::Unreachable { .. } => {
-                "check that the cluster is up and that this machine can reach it: `kubectl version`"
+                message!("check that the cluster is up and that this machine can reach it: `kubectl version`")
             }
-            Error::Unauthorized => "log in again, then check with `kubectl auth whoami`",
-            Error::Timeout { .. } | Error::Server(_) => {
-                "check the API server's health: `kubectl get --raw '/readyz?verbose'`"
+            Error::Unauthorized => message!(
+                "log in again, then check with {whoami}",
+                whoami = Command::kubectl(["auth", "whoami"])
+            ),
+            Error::Timeout { .. } | Error::Server(_) => message!(
+                "check the API server's health: {check}",
+                check = Command::kubectl(["get", "--raw", "/readyz?verbose"])
+            ),
+            Error::Webhook(_) => message!(
+                "restore the webhook, or exclude these objects from its rules; {list} lists the webhooks",
+                list = Command::kubectl([
+                    "get",
+                    "validatingwebhookconfigurations,mutatingwebhookconfigurations"
+                ])
+            ),
+            Error::Forbidden(_) => {
+                message!("ask an administrator for the permission, or use another identity")
             }
-            Error::Webhook(_) => {
-                "restore the webhook, or exclude these objects from its rules; `kubectl get \
-                 validatingwebhookconfigurations,mutatingwebhookconfigurations` lists the webhooks"
+            Error::NewerJournal { .. } => message!("upgrade etcdctl-stack, then repeat the command"),
+            Error::NamespaceTerminating(_) => {
+                message!("wait until the namespace is deleted, then plan again")
             }
-            Error::Forbidden(_) => "ask an administrator for the permission, or use another identity",
-            Error::NewerJournal { .. } => "upgrade etcdctl-stack, then repeat the command",
-            Error::NamespaceTerminating(_) => "wait until the namespace is deleted, then plan again",
-            Error::Locked { .. } | Error::Unrenewed { .. } => {
+            Error::Locked { .. } | Error::Unrenewed { .. } => message!(
                 "wait for that run to finish. If that run has crashed, its lock expires by itself. To make \
                  `apply` wait for either, add `--lock-timeout 5m`"
-            }
+            ),
             _ => return None,
         })
     }
@@ -232,11 +259,7 @@ pub fn from_status(code: u16, body: &Value) -> Error {
 /// Extracts the error message from a `Status`, or from a plain-text body such as a proxy's.
 fn extract_message(body: &Value) -> String {
     let text = body["message"].as_str().or_else(|| body.as_str()).map(str::trim).unwrap_or_default();
-    if text.is_empty() {
-        "no reason given".to_owned()
-    } else {
-        text.lines().map(sanitize_untrusted).collect::<Vec<_>>().join("\n")
-    }
+    if text.is_empty() { "no reason given".to_owned() } else { text.lines().collect::<Vec<_>>().join("\n") }
 }
 
 /// Returns the error message in a response body, so that the caller can edit it.
@@ -346,7 +369,7 @@ mod tests {
             (Error::Kubeconfig("no kubeconfig found".to_owned()), "--kubeconfig"),
         ];
         for (error, part) in table {
-            let help = error.help().unwrap_or_default();
+            let help = error.help().unwrap_or_default().text();
             assert!(help.contains(part), "{error}: {help}");
         }
     }

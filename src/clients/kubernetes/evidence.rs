@@ -16,9 +16,11 @@ use super::{
 use crate::{
     desired::Names,
     value::{
+        command::Command,
         crash_log, hook,
         member::Id,
         member_log::{self, Line},
+        message::{Message, message},
         object::{CONTAINER, Object, ObjectKey, etcd_container, items},
     },
     world::observed::{Event, Evidence, FailedProbe, Lookup, Pod, ProbeKind},
@@ -167,12 +169,9 @@ impl Reader {
                 }
                 Some(Err(error)) if is_waiting_to_start(error) => evidence.is_waiting_to_start = true,
                 Some(Err(_)) if is_pending(&name) => {}
-                Some(Err(error)) => evidence.unread.push(describe_read_failure(
-                    "its log",
-                    error,
-                    names,
-                    &format!("logs {name}"),
-                )),
+                Some(Err(error)) => {
+                    evidence.unread.push(describe_read_failure("its log", error, names, ["logs", &name]))
+                }
                 None => {}
             }
             evidence.read_at = Some(now);
@@ -193,7 +192,7 @@ impl Reader {
                 "its events",
                 &error,
                 names,
-                "events --types=Warning",
+                ["events", "--types=Warning"],
             )),
         }
         evidence
@@ -260,7 +259,7 @@ fn is_waiting_to_start(error: &Error) -> bool {
     matches!(error, Error::Invalid { message, .. } if message.contains("is waiting to start"))
 }
 
-fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str) -> String {
+fn describe_read_failure(what: &str, error: &Error, names: &Names, words: [&str; 2]) -> Message {
     let why = if matches!(error, Error::Forbidden(_)) {
         "no permission".to_owned()
     } else if let Error::Timeout { seconds } = error {
@@ -269,7 +268,8 @@ fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str
     } else {
         redact_and_shorten(&error.to_string())
     };
-    format!("{what} ({why}): `kubectl -n {} {command}`", names.namespace)
+    let read = Command::kubectl(["-n", &names.namespace]).args(words);
+    message!("{what} ({why}): {read}", what, why, read)
 }
 
 /// Lists what keeps a pod from being Ready, other than etcd itself. If etcd has restarted, adds how it last exited.

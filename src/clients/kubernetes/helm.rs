@@ -128,7 +128,8 @@ impl Writer {
         // Helm would overwrite our edit of a pending revision with the version that it has in memory.
         if history.last().is_some_and(stored::Revision::is_pending) {
             return Err(Error::Server(format!(
-                "Helm is changing release `{release}`: wait for it to finish, or run `helm rollback`"
+                "Helm is changing release `{release}`: wait for it to finish, or use Helm's `rollback` \
+                 command"
             )));
         }
         for revision in history {

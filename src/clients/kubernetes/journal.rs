@@ -235,10 +235,8 @@ fn require_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
 fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, \
-         delete it with `kubectl -n {} delete configmap {}`. The next apply records the members again in a \
-         new journal. The history of past runs will be lost, and `--restore previous` will no longer work",
-        key.namespace.as_deref().unwrap_or_default(),
-        key.name
+         delete that ConfigMap. The next apply records the members again in a new journal. The history of \
+         past runs will be lost, and `--restore previous` will no longer work"
     )
 }
 

@@ -15,7 +15,6 @@ use crate::{
     value::{
         member::Id,
         object::{CONTAINER, Object, ObjectKey, items},
-        shell::sanitize_untrusted,
         vitals::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
     },
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
@@ -147,7 +146,7 @@ impl Reader {
                 return None;
             }
             let message = quoted::redact_values(event["message"].as_str()?.trim(), &Content::None);
-            Some(Eviction { at: read::last_seen(event).parse().ok()?, message: sanitize_untrusted(&message) })
+            Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
         };
         items(&response.ok()?.body["items"]).filter_map(eviction).max_by_key(|eviction| eviction.at)
     }

@@ -15,7 +15,6 @@ use crate::{
         object::{ZONE, etcd_container, items},
         options::{has_self_signed_peers, option, port_of},
         quantity::Quantity,
-        shell::sanitize_untrusted,
     },
     world::observed::{Claim, LastExit, Needs, Node, Pod, Revision, StopHook, Traits, Trouble, Volume},
 };
@@ -259,7 +258,7 @@ fn last_exit(status: &Value) -> Option<LastExit> {
         count: restarts.saturating_add(restarted_at.is_none().into()),
         started_at: start_time(termination),
         restarted_at,
-        reason: sanitize_untrusted(termination["reason"].as_str().unwrap_or("no reason given")),
+        reason: termination["reason"].as_str().unwrap_or("no reason given").to_owned(),
         code: termination["exitCode"].as_i64()?,
         failed_probe: None,
     })

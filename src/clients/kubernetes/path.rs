@@ -8,10 +8,7 @@ use std::collections::BTreeMap;
 use super::Error;
 use crate::{
     desired::FIELD_MANAGER,
-    value::{
-        object::{Kind, ObjectKey, is_name},
-        shell::backquoted,
-    },
+    value::object::{Kind, ObjectKey, is_name},
 };
 
 /// Returns a name for use in a URL. An invalid name is encoded and put in angle brackets, so that
@@ -24,7 +21,7 @@ pub fn name(text: &str) -> String {
 pub fn require_valid_names(url: &str) -> Result<(), Error> {
     let Some(invalid) = url.split(['<', '>']).nth(1) else { return Ok(()) };
     let decoded: String = form_urlencoded::parse(invalid.as_bytes()).map(|(text, _)| text).collect();
-    let message = format!("{} is not a valid Kubernetes name", backquoted(&decoded));
+    let message = format!("`{decoded}` is not a valid Kubernetes name");
     Err(Error::Invalid { message, fields: Vec::new() })
 }
 

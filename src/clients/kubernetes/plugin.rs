@@ -19,11 +19,8 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::{io::AsyncRead, process::Command};
 
-use super::{Error, error::NOT_INSTALLED};
-use crate::{
-    clients::input,
-    value::{limit, shell::sanitize_untrusted},
-};
+use super::Error;
+use crate::{clients::input, value::limit};
 
 /// The credential plugin of a kubeconfig's user.
 pub struct Plugin(ExecConfig);
@@ -99,13 +96,11 @@ impl Plugin {
     /// Builds the error for a missing plugin, with the kubeconfig's `installHint` if it has one.
     fn not_installed_error(&self) -> Error {
         let words = Vec::from_iter(self.0.install_hint.iter().flat_map(|hint| hint.split_whitespace()));
-        if words.is_empty() {
-            return self.failure_error(NOT_INSTALLED);
+        let mut text = format!("{} is not installed", describe_plugin(Some(self.name())));
+        if !words.is_empty() {
+            text = format!("{text}. The kubeconfig says: {}", words.join(" "));
         }
-        self.failure_error(&format!(
-            "{NOT_INSTALLED}. The kubeconfig says: {}",
-            sanitize_untrusted(&words.join(" "))
-        ))
+        Error::PluginNotInstalled(text)
     }
 
     fn command(&self, has_terminal: bool) -> Command {
@@ -212,7 +207,7 @@ mod tests {
             "the credential plugin `no-such-auth-plugin` is not installed. The kubeconfig says: Run \
              example-installer first"
         );
-        assert_eq!(error.help(), Some("install the plugin, or add its directory to PATH"));
+        assert_eq!(error.help().unwrap().text(), "install the plugin, or add its directory to PATH");
     }
 
     #[test]

@@ -23,7 +23,7 @@ use tokio::{
 };
 
 use super::{Reader, error::root_cause_message, path, request::DEADLINE};
-use crate::value::{object::ObjectKey, policy_delay::FROM_API_SERVER, shell::sanitize_untrusted};
+use crate::value::{object::ObjectKey, unreached::Unreached};
 
 /// The channel that carries the forwarded bytes. The other channel carries the kubelet's error message.
 const DATA_CHANNEL: u8 = 0;
@@ -162,9 +162,12 @@ fn connect_error(pod: &ObjectKey, error: kube::Error) -> io::Error {
             format!("`{pod}` has not been assigned to a node yet")
         }
         kube::Error::Api(status) => {
-            format!("cannot forward a port of `{pod}`: {}", sanitize_untrusted(&status.message))
+            format!("cannot forward a port of `{pod}`: {}", status.message)
         }
-        other => format!("cannot get `{pod}` {FROM_API_SERVER}{}", root_cause_message(&other)),
+        other => {
+            let cause = root_cause_message(&other);
+            return io::Error::other(Unreached::ApiServer { pod: pod.clone(), cause });
+        }
     };
     io::Error::other(text)
 }

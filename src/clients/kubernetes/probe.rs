@@ -185,7 +185,7 @@ fn delay_container_status(pod: &Value) -> Option<&Value> {
     items(&pod["status"]["initContainerStatuses"]).find(|status| status["name"] == DELAY)
 }
 
-/// Sanitises etcdctl's output in the same way as member logs. JSON lines keep only the cluster and member IDs, or
+/// Redacts etcdctl's output in the same way as member logs. JSON lines keep only the cluster and member IDs, or
 /// the error. Each line of `log` starts with a timestamp.
 ///
 /// Go's lines about name lookups are left out. Instead, the response gains the number of `lookups`, and the `seconds`
@@ -225,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn probe_log_is_stripped_of_passwords_backticks_and_etcd_keys() {
+    fn probe_log_is_stripped_of_passwords_and_etcd_keys() {
         let log = r#"2027-01-01T00:00:01Z go package net: hostLookupOrder(a.b.svc) = files,dns
 2027-01-01T00:00:02Z {"target":"a","error":"dial https://ann:hunter2@proxy"}
 2027-01-01T00:00:07Z go package net: hostLookupOrder(a.b.svc) = files,dns
@@ -233,7 +233,7 @@ mod tests {
 2027-01-01T00:00:09Z Error: run `kubectl delete ns a`"#;
         let expected = r#"{"error":"dial https://(not shown)@proxy"}
 {"header":{"cluster_id":1,"member_id":2},"lookups":2,"seconds":7}
-Error: run 'kubectl delete ns a'"#;
+Error: run `kubectl delete ns a`"#;
         assert_eq!(redact_log(log), expected);
     }
 }

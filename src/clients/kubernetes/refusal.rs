@@ -11,10 +11,7 @@ use serde_json::{Value, json};
 use super::{Error, Reader, Writer, content::Content, path};
 use crate::{
     desired::protected,
-    value::{
-        object::{Kind, ObjectKey},
-        shell,
-    },
+    value::object::{Kind, ObjectKey},
 };
 
 /// The label that identifies these ConfigMaps. Its value is the stack's name.
@@ -39,7 +36,7 @@ impl Reader {
     pub(crate) async fn read_refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
         let reason = |body: Value| {
             body["metadata"]["labels"].get(LABEL)?;
-            body["data"]["reason"].as_str().map(shell::sanitize_untrusted)
+            body["data"]["reason"].as_str().map(str::to_owned)
         };
         match stack {
             Some(stack) => {

@@ -15,7 +15,7 @@ use tower::BoxError;
 use super::{Error, content::Content, error, path::require_valid_names, plugin, quoted, session::Session};
 use crate::{
     clients::input::{self, Cut},
-    value::{limit, shell::sanitize_untrusted},
+    value::limit,
 };
 
 /// The timeout for one request. The API server itself gives up after a minute.
@@ -196,7 +196,7 @@ impl Http {
             let redact = |text: &String| quoted::redact_values(text, content);
             if parts.status.is_success() {
                 let warnings = parse_warnings(&parts.headers);
-                let warnings = warnings.iter().map(|warning| sanitize_untrusted(&redact(warning))).collect();
+                let warnings = warnings.iter().map(redact).collect();
                 return Ok(Answer { code, warnings, body });
             }
             if let Some(message) = error::words(&mut body) {
@@ -338,6 +338,7 @@ mod tests {
     use http_body_util::Full;
 
     use super::*;
+    use crate::value::message::Message;
 
     /// Returns a client whose mock server sends these responses in order, and a request counter.
     fn server(answers: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
@@ -402,8 +403,9 @@ mod tests {
         let shown = "run 'etcdctl-stack destroy FILE', says https://(not shown)@policy";
         let warning = Response::builder().header(header::WARNING, format!("299 - \"{text}\""));
         let (http, _) = server(vec![warning.body("{}").unwrap(), answer(422, text)]);
-        assert_eq!(http.get("/api").await.unwrap().warnings, [shown]);
-        assert_eq!(http.get("/api").await.unwrap_err().to_string(), shown);
+        let warnings = http.get("/api").await.unwrap().warnings;
+        assert_eq!(Vec::from_iter(warnings.iter().map(|warning| Message::from(warning).text())), [shown]);
+        assert_eq!(http.get("/api").await.unwrap_err().message().text(), shown);
     }
 
     #[tokio::test]

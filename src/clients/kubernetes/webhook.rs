@@ -10,10 +10,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::Reader;
-use crate::{
-    value::{object::ObjectKey, shell::backquoted},
-    world::observed::Proposal,
-};
+use crate::{value::object::ObjectKey, world::observed::Proposal};
 
 /// Whether the server's message says that a webhook could not be called or does not support dry runs.
 pub fn is_webhook_failure(message: &str) -> bool {
@@ -63,7 +60,7 @@ impl Reader {
 
 fn describe_failure(reason: &str, owner: Option<&str>) -> String {
     let owner = owner.map(|owner| format!(" of `{owner}`")).unwrap_or_default();
-    let webhook = webhook_name(reason).map(|name| format!("webhook {}{owner}", backquoted(name)));
+    let webhook = webhook_name(reason).map(|name| format!("webhook `{name}`{owner}"));
     let webhook = webhook.unwrap_or_else(|| "a webhook".to_owned());
     let problem = if reason.contains("does not support dry run") {
         "does not support dry runs (`sideEffects`)"

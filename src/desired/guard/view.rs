@@ -3,7 +3,12 @@
 use crate::{
     desired::Names,
     stack::Stack,
-    value::{object::Kind, repair::Repair},
+    value::{
+        command::Command,
+        message::{Message, message},
+        object::Kind,
+        repair::Repair,
+    },
 };
 
 /// The API groups and resources that the guard lists, nodes first. Keep in sync with `deploy/guard.yaml`.
@@ -17,13 +22,15 @@ pub fn repairs_needing_cluster_view(stack: &Stack) -> impl Iterator<Item = Repai
 
 /// Returns a sentence with the commands that grant the permissions. The commands create a separate ClusterRole for
 /// this stack, so they work even if `deploy/guard.yaml` was applied for another stack.
-pub fn describe_grant_commands(names: &Names) -> String {
+pub fn describe_grant_commands(names: &Names) -> Message {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;
     let name = format!("etcdctl-stack:{namespace}:{account}");
     let resources = VIEW.map(|(_, resource)| resource).join(",");
-    format!(
-        "An administrator can grant this permission with `kubectl create clusterrole {name} --verb=list --resource={resources}` \
-         and `kubectl create clusterrolebinding {name} --clusterrole={name} --serviceaccount={namespace}:{account}`"
-    )
+    let role = Command::kubectl(["create", "clusterrole", &name, "--verb=list"])
+        .arg(format!("--resource={resources}"));
+    let binding = Command::kubectl(["create", "clusterrolebinding", &name])
+        .arg(format!("--clusterrole={name}"))
+        .arg(format!("--serviceaccount={namespace}:{account}"));
+    message!("An administrator can grant this permission with {role} and {binding}", role, binding)
 }

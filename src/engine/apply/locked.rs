@@ -21,6 +21,7 @@ use crate::{
         way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
+    value::message::{Message, message},
 };
 
 mod rebuild;
@@ -51,8 +52,8 @@ pub(super) enum Replanned {
 
 /// Why the check for remaining work failed at the end of a run.
 struct FailedCheck {
-    reason: String,
-    details: Vec<String>,
+    reason: Message,
+    details: Vec<Message>,
 }
 
 /// Why none of the steps was carried out.
@@ -245,7 +246,7 @@ impl<'a> Locked<'a> {
             && let Err(failure) = forget_settings_before(&self.world).await
         {
             let title = "record that the run has succeeded".to_owned();
-            let reason = failure.to_string();
+            let reason = failure.message();
             report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details: Vec::new() };
         }
     }
@@ -292,7 +293,7 @@ impl<'a> Locked<'a> {
             return;
         }
         let is_slow = planned.desired.stack.bucket_for_pods().is_some();
-        let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
+        let note = |text: &str| Event::StepNote { number: report.done, text: text.into() };
         if is_slow {
             events(note("testing the backup, for up to 6 minutes"));
         }
@@ -306,8 +307,7 @@ impl<'a> Locked<'a> {
                 report.outcome = Outcome::Stopped {
                     number: report.done + 1,
                     title: "test the backup".to_owned(),
-                    reason: "the plan was applied, but the scheduled backups have failed their test"
-                        .to_owned(),
+                    reason: "the plan was applied, but the scheduled backups have failed their test".into(),
                     details: Vec::new(),
                 };
             }
@@ -396,19 +396,19 @@ impl<'a> Locked<'a> {
         plan: &Plan,
         left: Result<Plan, String>,
     ) -> Result<Vec<String>, FailedCheck> {
-        let left = left.map_err(|reason| FailedCheck { reason, details: Vec::new() })?;
+        let left = left.map_err(|reason| FailedCheck { reason: reason.into(), details: Vec::new() })?;
         if left.is_empty() && left.unread.is_empty() {
             if !plan.complete {
                 finished(&self.world, left.kept_accounts.clone())
                     .await
-                    .map_err(|failure| FailedCheck { reason: failure.to_string(), details: Vec::new() })?;
+                    .map_err(|failure| FailedCheck { reason: failure.message(), details: Vec::new() })?;
             }
             return Ok(Vec::new());
         }
         if !plan.complete && left.is_applicable() {
             return Ok(left.steps.iter().map(|step| step.title.clone()).collect());
         }
-        let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
+        let help = left.blocked.iter().filter_map(|blocked| Some(blocked.help.as_ref()?.message())).collect();
         Err(FailedCheck { reason: describe_remaining_work(&left), details: help })
     }
 
@@ -453,10 +453,16 @@ fn warn_of_new_accounts(remaining: &Plan, events: &mut dyn FnMut(Event)) {
 }
 
 /// Explains why a plan that should be empty is not.
-fn describe_remaining_work(plan: &Plan) -> String {
+fn describe_remaining_work(plan: &Plan) -> Message {
     if !plan.is_applicable() {
-        return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
+        return message!(
+            "all steps are done, but the next plan is blocked: {why}",
+            why = Message::join(reasons(plan), "; ")
+        );
     }
     let titles: Vec<&str> = plan.steps.iter().map(|step| step.title.as_str()).collect();
-    format!("all steps are done, but a new plan shows that more steps are needed: {}", titles.join("; "))
+    message!(
+        "all steps are done, but a new plan shows that more steps are needed: {steps}",
+        steps = titles.join("; ")
+    )
 }

@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use crate::{
     engine::{execute::LiveWorld, observe::Planned},
     report::{Event, Outcome, Report},
-    value::source::Answerer,
+    value::{message::message, source::Answerer},
     world::rules::source::is_source_member,
 };
 
@@ -34,7 +34,7 @@ pub(super) async fn check_source_stays_stopped(
     }
     let source_status = planned.observed.live.source.iter().flatten().next();
     let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCH_PERIOD);
-    let mut note = |text: String| events(Event::StepNote { number: report.done, text });
+    let mut note = |text: String| events(Event::StepNote { number: report.done, text: text.into() });
     if Instant::now() < until {
         note("the stack is serving clients; checking that the source stays stopped".to_owned());
     }
@@ -69,19 +69,20 @@ pub(super) async fn check_source_stays_stopped(
 }
 
 fn report_running_source(report: &mut Report, old: &str) {
-    let reason = format!(
+    let reason = message!(
         "the source cluster is running again: {old}. Its clients read stale data, and still hold locks \
-         that have expired in this stack"
+         that have expired in this stack",
+        old
     );
     let help = "stop the source permanently, and disable whatever restarts it. The move is finished, and \
          this stack has the newest data. Do not switch clients back to the source, and do not \
          disarm the source's alarm";
     if let Outcome::Stopped { details, .. } = &mut report.outcome {
-        return details.extend([reason, help.to_owned()]);
+        return details.extend([reason, help.into()]);
     }
     let number = report.done + 1;
     let title = "check that the source stays stopped".to_owned();
-    report.outcome = Outcome::Stopped { number, title, reason, details: vec![help.to_owned()] };
+    report.outcome = Outcome::Stopped { number, title, reason, details: vec![help.into()] };
 }
 
 fn describe_responder(Answerer { endpoint, member_id, .. }: &Answerer) -> String {

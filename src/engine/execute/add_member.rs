@@ -232,7 +232,7 @@ mod tests {
         let fake = cluster_with_learner();
         fake.state().partitioned.insert(2);
         let Err(Halt::Stopped { reason, .. }) = promote(&fake) else { panic!("it was promoted") };
-        assert_eq!(reason, "could not confirm that orders-2 is connected and has caught up");
+        assert_eq!(reason.text(), "could not confirm that orders-2 is connected and has caught up");
         assert!(fake.state().log.is_empty());
     }
 }

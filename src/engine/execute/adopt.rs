@@ -6,7 +6,6 @@ use crate::{
     value::{
         field::takeover::{self, Predecessor},
         object::Object,
-        shell::sanitize_untrusted,
     },
 };
 
@@ -38,8 +37,7 @@ fn require_planned_managers(object: &Object, live: &Object, from: &[Predecessor]
         None => Ok(()),
         Some(unplanned) => Err(Halt::because(format!(
             "`{}` was changed by {} after the plan was made: plan again",
-            object.key,
-            sanitize_untrusted(&unplanned.manager)
+            object.key, unplanned.manager
         ))),
     }
 }

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::{Halt, Run, World};
 use crate::{
-    value::{hook, member::Id, object::Object, shell::backquoted},
+    value::{hook, member::Id, message::message, object::Object},
     world::rules::stop_hooks::{Armed, how_to_disarm_if_running},
 };
 
@@ -36,11 +36,12 @@ impl<W: World> Run<'_, W> {
             Some(Armed::Disarm { container, script }) => {
                 Ok(self.world.run_in(ordinal, container, script).await?)
             }
-            Some(Armed::Unknown { command }) => Err(Halt::because(format!(
-                "`{}` has a preStop hook ({}) that may remove the member from etcd. To see the hook, run {}",
-                pod.name,
-                backquoted(command),
-                hook::command_to_show(&self.names.namespace, &pod.name)
+            Some(Armed::Unknown { command }) => Err(Halt::because(message!(
+                "`{name}` has a preStop hook (`{command}`) that may remove the member from etcd. To see the \
+                 hook, run {show}",
+                name = pod.name,
+                command,
+                show = hook::command_to_show(&self.names.namespace, &pod.name)
             ))),
         }
     }

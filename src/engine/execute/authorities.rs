@@ -4,10 +4,7 @@
 use std::time::Duration;
 
 use super::{Halt, Run, World, awaited::Missing};
-use crate::value::{
-    certificate::{Handshake, Side},
-    shell::backquoted,
-};
+use crate::value::certificate::{Handshake, Side};
 
 /// The pause between two rounds of handshakes. It is long because a member logs each handshake as a rejected
 /// connection.
@@ -23,7 +20,7 @@ impl<W: World> Run<'_, W> {
         match self.first_failing_handshake(side, has_loaded).await? {
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
-                Err(Halt::because(format!("{name} has not loaded the CA {}", backquoted(authority))))
+                Err(Halt::because(format!("{name} has not loaded the CA `{authority}`")))
             }
             None => Ok(()),
         }
@@ -42,7 +39,7 @@ impl<W: World> Run<'_, W> {
         };
         self.pause(HANDSHAKE_INTERVAL).await?;
         let name = self.names.member(ordinal);
-        Ok(Some((ordinal, format!("{name} to present a certificate that {} signed", backquoted(authority)))))
+        Ok(Some((ordinal, format!("{name} to present a certificate that `{authority}` signed"))))
     }
 
     /// Returns the ordinal of the first member that is unresponsive, or whose handshake does not satisfy the

@@ -11,7 +11,11 @@ use super::{Failure, Halt, Run, World, unanswered, until::Retryable};
 use crate::{
     clients::etcd::NO_USER,
     plan::Wait,
-    value::member::{Member, Membership, Role, Status, complaint},
+    value::{
+        command::Command,
+        member::{Member, Membership, Role, Status, complaint},
+        message::message,
+    },
     world::observed::Pod,
 };
 
@@ -66,7 +70,7 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         let mut status = match self.world.status(ordinal).await {
             Ok(status) => status,
-            Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
+            Err(Failure::Refused(reason)) if reason.text().contains(NO_USER) => {
                 return self.handle_auth_rejection(ordinal).await;
             }
             Err(failure) => return Ok(Some(unanswered::describe_wait_for_response(&name, &failure))),
@@ -78,11 +82,12 @@ impl<W: World> Run<'_, W> {
         // here, because it is cleared when the cluster is recorded.
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
-            return Err(Halt::because(format!(
-                "the data on {name} contains an alarm ({}). First make sure that you trust this data and \
-                 that no other cluster is serving a copy of it. Then run \
-                 `etcdctl-stack connect FILE --member {name} -- etcdctl alarm disarm` and apply again",
-                status.errors.join(", ").trim_end()
+            return Err(Halt::because(message!(
+                "the data on {name} contains an alarm ({alarms}). First make sure that you trust this data \
+                 and that no other cluster is serving a copy of it. Then run {disarm} and apply again",
+                name,
+                alarms = status.errors.join(", ").trim_end(),
+                disarm = Command::tool("connect").args(["--member", &name]).syntax("-- etcdctl alarm disarm")
             )));
         }
         if status.leader != status.member_id || status.leader.0 == 0 || !status.errors.is_empty() {

@@ -12,7 +12,10 @@ use crate::{
     desired::SNAPSHOT_LABEL,
     plan::SnapshotFile,
     report::Event,
-    value::object::{Object, ObjectKey},
+    value::{
+        message::{Message, message},
+        object::{Object, ObjectKey},
+    },
     world::rules::{
         claims::disk_waits::describe_start_wait,
         memory::REPORTED_WITHIN,
@@ -164,13 +167,13 @@ impl<W: World> Run<'_, W> {
                     }
                     Err(Failure::Refused(why)) => {
                         let evicted = self.detect_eviction(&key).await?;
-                        let reason =
-                            evicted.unwrap_or_else(|| format!("the snapshot could not be sent: {why}"));
+                        let reason = evicted.map_or_else(
+                            || message!("the snapshot could not be sent: {why}", why),
+                            Message::from,
+                        );
                         return Err(Halt::because(reason));
                     }
-                    Err(Failure::NotNow(why) | Failure::Unknown(why)) => {
-                        Probe::NotYet(format!("{name} to answer ({why})"))
-                    }
+                    Err(why) if why.is_retryable() => Probe::NotYet(format!("{name} to answer ({why})")),
                     Err(failure) => return Err(failure.into()),
                 }
             }
@@ -196,7 +199,7 @@ impl<W: World> Run<'_, W> {
         match self.world.create(delivery.fetching.as_ref().unwrap_or(&delivery.pod)).await {
             Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {}
             Err(Failure::Refused(why)) if delivery.fetching.is_some() => {
-                self.fall_back_to_sending(delivery, &why)
+                self.fall_back_to_sending(delivery, why)
             }
             Err(failure) => return Err(failure.into()),
         }
@@ -220,12 +223,13 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Falls back to sending the snapshot from this machine, and tells the user why the pod cannot fetch it.
-    fn fall_back_to_sending(&mut self, delivery: &mut Delivery<'_>, why: &str) {
+    fn fall_back_to_sending(&mut self, delivery: &mut Delivery<'_>, why: impl Into<Message>) {
         delivery.fetching = None;
         delivery.uid = None;
         delivery.nothing_to_send = false;
-        self.note(format!(
-            "no pod can read the snapshot from the bucket, so it goes through this machine: {why}"
+        self.note(message!(
+            "no pod can read the snapshot from the bucket, so it goes through this machine: {why}",
+            why = why.into()
         ));
     }
 

@@ -9,15 +9,10 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
-    value::shell::sanitize_untrusted,
+    value::message::{Message, message},
     world::{
         observed::{Claim, Clue, Lookup, Node, Pod},
-        rules::{
-            causes::{self, Cause},
-            claims::disk_waits::find_disk_event,
-            finalizers::Hold,
-            memory,
-        },
+        rules::{causes, claims::disk_waits::find_disk_event, finalizers::Hold, memory},
     },
 };
 
@@ -83,14 +78,14 @@ impl<W: World> Run<'_, W> {
 
     /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
     /// pod, node, PVC and finalizers, the likely cause, other clues, and the state of the quorum.
-    pub(super) async fn diagnose_timeout(&mut self, ordinal: usize, reason: String) -> Halt {
+    pub(super) async fn diagnose_timeout(&mut self, ordinal: usize, reason: impl Into<Message>) -> Halt {
         let mut details = self.diagnose_member(ordinal).await;
-        details.extend(self.describe_quorum().await);
-        Halt::Stopped { reason, details }
+        details.extend(self.describe_quorum().await.map(Message::from));
+        Halt::with_details(reason, details)
     }
 
     /// Returns the details of `diagnose_timeout` that are about the member itself.
-    pub(super) async fn diagnose_member(&mut self, ordinal: usize) -> Vec<String> {
+    pub(super) async fn diagnose_member(&mut self, ordinal: usize) -> Vec<Message> {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
         let (pod, evidence) = join(self.world.pod(ordinal), self.world.evidence(ordinal, id)).await;
@@ -112,24 +107,26 @@ impl<W: World> Run<'_, W> {
         if let Lookup::Found(claim) = self.world.claim(ordinal).await {
             details.extend(describe_pvc_problem(&claim));
         }
+        let mut details = Vec::from_iter(details.into_iter().map(Message::from));
         let holds = self.blocking_finalizers(ordinal).await;
         details.extend(holds.iter().map(|hold| {
-            format!("{hold}; to unblock the deletion, run: {}", hold.removal_command(&self.names.namespace))
+            let remove = hold.removal_command(&self.names.namespace).bare();
+            message!("{hold}; to unblock the deletion, run: {remove}", hold, remove)
         }));
         let pods = join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::find_in_evidence(&name, &evidence, &pods, &self.names.peer_url(ordinal));
-        details.extend(cause.iter().map(Cause::describe_with_prefix));
+        details.extend(cause.iter().map(|cause| cause.describe_with_prefix().into()));
         let cure = cause
             .filter(|cause| cause.is_network_failure() || cause.is_unprovisioned_volume())
             .map(|cause| cause.suggest_fix(&name));
-        details.extend(cure.map(|cure| format!("before you resume: {cure}")));
+        details.extend(cure.map(|cure| message!("before you resume: {cure}", cure)));
         details.extend(Clue::format_new_clues(&evidence.clues(pod.found()), &mut [].into()));
         details
     }
 
     /// Returns a message for each member that has been OOM-killed since `began`.
-    pub(super) async fn describe_oom_kills(&self, began: Timestamp) -> Vec<String> {
+    pub(super) async fn describe_oom_kills(&self, began: Timestamp) -> Vec<Message> {
         let stopped = self.world.now();
         let mut lines = Vec::new();
         for ordinal in 0..ORDINALS {
@@ -140,7 +137,7 @@ impl<W: World> Run<'_, W> {
                 let is_final =
                     killed.is_some() || !pod.ready || self.has_elapsed(stopped, memory::REPORTED_WITHIN);
                 if is_final || self.world.status(ordinal).await.is_ok() {
-                    lines.extend(killed);
+                    lines.extend(killed.map(Message::from));
                     break;
                 }
                 self.world.sleep(Duration::from_millis(500)).await;
@@ -232,7 +229,7 @@ fn pod_details(pod: &Pod) -> Vec<String> {
         Some(code) => {
             format!("{subject}: {}, exit code {code}, {}", trouble.reason, describe_restarts(pod.restarts))
         }
-        None => format!("{subject}: {}: {}", trouble.reason, sanitize_untrusted(trouble.essence())),
+        None => format!("{subject}: {}: {}", trouble.reason, trouble.essence()),
     });
     lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
     lines.extend(trouble.meaning().map(|meaning| format!("meaning: {meaning}")));
@@ -299,7 +296,8 @@ mod tests {
                 Some(began + SignedDuration::from_secs(seconds));
         }
         let messages = fake.run(async |run| run.describe_oom_kills(began).await);
-        assert_eq!(messages, [format!("orders-1 was OOM-killed at 08:00:05 UTC: {}", memory::RAISE)]);
+        let expected = format!("orders-1 was OOM-killed at 08:00:05 UTC: {}", memory::RAISE);
+        assert_eq!(messages, [Message::from(expected)]);
         assert_eq!(fake.now(), began);
         // If a member is unresponsive but its pod is Ready, the run waits for the kubelet to report an OOM kill.
         fake.state().statuses.remove(&2);

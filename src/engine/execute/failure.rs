@@ -5,18 +5,23 @@ use thiserror::Error;
 use crate::{
     backup::snapshot,
     clients::{etcd, kubernetes},
+    value::message::Message,
+    value::unreached::Unreached,
 };
 
 /// Why a call failed, classified by what the run can do about it.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum Failure {
     /// The call had no effect, and retrying would not help.
-    #[error("{0}")]
-    Refused(String),
+    #[error("{}", .0.text())]
+    Refused(Message),
     /// The call had no effect, but may succeed later. Examples are etcd's `unhealthy cluster` error, a lagging
     /// learner, and a pod that is still starting.
     #[error("{0}")]
     NotNow(String),
+    /// No connection to the member could be opened. A run treats this like `NotNow`.
+    #[error("{}", etcd::Error::Unreachable(.0.clone()))]
+    Unreachable(Unreached),
     /// The call may or may not have taken effect. Read the live state to find out.
     #[error("{0}")]
     Unknown(String),
@@ -29,6 +34,19 @@ pub enum Failure {
 }
 
 impl Failure {
+    /// Describes the failure for the user. Only a refusal can suggest a command.
+    pub fn message(&self) -> Message {
+        match self {
+            Failure::Refused(reason) => reason.clone(),
+            other => other.to_string().into(),
+        }
+    }
+
+    /// Whether the same call may succeed if it is repeated. An earlier attempt may have taken effect.
+    pub(super) fn is_retryable(&self) -> bool {
+        matches!(self, Failure::NotNow(_) | Failure::Unreachable(_) | Failure::Unknown(_))
+    }
+
     /// Builds the failure of a run whose lock may have expired. `reason` says why the renewal failed.
     pub(super) fn unrenewed_lock(reason: &str) -> Self {
         Failure::LockLost(format!("it could not be renewed: {reason}"))
@@ -49,7 +67,7 @@ impl From<kubernetes::Error> for Failure {
         match error {
             error if error.is_stale() => Failure::Stale(text),
             error if error.is_ambiguous() => Failure::Unknown(text),
-            _ => Failure::Refused(text),
+            error => Failure::Refused(error.message()),
         }
     }
 }
@@ -58,9 +76,10 @@ impl From<etcd::Error> for Failure {
     fn from(error: etcd::Error) -> Self {
         let text = error.to_string();
         match error {
+            etcd::Error::Unreachable(why) => Failure::Unreachable(why),
             error if error.is_transient() => Failure::NotNow(text),
             error if error.is_ambiguous() => Failure::Unknown(text),
-            _ => Failure::Refused(text),
+            error => Failure::Refused(error.message()),
         }
     }
 }
@@ -79,7 +98,7 @@ impl From<snapshot::Error> for Failure {
             | snapshot::Error::File { .. }
             | snapshot::Error::Key(_)
             | snapshot::Error::Another(_)
-            | snapshot::Error::Unreadable => Failure::Refused(text),
+            | snapshot::Error::Unreadable => Failure::Refused(text.into()),
         }
     }
 }

@@ -2,7 +2,10 @@
 
 use super::{Failure, Halt, Run, World, until::SOON};
 use crate::{
-    value::quantity::Quantity,
+    value::{
+        message::{Message, message},
+        quantity::Quantity,
+    },
     world::observed::{Claim, Event},
 };
 
@@ -20,7 +23,10 @@ impl<W: World> Run<'_, W> {
         self.retry_transient_failures(SOON, async |run| {
             let claim = run.read_member_pvc(ordinal).await?;
             let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
-                return Err(Halt::because(format!("PVC `{}` was recreated after the plan was made", key.name)));
+                return Err(Halt::because(format!(
+                    "PVC `{}` was recreated after the plan was made",
+                    key.name
+                )));
             };
             let is_lowering = lowers_from.is_some() && claim.requested == lowers_from;
             if claim.requested >= Some(size) && !is_lowering {
@@ -29,10 +35,10 @@ impl<W: World> Run<'_, W> {
             match run.world.grow(&key, uid, &claim.version, size).await {
                 Err(Failure::Refused(reason)) if is_lowering => Err(Halt::Stopped {
                     reason,
-                    details: vec![format!(
-                        "if this Kubernetes does not let a request be lowered, give {} a new PVC with `--replace`, or \
-                         set `storage.size` back to its previous value",
-                        run.names.member(ordinal)
+                    details: vec![message!(
+                        "if this Kubernetes does not let a request be lowered, give {name} a new PVC with \
+                         `--replace`, or set `storage.size` back to its previous value",
+                        name = run.names.member(ordinal)
                     )],
                 }),
                 result => Ok(result),
@@ -83,11 +89,16 @@ impl<W: World> Run<'_, W> {
         }
         if let Some(fix) = claim.suggest_expansion_fix() {
             return Err(Halt::Stopped {
-                reason: format!("the volume of {} has not grown to {size}", self.names.member(ordinal)),
+                reason: message!(
+                    "the volume of {name} has not grown to {size}",
+                    name = self.names.member(ordinal),
+                    size
+                ),
                 details: claim
                     .describe_pending_expansion()
                     .into_iter()
-                    .chain([format!("to grow it, {fix}")])
+                    .map(Message::from)
+                    .chain([message!("to grow it, {fix}", fix)])
                     .collect(),
             });
         }
@@ -109,6 +120,6 @@ impl<W: World> Run<'_, W> {
         let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
         let events = self.world.events(ordinal).await.unwrap_or_default();
         details.extend(events.iter().filter(|event| event.claim.is_some()).map(Event::to_string));
-        Halt::Stopped { reason, details }
+        Halt::with_details(reason, details)
     }
 }

@@ -50,7 +50,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(Probe::Done(()));
             };
             run.report_waiting_for(waiting_for);
-            Ok(Probe::NotYet(Halt::Stopped { reason, details }))
+            Ok(Probe::NotYet(Halt::with_details(reason, details)))
         });
         healthy.await?.or_halt(|objection| objection)
     }
@@ -347,7 +347,10 @@ mod tests {
         let Err(Halt::Stopped { reason, .. }) = run_precondition_check(&fake, &may_restart(1)) else {
             panic!("it may restart")
         };
-        assert_eq!(reason, "NOSPACE alarm on member a2: etcd refuses every write until the alarm is cleared");
+        assert_eq!(
+            reason.text(),
+            "NOSPACE alarm on member a2: etcd refuses every write until the alarm is cleared"
+        );
         assert!(run_precondition_check(&fake, &Precondition::VotersHealthy).is_err());
         assert!(
             run_precondition_check(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) })
@@ -380,7 +383,10 @@ mod tests {
                 panic!("precondition {index} holds")
             };
             let [detail] = &details[..] else { panic!("{details:?}") };
-            assert!(detail.starts_with("orders-1 is not keeping up with the leader: it is "), "{detail}");
+            assert!(
+                detail.text().starts_with("orders-1 is not keeping up with the leader: it is "),
+                "{detail:?}"
+            );
             let fake = cluster_with_lagging_voter(100);
             assert!(
                 run_precondition_check(&fake, &preconditions(&fake)[index]).is_ok(),

@@ -15,7 +15,10 @@ use super::{
 };
 use crate::{
     clients::etcd::Change,
-    value::member::{Id, Member, Membership, Role, Status, complaint},
+    value::{
+        member::{Id, Member, Membership, Role, Status, complaint},
+        message::message,
+    },
 };
 
 /// How long a voter may take to recognize a new leader. A new leader sends its first heartbeat immediately.
@@ -128,7 +131,7 @@ impl<W: World> Run<'_, W> {
              within {} s",
             FOLLOW_TIMEOUT.as_secs()
         );
-        Err(Halt::Stopped { reason, details })
+        Err(Halt::with_details(reason, details))
     }
 
     /// Asks the leader, `stopping`, to transfer leadership to the first eligible member in `candidates`. Returns a
@@ -141,10 +144,10 @@ impl<W: World> Run<'_, W> {
         candidates: &[usize],
     ) -> Result<String, Halt> {
         let Some(leader) = stopping.ordinal else {
-            return Err(Halt::because(format!(
-                "{} is the leader and does not belong to this stack: transfer leadership with `etcdctl \
+            return Err(Halt::because(message!(
+                "{name} is the leader and does not belong to this stack: transfer leadership with `etcdctl \
                  move-leader` first",
-                stopping.name
+                name = stopping.name
             )));
         };
         let Some((successor, id)) =

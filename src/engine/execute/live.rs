@@ -37,7 +37,6 @@ use crate::{
         put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
-        shell::sanitize_untrusted,
         source::{Fence, Position, Question, SourceReading},
         transfer::{Mark, Transfer},
         vitals::Vitals,
@@ -58,6 +57,7 @@ mod members;
 mod snapshots;
 mod source;
 
+use snapshots::refused;
 pub use source::Person;
 
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
@@ -151,7 +151,7 @@ impl LiveWorld {
     async fn read_ca_secret(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
         match self.writer.pair(key).await {
             Lookup::Found(credentials) => Ok(credentials),
-            Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
+            Lookup::Absent => Err(refused(format!("`{key}` does not exist"))),
             Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
         }
     }
@@ -165,8 +165,8 @@ impl LiveWorld {
         let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
         match self.reader.password(&key).await {
             Lookup::Found((facts, Some(password))) if Some(&facts.secret) == version => Ok(password),
-            Lookup::Found(_) => Err(Failure::Refused(format!("`{key}` has changed since the plan was made"))),
-            Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
+            Lookup::Found(_) => Err(refused(format!("`{key}` has changed since the plan was made"))),
+            Lookup::Absent => Err(refused(format!("`{key}` does not exist"))),
             Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
         }
     }
@@ -221,7 +221,7 @@ impl LiveWorld {
             }
         };
         match other {
-            Some(other) => format!("another run has taken over: {}", sanitize_untrusted(&other)),
+            Some(other) => format!("another run has taken over: {other}"),
             None => "someone else has taken or deleted it".to_owned(),
         }
     }
@@ -463,7 +463,7 @@ impl World for LiveWorld {
             }
         };
         let issued = pki::certify(request, signer, self.now())
-            .map_err(|error| Failure::Refused(format!("cannot issue `{}`: {error}", request.subject)))?;
+            .map_err(|error| refused(format!("cannot issue `{}`: {error}", request.subject)))?;
         let Some(Credentials { ca_pem, certificate_pem, key_pem, next }) = issued else { return Ok(()) };
         if request.usage == Usage::Client && self.names.is_application_secret(&object.key) {
             let facts = pki::facts(certificate_pem.as_bytes(), None, Some(ca_pem.as_bytes())).ok();
@@ -490,7 +490,7 @@ impl World for LiveWorld {
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
         match self.writer.write_binding(binding, binds).await? {
             BindingOutcome::Done => Ok(()),
-            BindingOutcome::Refused(reason) => Err(Failure::Refused(reason)),
+            BindingOutcome::Refused(reason) => Err(refused(reason)),
         }
     }
 
@@ -505,7 +505,7 @@ impl World for LiveWorld {
     }
 
     async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure> {
-        self.reader.free_bytes(&self.names, ordinal).await.map_err(Failure::Refused)
+        self.reader.free_bytes(&self.names, ordinal).await.map_err(refused)
     }
 
     async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
@@ -677,7 +677,7 @@ impl World for LiveWorld {
         let (journal, version) = match self.reader.journal(&self.names).await? {
             Lookup::Found((journal, version)) => (journal, Some(version)),
             Lookup::Absent => (Journal::default(), None),
-            Lookup::Failed(reason) => return Err(Failure::Refused(reason)),
+            Lookup::Failed(reason) => return Err(refused(reason)),
         };
         *self.journal.lock().await = version;
         Ok(journal)

@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     clients::etcd::Change,
+    value::message::message,
     world::{observed::each_once, rules::room},
 };
 
@@ -62,10 +63,10 @@ impl<W: World> Run<'_, W> {
         else {
             return Ok(None);
         };
-        Err(Halt::Stopped {
-            reason: format!("{name} cannot be defragmented: it {why}"),
-            details: vec![format!("help: {help}")],
-        })
+        Err(Halt::with_details(
+            format!("{name} cannot be defragmented: it {why}"),
+            [message!("help: {help}", help)],
+        ))
     }
 
     /// Records that `member` has been defragmented, so that a resumed run can skip it. Pass `None` to record that the

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use super::{Halt, Run, World, until::SECOND};
 use crate::{
     plan::{Command, Intent},
-    value::member::Id,
+    value::{member::Id, message::message},
 };
 
 impl<W: World> Run<'_, W> {
@@ -36,21 +36,24 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         let next = match membership.members.len() {
-            1 => "restore a fresh snapshot".to_owned(),
+            1 => message!("restore a fresh snapshot"),
             _ => {
                 let replace = names.iter().map(ToString::to_string).collect();
-                format!("run {}", Command::apply(Intent { replace, ..Intent::default() }))
+                message!("run {apply}", apply = Command::apply(Intent { replace, ..Intent::default() }))
             }
         };
         Err(Halt::Stopped {
-            reason: format!(
-                "etcd 3.6 would reject {}, which etcd 3.5 has wrongly marked as removed",
-                names.join(", ")
+            reason: message!(
+                "etcd 3.6 would reject {names}, which etcd 3.5 has wrongly marked as removed",
+                names = names.join(", ")
             ),
             details: vec![
-                "no member has been upgraded, and the affected members keep working on etcd 3.5".to_owned(),
-                format!("set `cluster.version` back to its 3.5 release and {next}, then upgrade again"),
-                "see \"Before etcd 3.6\" in docs/migrating.md".to_owned(),
+                "no member has been upgraded, and the affected members keep working on etcd 3.5".into(),
+                message!(
+                    "set `cluster.version` back to its 3.5 release and {next}, then upgrade again",
+                    next
+                ),
+                "see \"Before etcd 3.6\" in docs/migrating.md".into(),
             ],
         })
     }

@@ -14,7 +14,7 @@ use super::{
     until::{Deadline, Probe, Retryable, SECOND},
 };
 use crate::{
-    value::certificate::Side,
+    value::{certificate::Side, message::message},
     world::{
         observed::{EtcdReading, Lookup},
         rules::{
@@ -39,13 +39,22 @@ impl<W: World> Run<'_, W> {
                 };
                 has_waited = true;
                 run.report_waiting_for(format!("it to be safe to stop {name}: {obstacle}"));
-                let command = obstacle.command(&run.names.namespace).map(|command| format!("run: {command}"));
+                let command = obstacle
+                    .command(&run.names.namespace)
+                    .map(|command| message!("run: {command}", command = command.bare()));
                 Ok(Probe::NotYet(Halt::Stopped {
-                    reason: format!("{}: {obstacle}", obstacle.describe_consequence(name)),
-                    details: [format!("{name} was not stopped"), format!("help: {}", obstacle.help())]
-                        .into_iter()
-                        .chain(command)
-                        .collect(),
+                    reason: message!(
+                        "{consequence}: {obstacle}",
+                        consequence = obstacle.describe_consequence(name),
+                        obstacle
+                    ),
+                    details: [
+                        message!("{name} was not stopped", name),
+                        message!("help: {help}", help = obstacle.help()),
+                    ]
+                    .into_iter()
+                    .chain(command)
+                    .collect(),
                 }))
             },
         );

@@ -20,7 +20,7 @@
 //! stop the source.
 
 use super::{
-    Failure, Halt, Run, World,
+    Halt, Run, World,
     record_served::RecordUpdate,
     until::{Probe, Retryable, SECOND, SOON, halt_unless_retryable},
 };
@@ -33,7 +33,9 @@ use crate::{
     report::Event,
     value::{
         canonical::sha256,
+        command::Command,
         member::{DataHash, Id},
+        message::message,
         object::Object,
         source::{Copied, Fence, Moving, Phase, Position, Question},
     },
@@ -136,7 +138,7 @@ impl<W: World> Run<'_, W> {
         let source =
             self.retry_transient_failures(SECOND, async |run| Ok(run.world.read_source().await)).await?;
         if let Some(Unfit { reason, help }) = find_move_blocker(&source, Some(fence)) {
-            return Err(Halt::Stopped { reason, details: vec![help] });
+            return Err(Halt::with_details(reason, [help]));
         }
         self.update_volume_record(RecordUpdate::Source(source.stack_requirements())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
@@ -185,7 +187,7 @@ impl<W: World> Run<'_, W> {
                     }
                     return Ok(saved);
                 }
-                Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < MAX_ATTEMPTS => {
+                Err(why) if why.is_retryable() && attempts < MAX_ATTEMPTS => {
                     self.note(format!("retrying the snapshot: {why}"));
                     self.pause(SECOND).await?;
                 }
@@ -317,10 +319,12 @@ impl<W: World> Run<'_, W> {
                     .to_owned(),
             );
         } else if hash != copied.hash {
-            return Err(Halt::because(format!(
-                "the moved data (hash {:x}) does not match the source cluster's data (hash {:x}): destroy \
-                 this stack, start the source cluster, and run `etcdctl alarm disarm` against that cluster",
-                hash.hash, copied.hash.hash
+            return Err(Halt::because(message!(
+                "the moved data (hash {moved}) does not match the source cluster's data (hash {source}): \
+                 destroy this stack, start the source cluster, and run {disarm} against that cluster",
+                moved = format!("{:x}", hash.hash),
+                source = format!("{:x}", copied.hash.hash),
+                disarm = Command::fixed("etcdctl alarm disarm")
             )));
         }
 
@@ -354,6 +358,9 @@ impl<W: World> Run<'_, W> {
         {
             moving.stage = Stage::Serves;
         }
-        (self.events)(Event::Warning { code: "apply::source_fenced".to_owned(), text: moving.describe() });
+        (self.events)(Event::Warning {
+            code: "apply::source_fenced".to_owned(),
+            text: moving.describe().into(),
+        });
     }
 }

@@ -12,7 +12,12 @@ use super::{Halt, Run, World};
 use crate::{
     desired::{CLUSTER_ID, ORDINALS},
     plan::{Command, Precondition},
-    value::{member::Role, object::Object, quantity::count, shell::sanitize_untrusted},
+    value::{
+        member::Role,
+        message::{Message, message},
+        object::Object,
+        quantity::count,
+    },
     world::{
         observed::Claim,
         rules::claims::{Doubt, doubt},
@@ -70,7 +75,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         };
         let id = learner.id;
-        let urls = sanitize_untrusted(&learner.peer_urls.join(", "));
+        let urls = learner.peer_urls.join(", ");
         Err(Halt::because(format!(
             "member {id} at {urls} is already a learner, and etcd allows only one learner at a time"
         )))
@@ -95,16 +100,16 @@ impl<W: World> Run<'_, W> {
     /// Checks that a recovery can still stop the members. Fails if the cluster appears to be serving again. In a stack
     /// without volumes, also fails if a voter has writes that the saved snapshot lacks.
     async fn require_recovery_still_safe(&mut self) -> Result<(), Halt> {
-        let stopped = |why: &str, next: &str| {
+        let stopped = |why: &str, next: Message| {
             Err(Halt::Stopped {
-                reason: format!("{why}, so no member was stopped"),
-                details: vec![next.to_owned()],
+                reason: message!("{why}, so no member was stopped", why),
+                details: vec![next],
             })
         };
         if self.might_be_serving().await {
             return stopped(
                 "the cluster appears to be serving clients again",
-                &format!("run {} to cancel the recovery", Command::abandon()),
+                message!("run {abandon} to cancel the recovery", abandon = Command::abandon()),
             );
         }
         // Volumes are read again after the members have stopped, but data in a pod is lost with the pod.
@@ -114,7 +119,7 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods && newest > saved {
             return stopped(
                 "clients have written since the snapshot was saved",
-                "run `etcdctl-stack status FILE` to see what to do next",
+                message!("run {status} to see what to do next", status = Command::tool("status")),
             );
         }
         Ok(())
@@ -242,7 +247,7 @@ mod tests {
         let failure_reason =
             |fake: &Fake| match fake.run(async |run| run.require_precondition(&precondition).await) {
                 Ok(()) => None,
-                Err(Halt::Stopped { reason, .. }) => Some(reason),
+                Err(Halt::Stopped { reason, .. }) => Some(reason.text()),
                 Err(other) => panic!("{other:?}"),
             };
         assert_eq!(failure_reason(&fake), None);

@@ -28,7 +28,7 @@ impl<W: World> Run<'_, W> {
         let show = |update: Update| {
             events(match update {
                 Update::Moved(transfer) => Event::StepTransfer { number, transfer },
-                Update::Note(text) => Event::StepNote { number, text },
+                Update::Note(text) => Event::StepNote { number, text: text.into() },
                 Update::Waits(waiting_for) => {
                     *said = Some(waiting_for.clone());
                     Event::StepProgress { number, waiting_for }

@@ -16,7 +16,7 @@ use super::{Halt, Run, World};
 use crate::{
     plan::NewestSnapshot,
     report::Event,
-    value::{member::Id, object::Object, shell::quoted},
+    value::{command::Command, member::Id, message::message, object::Object, shell::quoted},
     world::{
         observed::{EMPTY_REVISION, journal::Snapshot},
         rules::snapshots::{Wanting, reason_to_refuse_recovery},
@@ -107,16 +107,20 @@ impl<W: World> Run<'_, W> {
             }
         };
         let help = newest.map(|newest| {
-            format!("`etcdctl-stack status FILE` prints the command to restore {}", quoted(&newest.path))
+            message!(
+                "{status} prints the command to restore {path}",
+                status = Command::tool("status"),
+                path = quoted(&newest.path)
+            )
         });
-        Err(Halt::Stopped { reason, details: help.into_iter().collect() })
+        Err(Halt::with_details(reason, help))
     }
 
     /// Adds the member's name and advice to an error from reading its volume. The run cannot skip the volume, because
     /// it may have the newest data. A rebuild gets no advice, because the members can simply start again.
     fn explain_unread_volume(&self, name: &str, halt: Halt, is_rebuild: bool) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };
-        let reason = format!("the volume of {name} could not be read: {reason}");
+        let reason = message!("the volume of {name} could not be read: {reason}", name, reason);
         if is_rebuild {
             return Halt::because(reason);
         }
@@ -124,9 +128,11 @@ impl<W: World> Run<'_, W> {
             self.names.ordinal_named(name).map(|ordinal| self.names.claim(ordinal).name).unwrap_or_default();
         Halt::Stopped {
             reason,
-            details: vec![format!(
+            details: vec![message!(
                 "that volume may have the newest data, so first try to make it readable. Only if it is \
-                 permanently lost, delete PVC {claim} and pod {name}, and apply again"
+                 permanently lost, delete PVC {claim} and pod {name}, and apply again",
+                claim,
+                name
             )],
         }
     }

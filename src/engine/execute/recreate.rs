@@ -11,7 +11,6 @@ use crate::{
         field::takeover::{self, Predecessor},
         object::ObjectKey,
         quantity::count,
-        shell::sanitize_untrusted,
     },
     world::observed::Pod,
 };
@@ -61,7 +60,7 @@ impl<W: World> Run<'_, W> {
             None => Ok(()),
             Some(unplanned) => Err(Halt::because(format!(
                 "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",
-                sanitize_untrusted(&unplanned.manager)
+                unplanned.manager
             ))),
         }
     }

@@ -9,7 +9,6 @@ use super::{Halt, Run, World, until::SOON};
 use crate::value::{
     field::{self, OURS, Owner},
     object::{Object, ObjectKey},
-    shell::{backquoted, sanitize_untrusted},
 };
 
 /// What has happened to a field since the plan was made.
@@ -43,11 +42,7 @@ impl<W: World> Run<'_, W> {
                 FieldState::Gone => return Ok(Ok(())),
                 FieldState::At(pointer) => pointer,
                 FieldState::AlsoOwnedBy(manager) => {
-                    return Err(Halt::because(format!(
-                        "{} of `{key}` is now also set by {}",
-                        backquoted(field),
-                        sanitize_untrusted(&manager)
-                    )));
+                    return Err(Halt::because(format!("`{field}` of `{key}` is now also set by {manager}")));
                 }
             };
             let version = live.resource_version().unwrap_or_default();

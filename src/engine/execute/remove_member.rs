@@ -11,7 +11,10 @@ use super::{
 };
 use crate::{
     clients::etcd::Change,
-    value::member::{Alarm, Id, Member},
+    value::{
+        member::{Alarm, Id, Member},
+        message::message,
+    },
 };
 
 impl<W: World> Run<'_, W> {
@@ -89,7 +92,7 @@ impl<W: World> Run<'_, W> {
         });
         written.await.map_err(|halt| match halt {
             Halt::Stopped { reason, details } => {
-                Halt::Stopped { reason: format!("etcd still refuses writes: {reason}"), details }
+                Halt::Stopped { reason: message!("etcd still refuses writes: {reason}", reason), details }
             }
             other => other,
         })

@@ -200,6 +200,9 @@ mod tests {
             run.apply(&wanted, &Expects::Uid("set".to_owned()), &[], &[]).await
         });
         let Err(Halt::Stopped { reason, .. }) = applied else { panic!("{applied:?}") };
-        assert_eq!(reason, format!("someone has scaled `{}` to 3 replicas during this step", wanted.key));
+        assert_eq!(
+            reason.text(),
+            format!("someone has scaled `{}` to 3 replicas during this step", wanted.key)
+        );
     }
 }

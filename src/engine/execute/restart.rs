@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     plan::{Command, Precondition, RestartReason},
-    value::member::Role,
+    value::{member::Role, message::message},
     world::{observed::Pod, rules::claims::Doubt},
 };
 
@@ -140,10 +140,12 @@ impl<W: World> Run<'_, W> {
         }
         match self.why_pvc_not_trusted(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
-            Some(doubt) => Err(Halt::because(format!(
+            Some(doubt) => Err(Halt::because(message!(
                 "PVC `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
                  rebuilds it from the other members",
                 claim = self.names.claim(ordinal).name,
+                doubt,
+                name,
                 replace = Command::replace(&name),
             ))),
         }
@@ -291,7 +293,7 @@ mod tests {
         fake.state().claims.get_mut(&2).unwrap().terminating = true;
         let ended = fake.run(async |run| run.restart_together(&[0, 1, 2]).await);
         assert!(
-            matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.contains("data-orders-2")),
+            matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.text().contains("data-orders-2")),
             "{ended:?}"
         );
         assert!(fake.state().log.is_empty());

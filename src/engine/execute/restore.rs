@@ -18,7 +18,10 @@ use crate::{
         snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
     },
     plan::{Expects, Plan, SnapshotFile},
-    value::object::{Object, ObjectKey},
+    value::{
+        message::message,
+        object::{Object, ObjectKey},
+    },
     world::{
         observed::{
             Conflict, DormantCluster,
@@ -100,7 +103,7 @@ impl<W: World> Run<'_, W> {
                 } else {
                     ""
                 };
-                details.push(format!("no member was stopped{hint}"));
+                details.push(message!("no member was stopped{hint}", hint));
                 Err(Halt::Stopped { reason, details })
             }
             staged => staged.map(drop),
@@ -128,10 +131,10 @@ impl<W: World> Run<'_, W> {
             Some(_) => "no longer has the snapshot".to_owned(),
             None => "was deleted or evicted".to_owned(),
         };
-        Err(Halt::Stopped {
-            reason: format!("{} {what}", key.name),
-            details: vec!["no member was stopped; run `apply` to transfer the snapshot again".to_owned()],
-        })
+        Err(Halt::with_details(
+            format!("{} {what}", key.name),
+            ["no member was stopped; run `apply` to transfer the snapshot again"],
+        ))
     }
 
     /// Returns the snapshot that the user asked to restore or, as in a recovery, the snapshot that this run saved.

@@ -4,8 +4,6 @@
 //! unfinished, and applying the reverted stack file does the rest. Each part reads the live state first, so it can be
 //! repeated after an outage of the API server.
 
-use std::collections::BTreeSet;
-
 use super::{
     Halt, Options, Run, Stop, World,
     template_change::Member,
@@ -20,6 +18,7 @@ use crate::{
     report::Event,
     value::{
         field::revert,
+        message::{Message, message},
         object::{Kind, Named, Object, ObjectKey},
     },
     world::{
@@ -35,14 +34,14 @@ pub(crate) enum RollbackEnd {
         /// The members that got a new pod.
         recreated: Vec<String>,
         /// Sentences about the parts of the edit that stay applied.
-        remains: Vec<String>,
+        remains: Vec<Message>,
         /// Why the members have not all come back, or `None` if they have.
-        unhealthy: Option<String>,
+        unhealthy: Option<Message>,
         /// The members that are down, and the count of voters.
         voters: Vec<String>,
     },
     /// The rollback has stopped for this reason.
-    Stopped { reason: String, voters: Vec<String> },
+    Stopped { reason: Message, voters: Vec<String> },
     /// The run has lost its lock, and knows nothing about the cluster.
     LockLost(String),
 }
@@ -64,7 +63,7 @@ pub(crate) async fn execute_rollback<W: World>(
             "{reason}. This run had begun to roll back its edit, and has not finished"
         )),
         Err(Halt::Interrupted | Halt::BrokenOff) => {
-            RollbackEnd::Stopped { reason: "it was interrupted".to_owned(), voters: Vec::new() }
+            RollbackEnd::Stopped { reason: "it was interrupted".into(), voters: Vec::new() }
         }
         Err(Halt::Stopped { reason, .. } | Halt::UnableToStart { reason, .. }) => {
             RollbackEnd::Stopped { reason, voters: run.describe_recorded_voters().await }
@@ -88,14 +87,15 @@ impl<W: World> Run<'_, W> {
             Ok(())
         })
         .await?;
-        let remains = [plan.remains.clone(), self.undo_other_changes(plan).await?].concat();
+        let mut remains = Vec::from_iter(plan.remains.iter().map(Message::from));
+        remains.extend(self.undo_other_changes(plan).await?);
         self.record_rollback(plan).await?;
         let voters = self.describe_recorded_voters().await;
         Ok(RollbackEnd::Restored { recreated, remains, unhealthy, voters })
     }
 
     /// Undoes the changes that the members do not need in order to start. Returns a sentence for each one that stays.
-    async fn undo_other_changes(&mut self, plan: &RollbackPlan) -> Result<Vec<String>, Halt> {
+    async fn undo_other_changes(&mut self, plan: &RollbackPlan) -> Result<Vec<Message>, Halt> {
         let mut remains = Vec::new();
         if let Some(old) = &plan.previous_owners {
             let result = self.repeat_after_outages(async |run| run.return_taken_fields(old).await).await;
@@ -140,11 +140,11 @@ impl<W: World> Run<'_, W> {
         &mut self,
         plan: &RollbackPlan,
         recreated: &mut Vec<String>,
-    ) -> Result<Option<String>, Halt> {
+    ) -> Result<Option<Message>, Halt> {
         let restored = self.wait_for_observed_template().await?.revision;
         let all_back = Wait::Back { ordinals: self.recorded_ordinals() };
         let mut last_nudge_check = self.world.now();
-        let mut refusals = BTreeSet::new();
+        let mut refusals = Vec::new();
         let outcome = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             let mut members = run.read_members().await?;
             // The restored template gets another revision if someone has edited the StatefulSet during the run.
@@ -170,9 +170,14 @@ impl<W: World> Run<'_, W> {
         let PollOutcome::TimedOut(missing) = outcome.await? else { return Ok(None) };
         // A member that serves is not down, however recently it crashed.
         let is_anyone_down = self.check_wait_condition(&all_back).await?.is_some();
-        let mut reasons = vec![format!("waited {} s for {missing}", self.options.step_timeout.as_secs())];
+        let mut reasons = vec![message!(
+            "waited {seconds} s for {missing}",
+            seconds = self.options.step_timeout.as_secs(),
+            missing
+        )];
+        refusals.sort_by_key(Message::text);
         reasons.extend(refusals);
-        Ok(is_anyone_down.then(|| reasons.join("; ")))
+        Ok(is_anyone_down.then(|| Message::join(reasons, "; ")))
     }
 
     /// Deletes the pods in which etcd has crashed or never started, and adds their names to `recreated`. Returns a member
@@ -183,7 +188,7 @@ impl<W: World> Run<'_, W> {
         &mut self,
         members: &[Member],
         recreated: &mut Vec<String>,
-        refusals: &mut BTreeSet<String>,
+        refusals: &mut Vec<Message>,
     ) -> Result<Option<usize>, Halt> {
         let mut unsteady = None;
         for member in members {
@@ -192,7 +197,9 @@ impl<W: World> Run<'_, W> {
             if has_never_started(pod) || start != Start::Steady && !pod.ready && pod.trouble.is_some() {
                 match self.require_data_survives(member.ordinal).await {
                     Err(Halt::Stopped { reason, .. }) => {
-                        refusals.insert(reason);
+                        if !refusals.contains(&reason) {
+                            refusals.push(reason);
+                        }
                         continue;
                     }
                     result => result?,
@@ -267,10 +274,12 @@ fn describe_if_refused(
     result: Result<(), Halt>,
     key: &ObjectKey,
     state: &str,
-) -> Result<Option<String>, Halt> {
+) -> Result<Option<Message>, Halt> {
     match result {
         Ok(()) => Ok(None),
-        Err(Halt::Stopped { reason, .. }) => Ok(Some(format!("{} {state}: {reason}", Named::from(key)))),
+        Err(Halt::Stopped { reason, .. }) => {
+            Ok(Some(message!("{object} {state}: {reason}", object = Named::from(key), state, reason)))
+        }
         Err(halt) => Err(halt),
     }
 }

@@ -9,7 +9,7 @@
 use futures::future::join_all;
 
 use super::{Halt, Run, World};
-use crate::value::member::DataHash;
+use crate::value::{command::Command, member::DataHash, message::message};
 
 impl<W: World> Run<'_, W> {
     /// Fails if two voters are proven to hold different data. Voters that cannot be compared pass.
@@ -33,11 +33,14 @@ impl<W: World> Run<'_, W> {
             if let Some((other_voter, _)) = known.iter().find(|(_, other_hash)| differ(hash, other_hash)) {
                 let name = self.names.member(*voter);
                 let other_name = self.names.member(*other_voter);
-                return Err(Halt::because(format!(
+                return Err(Halt::because(message!(
                     "{name} and {other_name} hold different data up to revision {revision}, and a \
-                     snapshot covers only one member. Save a snapshot with `etcdctl-stack connect FILE \
-                     --member {name} -- etcdctl snapshot save {name}.db`, repeat that command for \
-                     {other_name}, then continue with `--skip-snapshot`"
+                     snapshot covers only one member. Save a snapshot with {save}, repeat that command for \
+                     {other_name}, then continue with `--skip-snapshot`",
+                    name,
+                    other_name,
+                    revision,
+                    save = Command::save_member_snapshot(&name)
                 )));
             }
         }

@@ -153,7 +153,7 @@ impl<W: World> Run<'_, W> {
         match outcome {
             PollOutcome::Done(None) => Ok(has_waited),
             PollOutcome::Done(Some(ordinal)) if self.may_roll_back() => {
-                Err(Halt::UnableToStart { ordinal, reason: describe(ordinal) })
+                Err(Halt::UnableToStart { ordinal, reason: describe(ordinal).into() })
             }
             PollOutcome::Done(Some(ordinal)) | PollOutcome::TimedOut(ordinal) => {
                 let reason = describe(ordinal);
@@ -217,7 +217,7 @@ impl<W: World> Run<'_, W> {
             Some(limit) if self.may_roll_back() && self.has_elapsed(since, limit) => {
                 let name = self.names.member(*ordinal);
                 let reason = format!("{name} has been unable to start for {} s", limit.as_secs());
-                Err(Halt::UnableToStart { ordinal: *ordinal, reason })
+                Err(Halt::UnableToStart { ordinal: *ordinal, reason: reason.into() })
             }
             _ => Ok(()),
         }

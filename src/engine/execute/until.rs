@@ -179,7 +179,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<T, Halt> {
         let known =
             self.poll_until_done(Deadline::Retries(RETRIES), pause, async |run| match call(run).await? {
-                Err(failure @ (Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_))) => {
+                Err(failure) if failure.is_retryable() || matches!(failure, Failure::Stale(_)) => {
                     Ok(Probe::NotYet(failure))
                 }
                 known => Ok(Probe::Done(known?)),
@@ -218,7 +218,7 @@ pub(super) fn wait_timeout_error(time: Duration, missing: &str) -> Halt {
 /// `Retryable`. Any other failure halts the run.
 pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Retryable<T>, Halt> {
     match answer {
-        Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Retryable::TryAgain(reason)),
+        Err(failure) if failure.is_retryable() => Ok(Retryable::TryAgain(failure.to_string())),
         known => Ok(Retryable::Succeeded(known?)),
     }
 }

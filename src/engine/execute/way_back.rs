@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     plan::{Command, Intent, Restore},
-    value::{object::Kind, streamer::is_rolled_out},
+    value::{message::message, object::Kind, streamer::is_rolled_out},
 };
 
 /// How long the clients of a new cluster are kept waiting for the streamer.
@@ -25,7 +25,7 @@ impl<W: World> Run<'_, W> {
             Err(Failure::Refused(why)) => why,
             other => return Ok(other?),
         };
-        let mut details = vec!["no data was deleted".to_owned()];
+        let mut details = vec![message!("no data was deleted")];
         let is_saved =
             self.journal.run.iter().flat_map(|run| &run.snapshot).any(|saved| saved.path == file.path);
         if is_saved && self.names.data_in_pods {
@@ -34,11 +34,12 @@ impl<W: World> Run<'_, W> {
                 abandon: true,
                 ..Intent::default()
             });
-            details.push(format!(
-                "to recover without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}"
+            details.push(message!(
+                "to recover without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}",
+                again
             ));
         }
-        Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
+        Err(Halt::Stopped { reason: message!("the snapshot cannot be read back: {why}", why), details })
     }
 
     /// Records, next to the backups, that the user has chosen the cluster's current data, and where that data came
@@ -55,9 +56,11 @@ impl<W: World> Run<'_, W> {
         let via = self.answered.unwrap_or(0);
         match self.world.record_choice(via, source).await {
             Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
-            Err(why) => self.note(format!(
+            Err(why) => self.note(message!(
                 "could not record in the backup location that you chose to keep the cluster's current data \
-                 ({why}). Later commands may wrongly suggest restoring a backup of the data that you discarded"
+                 ({why}). Later commands may wrongly suggest restoring a backup of the data that you \
+                 discarded",
+                why = why.message()
             )),
             Ok(()) => {}
         }
@@ -69,9 +72,10 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn record_destroy(&mut self) -> Result<(), Halt> {
         match self.world.mark_destroyed().await {
             Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
-            Err(why) => self.note(format!(
+            Err(why) => self.note(message!(
                 "could not record in the backup location that you deleted the data on purpose ({why}). To \
-                 create this stack again without its data, you may need `--allow-rollback`"
+                 create this stack again without its data, you may need `--allow-rollback`",
+                why = why.message()
             )),
             Ok(()) => {}
         }

@@ -11,6 +11,10 @@ use crate::{
         resumes,
     },
     report::{Event, Outcome},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::observed::{
         Journal, Lookup, Pod, Trouble,
         guard::{Breaker, Proofs},
@@ -29,9 +33,9 @@ pub enum Ended {
     Yielded,
     /// Another fault interrupted the task, or someone scaled the StatefulSet. This does not count as a
     /// failure.
-    Disturbed(String),
+    Disturbed(Message),
     /// The task failed with this error.
-    Failed(String),
+    Failed(Message),
 }
 
 impl Ended {
@@ -51,26 +55,28 @@ impl Ended {
         const UNSEALED_WARNING: &str = "the bootstrap list could not be sealed, so members without data \
              may be able to start until the next run";
         match self {
-            Ended::Failed(why) => Ended::Failed(format!("{why}; {UNSEALED_WARNING}")),
-            Ended::Disturbed(why) => Ended::Disturbed(format!("{why}; {UNSEALED_WARNING}")),
-            Ended::Completed | Ended::Yielded => Ended::Disturbed(UNSEALED_WARNING.to_owned()),
+            Ended::Failed(why) => Ended::Failed(message!("{why}; {UNSEALED_WARNING}", why, UNSEALED_WARNING)),
+            Ended::Disturbed(why) => {
+                Ended::Disturbed(message!("{why}; {UNSEALED_WARNING}", why, UNSEALED_WARNING))
+            }
+            Ended::Completed | Ended::Yielded => Ended::Disturbed(UNSEALED_WARNING.into()),
         }
     }
 
     /// Returns a notice of this outcome for each repair.
     pub(super) fn notices(&self, proofs: &Proofs) -> Vec<Notice> {
         let (reason, outcome) = match self {
-            Ended::Completed => (Reason::RepairCompleted, "is done".to_owned()),
-            Ended::Yielded => (Reason::RepairBlocked, "was asked to stop".to_owned()),
-            Ended::Disturbed(why) => (Reason::RepairBlocked, format!("was disturbed: {why}")),
-            Ended::Failed(why) => (Reason::RepairFailed, format!("has failed: {why}")),
+            Ended::Completed => (Reason::RepairCompleted, message!("is done")),
+            Ended::Yielded => (Reason::RepairBlocked, message!("was asked to stop")),
+            Ended::Disturbed(why) => (Reason::RepairBlocked, message!("was disturbed: {why}", why)),
+            Ended::Failed(why) => (Reason::RepairFailed, message!("has failed: {why}", why)),
         };
-        let next = if *self == Ended::Completed { "history" } else { "plan" };
+        let next = Command::tool(if *self == Ended::Completed { "history" } else { "plan" });
         let notice = |(repair, proof): (_, &String)| {
             Notice::about(
                 reason,
                 repair,
-                &format!("{proof}. The run {outcome}. See `etcdctl-stack {next} FILE`"),
+                message!("{proof}. The run {outcome}. See {next}", proof, outcome, next),
             )
         };
         proofs.iter().map(|(repair, proof)| notice((*repair, proof))).collect()
@@ -94,7 +100,7 @@ pub async fn carry_out<W: World>(
             update_journal(world, open).await.map(|()| Ended::Completed)
         }
     };
-    done.unwrap_or_else(|failure| Ended::Failed(failure.to_string()))
+    done.unwrap_or_else(|failure| Ended::Failed(failure.message()))
 }
 
 async fn execute_repair<W: World>(
@@ -126,7 +132,7 @@ async fn execute_repair<W: World>(
         Outcome::Stopped { reason, .. } => {
             let now = world.object(&names.stateful_set()).await;
             match set.found().zip(now.found()).and_then(|(set, now)| scaled_during(plan, set, now)) {
-                Some(scaled) => Ended::Disturbed(scaled),
+                Some(scaled) => Ended::Disturbed(scaled.into()),
                 None if was_pod_deleted_externally(plan, names, &before, world).await => {
                     Ended::Disturbed(reason)
                 }
@@ -143,9 +149,9 @@ async fn execute_repair<W: World>(
     let count_failures = |journal: &mut Journal| match &ended {
         Ended::Completed if only_recreates => {}
         Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
-        Ended::Failed(reason) => {
-            proofs.keys().for_each(|repair| journal.guard.record_failure(*repair, reason, world.now()))
-        }
+        Ended::Failed(reason) => proofs
+            .keys()
+            .for_each(|repair| journal.guard.record_failure(*repair, &reason.text(), world.now())),
         Ended::Yielded | Ended::Disturbed(_) => {}
     };
     update_journal(world, count_failures).await?;

@@ -20,7 +20,13 @@ use crate::{
     plan::guard::{Decision, Inactive, Notice, Reason, Task, decide},
     report::Event,
     stack::Stack,
-    value::{object::Kind, repair::Repair, route::Saver},
+    value::{
+        command::Command,
+        message::{Message, message},
+        object::Kind,
+        repair::Repair,
+        route::Saver,
+    },
     world::observed::{Lookup, guard::ClusterView},
 };
 
@@ -29,19 +35,25 @@ use crate::{
 const GRACE: Duration = Duration::from_secs(15);
 
 /// Why the guard does nothing in this round.
-struct StoodDown(Inactive, String);
+struct StoodDown(Inactive, Message);
 
 impl From<Error> for StoodDown {
     fn from(error: Error) -> Self {
         match error {
-            Error::NewerJournal { .. } => StoodDown(Inactive::Mandate, error.to_string()),
-            Error::Forbidden(_) => StoodDown(Inactive::Forbidden, format!("{error}. {REAPPLY_HELP}")),
-            _ => StoodDown(Inactive::Unreadable, error.to_string()),
+            Error::NewerJournal { .. } => StoodDown(Inactive::Mandate, error.message()),
+            Error::Forbidden(_) => StoodDown(Inactive::Forbidden, with_reapply_help(error.message())),
+            _ => StoodDown(Inactive::Unreadable, error.message()),
         }
     }
 }
 
-const REAPPLY_HELP: &str = "`etcdctl-stack apply FILE` restores the guard's objects";
+fn with_reapply_help(problem: impl Into<Message>) -> Message {
+    message!(
+        "{problem}. {apply} restores the guard's objects",
+        problem = problem.into(),
+        apply = Command::plain_apply()
+    )
+}
 
 impl Guard<'_> {
     pub(super) async fn run_round(&mut self) -> Next {
@@ -140,10 +152,12 @@ impl Guard<'_> {
         let key = self.names.guard(Kind::ConfigMap);
         let unreadable = Inactive::Unreadable;
         let (journal, mandate) = join(self.reader.journal(&self.names), self.reader.object(&key)).await;
-        let gone = |key| StoodDown(Inactive::Mandate, format!("`{key}` does not exist. {REAPPLY_HELP}"));
+        let gone = |key| StoodDown(Inactive::Mandate, with_reapply_help(format!("`{key}` does not exist")));
         let (journal, mandate) = match (journal?, mandate) {
             (Lookup::Found((journal, _)), Lookup::Found(mandate)) => (journal, mandate),
-            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) => return Err(StoodDown(unreadable, why)),
+            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) => {
+                return Err(StoodDown(unreadable, why.into()));
+            }
             (Lookup::Absent, _) => return Err(gone(self.names.journal())),
             (_, Lookup::Absent) => return Err(gone(key)),
         };
@@ -162,7 +176,7 @@ impl Guard<'_> {
         }
         let set = self.reader.object(&self.names.stateful_set()).await;
         self.published.stateful_set_uid = set.found().and_then(|set| set.uid()).map(str::to_owned);
-        Err(StoodDown(Inactive::Mandate, why))
+        Err(StoodDown(Inactive::Mandate, why.into()))
     }
 
     /// Checks up front that the guard has the permissions for `task`, so that a repair is not refused halfway
@@ -203,12 +217,16 @@ impl Guard<'_> {
         let only_closes = matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.published.completed);
         if !only_closes {
             for (repair, proof) in &proofs {
-                let message = format!("{proof}. To stop the repair, run `etcdctl-stack guard pause FILE`");
-                self.publish(&Notice::about(Reason::RepairStarted, *repair, &message)).await;
+                let message = message!(
+                    "{proof}. To stop the repair, run {pause}",
+                    proof,
+                    pause = Command::tool("guard pause")
+                );
+                self.publish(&Notice::about(Reason::RepairStarted, *repair, message)).await;
             }
         }
         let stop = Stop::default();
-        let mut log = |event| log_line(event).into_iter().for_each(|line| (self.log)(&line));
+        let mut log = |event| log_line(event).into_iter().for_each(self.log);
         let ended: Ended = tokio::select! {
             ended = Box::pin(carry_out(&task, &self.names, world, &self.who, &stop, &mut log)) => ended,
             never = self.stop_on_pause_or_shutdown(&stop) => match never {},
@@ -223,9 +241,12 @@ impl Guard<'_> {
         }
         self.status.get().count(proofs.into_keys(), ended.label());
         if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
-            let message =
-                format!("{reason}. The guard tried to suspend this kind of repair, but failed: {why}");
-            self.publish_problem(Notice::about(Reason::RepairBlocked, *repair, &message)).await;
+            let message = message!(
+                "{reason}. The guard tried to suspend this kind of repair, but failed: {why}",
+                reason,
+                why
+            );
+            self.publish_problem(Notice::about(Reason::RepairBlocked, *repair, message)).await;
         }
         Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::Immediately })
     }
@@ -251,12 +272,16 @@ impl Guard<'_> {
     }
 }
 
-fn log_line(event: Event) -> Option<String> {
+fn log_line(event: Event) -> Option<Message> {
     match event {
-        Event::StepStart { number, of, title } => Some(format!("step {number} of {of}: {title}")),
-        Event::StepProgress { number, waiting_for } => Some(format!("step {number} waits for {waiting_for}")),
-        Event::StepNote { number, text } => Some(format!("step {number}: {text}")),
-        Event::StepSaved { number, path } => Some(format!("step {number} has saved {path}")),
+        Event::StepStart { number, of, title } => {
+            Some(message!("step {number} of {of}: {title}", number, of, title))
+        }
+        Event::StepProgress { number, waiting_for } => {
+            Some(message!("step {number} waits for {waiting_for}", number, waiting_for))
+        }
+        Event::StepNote { number, text } => Some(message!("step {number}: {text}", number, text)),
+        Event::StepSaved { number, path } => Some(message!("step {number} has saved {path}", number, path)),
         Event::StepTransfer { .. }
         | Event::StepComplete { .. }
         | Event::Warning { .. }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{SignedDuration, Timestamp};
 
 use super::Guard;
-use crate::{plan::guard::Notice, world::observed::guard::Proofs};
+use crate::{plan::guard::Notice, value::message::message, world::observed::guard::Proofs};
 
 /// Outdated notices are forgotten once more than this many are remembered. No single incident needs this many, but a
 /// notice that quotes a server's error can have a different text in every round.
@@ -72,13 +72,14 @@ impl Guard<'_> {
     pub(super) async fn publish(&self, notice: &Notice) -> bool {
         let reason = notice.reason.to_string();
         let set = self.names.stateful_set();
-        let message = self.names.fill_file_placeholder(&notice.message);
-        (self.log)(&format!("{reason}: {message}"));
+        let message = notice.message.clone().with_target(&self.names.target());
+        (self.log)(message!("{reason}: {message}", reason, message));
+        let text = message.text();
         let about = (&set, self.published.stateful_set_uid.as_deref());
         let published =
-            self.writer.create_event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
+            self.writer.create_event(about, (&reason, &text), !notice.is_good_news(), self.handle.now());
         let Err(error) = published.await else { return true };
-        (self.log)(&format!("no Event was written: {error}"));
+        (self.log)(message!("no Event was written: {error}", error));
         !error.is_ambiguous()
     }
 }

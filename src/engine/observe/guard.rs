@@ -6,7 +6,6 @@ use crate::{
         Names,
         guard::{PORT, pod_labels},
     },
-    value::shell::sanitize_untrusted,
     world::observed::{
         Lookup,
         guard::{OBSTACLES_PATH, Obstacle},
@@ -23,7 +22,7 @@ pub async fn fetch_obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obsta
     };
     match etcd::fetch_body(tunnel::dial(reader, pod, PORT)(), OBSTACLES_PATH).await {
         Ok(page) => serde_json::from_slice(&page)
-            .map_or_else(|error| Lookup::Failed(sanitize_untrusted(&error.to_string())), Lookup::Found),
+            .map_or_else(|error| Lookup::Failed(error.to_string()), Lookup::Found),
         Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is from an earlier release".to_owned()),
         Err(error) => Lookup::Failed(error.to_string()),
     }

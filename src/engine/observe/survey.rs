@@ -40,6 +40,7 @@ use crate::{
     },
     value::{
         object::{Kind, ObjectKey},
+        source::SourceError,
         vitals::Vitals,
     },
     world::observed::{Former, Live, Lookup, Members, Observed},
@@ -323,7 +324,8 @@ impl<'a> Survey<'a> {
                 let target = reader.target().await?;
                 let read = async {
                     let limits = Some(stack.etcd.request_limits());
-                    etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found(), limits).await
+                    let source = etcd::Source::from_environment().map_err(SourceError::Failed)?;
+                    source.read(&journal, target.cluster_uid.found(), limits).await
                 };
                 deferred_update(read.await, |to, value| to.live.source = Some(value))
             }

@@ -12,9 +12,9 @@ use crate::{
     plan::{Blocked, Code, Intent},
     stack::{HostNames, Theirs, from_cluster, parse_and_check, selector},
     value::{
+        message::{Message, message},
         object::{Kind, Named, Object, selects},
         options::{Refusal, Starts, unseen},
-        shell::without_commands,
         version::Version,
     },
     world::observed::{Members, Observed},
@@ -26,13 +26,13 @@ use crate::{
 /// # Errors
 ///
 /// Returns the reason if the cluster cannot be adopted.
-pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, String> {
+pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, Message> {
     let TheirCluster { stateful_set, services, pods, claims } = found;
     let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
     if pod_labels.get(STACK_LABEL).is_some() {
-        return Err("the cluster was created by this tool, so it already has a stack file".to_owned());
+        return Err("the cluster was created by this tool, so it already has a stack file".into());
     }
-    let starts = reader.their_options(&stateful_set).await.map_err(|error| error.to_string())?;
+    let starts = reader.their_options(&stateful_set).await.map_err(|error| error.message())?;
     let stateful_set = with_running_options(stateful_set, &starts)?;
     let named = |name: &str| services.iter().find(|service| service.key.name == name);
     let peers = stateful_set.body["spec"]["serviceName"].as_str().and_then(named);
@@ -57,8 +57,8 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let observe_draft = async |host_names: HostNames| {
         let file = from_cluster(&theirs, host_names)?;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
-        let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
-        Ok::<_, String>((Names::of(&stack), observed))
+        let observed = look(reader, &stack).await.map_err(|error| error.message())?;
+        Ok::<_, Message>((Names::of(&stack), observed))
     };
     let (names, observed) = observe_draft(HostNames::Short).await?;
     let host_names =
@@ -71,7 +71,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
             Some(oldest) => {
-                return from_cluster(&Theirs { version: *oldest, ..theirs }, host_names);
+                return Ok(from_cluster(&Theirs { version: *oldest, ..theirs }, host_names)?);
             }
             None => "no member answers".to_owned(),
         },
@@ -79,9 +79,9 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        from_cluster(&theirs, host_names)
+        Ok(from_cluster(&theirs, host_names)?)
     } else {
-        Err(format!("cannot determine which etcd version its members run: {why}"))
+        Err(message!("cannot determine which etcd version its members run: {why}", why))
     }
 }
 
@@ -112,10 +112,10 @@ pub(crate) async fn adoption_blockers(
 
 /// Returns the StatefulSet with the options that its members actually run with. If no member is running, returns
 /// `declared` unchanged, and the generated stack file lists what could not be read.
-fn with_running_options(declared: Object, starts: &Starts) -> Result<Object, String> {
+fn with_running_options(declared: Object, starts: &Starts) -> Result<Object, Message> {
     let namespace = declared.key.namespace.as_deref().unwrap_or_default();
     if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {
-        return Err(format!("{}\nhelp: {help}", without_commands(&why)));
+        return Err(message!("{why}\nhelp: {help}", why, help));
     }
     Ok(starts.values().flatten().next().map(|first| first.stateful_set(&declared)).unwrap_or(declared))
 }

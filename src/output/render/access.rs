@@ -2,11 +2,8 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use super::style::{Style, padded};
-use crate::{
-    plan::{AccessChange, Plan, Verb},
-    value::shell::sanitize_untrusted,
-};
+use super::style::{Style, escaped, padded};
+use crate::plan::{AccessChange, Plan, Verb};
 
 /// Renders the "Access" section: the users and roles that change, and those that the stack does not manage.
 pub fn access(plan: &Plan, style: Style) -> String {
@@ -14,15 +11,15 @@ pub fn access(plan: &Plan, style: Style) -> String {
         return String::new();
     }
     let mut text = format!("{}\n", style.bold("Access"));
-    let longest = plan.access.iter().map(|change| change.of.to_string().width()).max().unwrap_or(0);
+    let longest = plan.access.iter().map(|change| escaped(&change.of).width()).max().unwrap_or(0);
     for AccessChange { of, verb, detail } in &plan.access {
         let symbol = match verb {
             Some(Verb::Create) => style.good(diff_symbol(*verb)),
             Some(Verb::Delete) => style.bad(diff_symbol(*verb)),
             _ => style.mind(diff_symbol(*verb)),
         };
-        let first = format!("  {symbol} {}  ", padded(&sanitize_untrusted(&of.to_string()), longest.min(30)));
-        text += &style.line(&first, 6, &sanitize_untrusted(&detail.join(", ")));
+        let first = format!("  {symbol} {}  ", padded(&escaped(of), longest.min(30)));
+        text += &style.line(&first, 6, detail.join(", "));
     }
     text.push('\n');
     text

@@ -7,7 +7,7 @@ use super::{
     detail::Detail,
     field::{render_changed_fields, render_full_value},
     new_object::{Fact, describe, facts_for_existing_members},
-    style::{Style, count, padded, visible_width},
+    style::{Style, count, escaped, padded, visible_width},
 };
 use crate::{
     plan::{Change, Confidence, Plan, Verb, makers},
@@ -23,7 +23,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     }
     let mut text = format!("{}\n", style.bold("Objects"));
     let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
-    let longest = keys.map(|key| key.to_string().width()).max().unwrap_or(0);
+    let longest = keys.map(|key| escaped(key).width()).max().unwrap_or(0);
     // Labels such as "verified" form a column next to the names if there is room. Otherwise each label goes below its
     // name.
     let column = if longest + 15 <= style.width { Some(longest) } else { None };
@@ -76,10 +76,10 @@ fn deleted_data_line(claim: &Deleted, column: Option<usize>, style: Style) -> St
     let fate = style.bad("DELETES DATA");
     match column {
         Some(column) => {
-            let first = format!("  {symbol} {}  {fate}", padded(&key.to_string(), column));
+            let first = format!("  {symbol} {}  {fate}", padded(&escaped(key), column));
             style.line(&first, 6, after)
         }
-        None => format!("  {symbol} {key}\n{}\n", style.wrap(&format!("      {fate}"), 6, after)),
+        None => format!("  {symbol} {}\n{}\n", escaped(key), style.wrap(&format!("      {fate}"), 6, after)),
     }
 }
 
@@ -105,11 +105,14 @@ fn object_summary(
         (_, Confidence::Verified) => style.dim("verified"),
         (_, Confidence::Predicted) => style.dim("predicted"),
     };
-    let label =
-        if *verb == Verb::Adopt { format!("adopted from {}, {label}", makers(adopting)) } else { label };
+    let label = if *verb == Verb::Adopt {
+        format!("adopted from {}, {label}", escaped(makers(adopting)))
+    } else {
+        label
+    };
     let mut text = match column {
-        Some(column) => format!("  {symbol} {}  {label}", padded(&key.to_string(), column)),
-        None => format!("  {symbol} {key}\n      {label}"),
+        Some(column) => format!("  {symbol} {}  {label}", padded(&escaped(key), column)),
+        None => format!("  {symbol} {}\n      {label}", escaped(key)),
     };
     text.push_str(&badge_suffix(&text, badge, style));
     text.push('\n');

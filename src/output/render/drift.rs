@@ -1,11 +1,12 @@
 //! Renders drift: changes made outside this tool since the last apply, and who made them.
 
+use anstyle::Style as Ansi;
 use serde_json::{Value, json};
 
 use super::{
     field::{format_change, symbol},
     json::access_change_json,
-    style::{Style, count, when},
+    style::{Style, count, escaped, verbatim, when},
 };
 use crate::{
     plan::{AccessChange, Digest, Drift, Drifted, SetBy, Verb},
@@ -17,8 +18,8 @@ use crate::{
 pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> String {
     let LastApply { digest, who, finished_at, destroyed, stack: _ } = since;
     let how = if *destroyed { "destroyed" } else { "applied" };
-    let last = [format!("{how} {}", when(*finished_at)), format!("by {}", short_name(who))];
-    let plan = format!("plan {}", Digest(digest.clone()).short());
+    let last = [format!("{how} {}", when(*finished_at)), format!("by {}", escaped(short_name(who)))];
+    let plan = format!("plan {}", Digest(escaped(digest)).short());
     let parts: Vec<String> = [style.bold(stack)].into_iter().chain(last).chain([plan]).collect();
     let mut text = format!("{}\n", style.join(2, &parts));
     if *destroyed {
@@ -53,8 +54,8 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         text += &style.line(&format!("  {symbol} "), 6, &line);
     }
     for (key, renewal) in &drift.renewals {
-        text += &format!("  {} {key}  {}\n", style.mind("~"), style.mind("DUE FOR RENEWAL"));
-        text += &style.line("      ", 6, &format!("`apply` would {renewal}"));
+        text += &format!("  {} {}  {}\n", style.mind("~"), escaped(key), style.mind("DUE FOR RENEWAL"));
+        text += &style.line("      ", 6, format!("`apply` would {renewal}"));
     }
     for reason in &drift.unread {
         text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
@@ -69,13 +70,13 @@ fn render_drifted_objects(drift: &Drift, style: Style) -> String {
     let mut last: Option<&ObjectKey> = None;
     for drifted in &drift.fields {
         if last != Some(&drifted.object) {
-            text += &format!("  {} {}\n", style.mind("~"), drifted.object);
+            text += &format!("  {} {}\n", style.mind("~"), escaped(&drifted.object));
             last = Some(&drifted.object);
         }
         text.push_str(&render_drifted_field(drifted, style));
     }
     for key in &drift.gone {
-        text += &format!("  {} {key}  {}\n", style.bad("-"), style.bad("DELETED"));
+        text += &format!("  {} {}  {}\n", style.bad("-"), escaped(key), style.bad("DELETED"));
     }
     text
 }
@@ -83,9 +84,9 @@ fn render_drifted_objects(drift: &Drift, style: Style) -> String {
 fn render_drifted_field(drifted: &Drifted, style: Style) -> String {
     let Drifted { object: _, path, applied, now, by } = drifted;
     let first = format!("      {} ", symbol(applied, now, style));
-    let first = style.wrap(&first, 10, &format_change(path, applied, now));
-    let who = style.wrap("          ", 12, &describe_field_manager(by.as_ref()));
-    format!("{first}\n{}\n", style.dim(&who))
+    let first = style.wrap(&first, 10, verbatim(&format_change(path, applied, now)));
+    let who = style.wrap("          ", 12, describe_field_manager(by.as_ref()));
+    format!("{first}\n{}\n", style.paint_lines(&who, Ansi::new().dimmed()))
 }
 
 fn describe_field_manager(by: Option<&SetBy>) -> String {

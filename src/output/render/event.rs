@@ -2,10 +2,17 @@
 
 use std::fmt::Write as _;
 
-use super::style::{Style, count, visible_width};
+use super::{
+    remedy::command_and_purpose,
+    style::{Style, count, plain, visible_width},
+};
 use crate::{
     plan::Ending,
     report::{Event, Outcome, Report, WayBack},
+    value::{
+        command::{Command, Target},
+        message::Message,
+    },
 };
 
 /// A subcommand to suggest, and its purpose, such as `("apply", "to resume")`.
@@ -37,17 +44,17 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
     match event {
         Event::StepStart { .. } | Event::ClusterDown { .. } => None,
         Event::StepTransfer { number, transfer } => {
-            Some(style.wrap(&format!(" … {number:>2} "), 6, &super::transfer(transfer)))
+            Some(style.wrap(&format!(" … {number:>2} "), 6, super::transfer(transfer)))
         }
         Event::Warning { text, .. } => Some(style.wrap(&format!("{} ", style.mind("warning:")), 2, text)),
         Event::StepNote { number, text } => {
             Some(style.wrap(&format!(" {} {number:>2} ", style.mind("!")), 6, text))
         }
         Event::StepProgress { number, waiting_for } => {
-            Some(style.wrap(&format!(" … {number:>2} "), 6, &format!("waiting for {waiting_for}")))
+            Some(style.wrap(&format!(" … {number:>2} "), 6, format!("waiting for {waiting_for}")))
         }
         Event::StepSaved { number, path } => {
-            Some(style.wrap(&format!(" … {number:>2} "), 6, &format!("saved {path}")))
+            Some(style.wrap(&format!(" … {number:>2} "), 6, format!("saved {path}")))
         }
         Event::StepComplete { number, title, milliseconds } => {
             let column = style.width.min(100).saturating_sub(DURATION_WIDTH);
@@ -72,13 +79,19 @@ pub(super) fn format_duration(milliseconds: u64) -> String {
 }
 
 /// Renders the outcome of a run and, if the run is unfinished, the command to run next. `flags` are appended to the
-/// command that resumes the run.
-pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, style: Style) -> String {
+/// command that resumes the run, and must already be quoted for a shell.
+pub fn report(
+    report: &Report,
+    end: Option<Ending>,
+    target: &Target,
+    flags: &[String],
+    style: Style,
+) -> String {
     let wording = run_wording(end);
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
     let bad = style.bad("✗");
-    let detail = |line: &String| style.line("      ", 8, line);
+    let detail = |line: Message| style.line("      ", 8, line);
     let (outcome_text, command) = match outcome {
         Outcome::Completed if left.is_empty() => {
             (style.good(&format!("{}: {}.", wording.done, count(*done, "step"))), None)
@@ -89,13 +102,15 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, s
         }
         Outcome::Interrupted => {
             let first = style.mind("Interrupted between two steps: ");
-            (style.wrap(&first, 2, &format!("{steps}.")), Some(wording.resume))
+            (style.wrap(&first, 2, format!("{steps}.")), Some(wording.resume))
         }
         Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
             let mut what = style.line(&format!(" {} {number:>2} ", style.mind("…")), 6, title);
-            what.extend(describe_partial_step(acted, not_acted, waiting_for.as_deref()).iter().map(detail));
+            what.extend(
+                describe_partial_step(acted, not_acted, waiting_for.as_deref()).into_iter().map(detail),
+            );
             let first = style.mind("Interrupted in the middle of a step: ");
-            (what + &style.wrap(&first, 2, &format!("{steps}.")), Some(wording.resume))
+            (what + &style.wrap(&first, 2, format!("{steps}.")), Some(wording.resume))
         }
         Outcome::LockLost(reason) => {
             let what = style.wrap(&format!("{bad} lost the lock: "), 2, reason);
@@ -103,14 +118,16 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, s
         }
         Outcome::Stopped { number, title, reason, details } => {
             let mut what = style.line(&format!(" {bad} {number:>2} "), 6, title);
-            what.extend(std::iter::once(reason).chain(details).map(detail));
+            what.extend(std::iter::once(reason).chain(details).cloned().map(detail));
             (format!("{what}Stopped: {steps}."), Some(wording.inspect))
         }
     };
     let mut text = format!("{outcome_text}\n");
-    if let Some(command) = command {
-        let flags = if command == wording.resume { flags } else { "" };
-        text.push_str(&remaining_steps_and_command(left, command, &format!("{target}{flags}"), style));
+    if let Some(next @ (verb, purpose)) = command {
+        let flags = if next == wording.resume { flags } else { &[] };
+        let command = Command::tool(verb).quoted_args(flags.to_vec()).with_target(target);
+        text += &remaining_steps(left, style);
+        text += &command_and_purpose("Next: ", &command, purpose, style);
     }
     text
 }
@@ -120,27 +137,34 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, s
 pub fn cluster_down(
     way_back: Option<WayBack>,
     end: Option<Ending>,
-    target: &str,
-    resume: &str,
+    target: &Target,
+    resume: &[String],
     style: Style,
 ) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
-    let (verb, _) = run_wording(end).resume;
-    for (purpose, flags) in recovery_options(way_back, resume) {
-        let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack {verb} {target}{flags}");
+    for (purpose, command) in recovery_options(way_back, end, resume) {
+        let _infallible = writeln!(text, "  {purpose}:\n    {}", plain(&command.with_target(target).line()));
     }
     text
 }
 
-/// Returns a description and the flags for each way to end the outage. `resume` holds the flags that resume the
-/// run.
-pub(super) fn recovery_options(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
+/// Returns a description and a command for each way to end the outage. `resume` holds the flags that resume
+/// the run.
+pub(super) fn recovery_options(
+    way_back: Option<WayBack>,
+    end: Option<Ending>,
+    resume: &[String],
+) -> Vec<(&'static str, Command)> {
+    let (verb, _) = run_wording(end).resume;
+    let resume = Command::tool(verb).quoted_args(resume.to_vec());
     let back = match way_back {
         None => None,
-        Some(WayBack::Abandon) => Some(("To start the members with their previous data", " --abandon")),
+        Some(WayBack::Abandon) => {
+            Some(("To start the members with their previous data", Command::tool(verb).arg("--abandon")))
+        }
         Some(WayBack::Previous) => Some((
             "To return to the previous data and discard all writes made since the restore",
-            " --restore previous --allow-downtime --allow-rollback",
+            Command::tool(verb).syntax("--restore previous --allow-downtime --allow-rollback"),
         )),
         Some(WayBack::Revert) => {
             return vec![("Correct or revert the edit in the stack file, and then run", resume)];
@@ -154,7 +178,7 @@ pub(super) fn describe_partial_step(
     acted: &[String],
     not_acted: &[String],
     waiting_for: Option<&str>,
-) -> Vec<String> {
+) -> Vec<Message> {
     let list = |name: &str, all: &[String]| (!all.is_empty()).then(|| format!("{name}: {}", all.join(", ")));
     let all_requested =
         not_acted.is_empty().then(|| "all changes were requested, but have not taken effect yet".to_owned());
@@ -162,27 +186,18 @@ pub(super) fn describe_partial_step(
     [list("done", acted), list("not confirmed", not_acted), all_requested, waited]
         .into_iter()
         .flatten()
+        .map(Message::from)
         .collect()
 }
 
-/// Lists the first few remaining steps, followed by the command to run next.
-fn remaining_steps_and_command(
-    left: &[String],
-    (verb, purpose): NextCommand,
-    target: &str,
-    style: Style,
-) -> String {
+/// Lists the first few remaining steps.
+fn remaining_steps(left: &[String], style: Style) -> String {
     const MAX_STEPS_SHOWN: usize = 3;
     let mut text: String =
         left.iter().take(MAX_STEPS_SHOWN).map(|title| style.line("  left: ", 8, title)).collect();
     if left.len() > MAX_STEPS_SHOWN {
         let _infallible = writeln!(text, "  and {} more", left.len() - MAX_STEPS_SHOWN);
     }
-    // The command is meant to be copied, so it is never wrapped.
-    let command = format!("Next: etcdctl-stack {verb} {target}");
-    let fits = visible_width(&command) + 2 + purpose.len() <= style.width;
-    let between = if fits { "  " } else { "\n      " };
-    let _infallible = writeln!(text, "{command}{between}{purpose}");
     text
 }
 
@@ -192,8 +207,13 @@ mod tests {
 
     #[test]
     fn a_destroy_that_leaves_the_cluster_down_is_resumed_with_destroy() {
-        let text =
-            cluster_down(None, Some(Ending::Destroy), "orders.toml", "", Style { color: false, width: 100 });
+        let text = cluster_down(
+            None,
+            Some(Ending::Destroy),
+            &Target::file("orders.toml"),
+            &[],
+            Style { color: false, width: 100 },
+        );
         assert!(text.ends_with("To resume:\n    etcdctl-stack destroy orders.toml\n"), "{text}");
     }
 }

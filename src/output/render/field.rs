@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     detail::Detail,
-    style::{Style, count, visible_width},
+    style::{Style, count, escaped, verbatim, visible_width},
     text,
 };
 use crate::plan::{Change, FieldChange, Source};
@@ -31,7 +31,7 @@ pub fn render_changed_fields(change: &Change, detail: Detail, style: Style) -> S
         style.wrap(
             &format!("      {} ", style.good("+")),
             10,
-            &format!("{}: {SERVER_ALLOCATED_PLACEHOLDER}", field.path),
+            format!("{}: {SERVER_ALLOCATED_PLACEHOLDER}", field.path),
         )
     }));
     lines.extend(added.into_iter().map(|field| render_labelled_field(field, 6, ADMISSION_LABEL, style)));
@@ -79,7 +79,7 @@ fn render_labelled_field(
     let line = format_change(path, before, after);
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
-    let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
+    let head = || style.wrap(&first, below, format!("{path}:{remark}"));
     let is_too_wide = visible_width(&first) + line.width() > style.width;
     match (before, after) {
         (Some(Value::String(before)), Some(Value::String(after)))
@@ -102,7 +102,7 @@ fn render_labelled_field(
         (None, Some(value)) | (Some(value), None) if is_too_wide && is_nested(value) => {
             format!("{}\n{}", head(), render_full_value(value, below, style).trim_end())
         }
-        _ => style.wrap(&first, below, &format!("{line}{remark}")),
+        _ => style.wrap(&first, below, verbatim(&format!("{line}{remark}"))),
     }
 }
 
@@ -117,18 +117,20 @@ pub fn symbol(before: &Option<Value>, after: &Option<Value>, style: Style) -> St
 
 /// Formats a change on one line, such as `spec.replicas: 3 -> 5`.
 pub fn format_change(path: &str, before: &Option<Value>, after: &Option<Value>) -> String {
+    let path = escaped(path);
     match (before, after) {
         (None, Some(value)) | (Some(value), None) => format!("{path}: {value}"),
         (Some(before), Some(after)) => format!("{path}: {before} -> {after}"),
-        (None, None) => path.to_owned(),
+        (None, None) => path,
     }
 }
 
 /// Renders a complete value as indented, YAML-like lines.
 pub fn render_full_value(value: &Value, indent: usize, style: Style) -> String {
     let lines = format_as_tree(value, style.width.saturating_sub(indent));
-    let line =
-        |line: &Line| style.line(&" ".repeat(indent + line.indent), indent + line.indent + 2, &line.text);
+    let line = |line: &Line| {
+        style.line(&" ".repeat(indent + line.indent), indent + line.indent + 2, verbatim(&line.text))
+    };
     lines.iter().map(line).collect()
 }
 
@@ -205,6 +207,7 @@ pub fn format_as_tree(value: &Value, room: usize) -> Vec<Line> {
         Value::Object(fields) => fields
             .iter()
             .flat_map(|(name, value)| {
+                let name = escaped(name);
                 if fits_on_one_line(value, room.saturating_sub(name.width() + 2)) {
                     return vec![Line { indent: 0, text: format!("{name}: {value}") }];
                 }

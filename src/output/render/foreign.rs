@@ -1,11 +1,8 @@
 //! Renders foreign fields, which other tools or users have set on the stack's objects. A foreign field is kept
 //! unless its object is recreated.
 
-use super::style::{Style, count};
-use crate::{
-    plan::{Foreign, Plan},
-    value::shell::sanitize_untrusted,
-};
+use super::style::{Style, count, escaped};
+use crate::plan::{Foreign, Plan};
 
 /// Renders the "Not managed by this stack" section. Fields that block the plan are shown with its errors instead.
 pub fn foreign_fields_section(plan: &Plan, style: Style) -> String {
@@ -15,11 +12,11 @@ pub fn foreign_fields_section(plan: &Plan, style: Style) -> String {
 }
 
 fn render_foreign_field(foreign: &Foreign, style: Style) -> String {
-    let first = format!("  {} {}  ", style.mind("!"), foreign.key);
+    let first = format!("  {} {}  ", style.mind("!"), escaped(&foreign.key));
     format!(
         "{}\n{}\n",
-        style.wrap(&first, 6, &sanitize_untrusted(&foreign.field)),
-        style.wrap("      ", 8, &owner_and_outcome(foreign))
+        style.wrap(&first, 6, &foreign.field),
+        style.wrap("      ", 8, owner_and_outcome(foreign))
     )
 }
 

@@ -1,6 +1,6 @@
 //! Renders the runs recorded in the journal, newest first.
 
-use super::style::{Style, count, plain, when};
+use super::style::{Style, count, escaped, when};
 use crate::{
     plan::Digest,
     report::{Audit, ChangedNames, Ended, Entry, History, NameList, short_name},
@@ -9,7 +9,7 @@ use crate::{
 /// Renders a stack's history, with one paragraph per run.
 pub fn history(history: &History, style: Style) -> String {
     let History { stack, namespace, runs } = history;
-    let parts = [style.bold(stack), format!("namespace {namespace}"), format_apply_count(runs)];
+    let parts = [style.bold(stack), format!("namespace {}", escaped(namespace)), format_apply_count(runs)];
     let mut text = format!("{}\n", style.join(2, &parts));
     for run in runs {
         text.push('\n');
@@ -39,8 +39,12 @@ fn render_run(run: &Entry, style: Style) -> String {
         Ended::Finished => count(all, "step"),
         Ended::Stopped | Ended::GoesOn => format!("{done} of {}", count(all, "step")),
     };
-    let first =
-        [style.bold(&when(*started_at)), state, progress, format!("plan {}", Digest(plain(digest)).short())];
+    let first = [
+        style.bold(&when(*started_at)),
+        state,
+        progress,
+        format!("plan {}", Digest(escaped(digest)).short()),
+    ];
     let mut text = format!("{}\n", style.join(2, &first));
     let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
     let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));

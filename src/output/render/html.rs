@@ -10,7 +10,8 @@
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use super::when;
+use super::{plain, style::escaped, when};
+use crate::value::message::Message;
 
 mod clusters;
 mod members;
@@ -21,8 +22,12 @@ pub use plans::plans;
 
 const STYLE: &str = include_str!("html/style.css");
 
-/// Wraps `content` in a complete HTML document.
+/// A line break of our own. `maud` escapes `&`, so no value can contain this.
+const LINE_BREAK: PreEscaped<&str> = PreEscaped("&#10;");
+
+/// Wraps `content` in a complete HTML document. Also escapes control characters, which `maud` leaves alone.
 fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
+    let content = PreEscaped(plain(&content.0).replace(LINE_BREAK.0, "\n"));
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -32,7 +37,7 @@ fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
                 meta name="color-scheme" content="light dark";
                 // Forbid scripts and external resources, in case a name ever injects markup.
                 meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'";
-                title { (title) }
+                title { (escaped(title)) }
                 style { (PreEscaped(STYLE)) }
             }
             body {
@@ -71,20 +76,24 @@ fn badge(tone: Tone, words: &str) -> Markup {
 }
 
 /// Converts text in backquotes to `<code>` elements. An unmatched backquote is kept as text.
-fn render_code_spans(text: &str) -> Markup {
+fn render_code_spans(message: impl Into<Message>) -> Markup {
+    let text = message.into().text();
+    let lines = |text: &str| {
+        html! { @for (index, line) in text.split('\n').enumerate() { @if index > 0 { (LINE_BREAK) } (line) } }
+    };
     let mut parts = Vec::new();
-    let mut rest = text;
+    let mut rest = text.as_str();
     while let Some((words, after)) = rest.split_once('`')
         && let Some((quoted, after)) = after.split_once('`')
     {
         parts.push((words, quoted));
         rest = after;
     }
-    html! { @for (words, quoted) in parts { (words) code { (quoted) } } (rest) }
+    html! { @for (words, quoted) in parts { (lines(words)) code { (lines(quoted)) } } (lines(rest)) }
 }
 
 /// Renders `lines` as a list, or nothing if there are none.
-fn note_list(tone: Tone, lines: &[String]) -> Markup {
+fn note_list(tone: Tone, lines: &[Message]) -> Markup {
     html! {
         @if !lines.is_empty() {
             ul.notes.(tone.class()) { @for line in lines { li { (render_code_spans(line)) } } }
@@ -95,6 +104,14 @@ fn note_list(tone: Tone, lines: &[String]) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_our_own_line_breaks_reach_the_page() {
+        let content = html! { "a\n\u{202e}&#10;" (LINE_BREAK) };
+        let text = page("b\u{1b}", Timestamp::UNIX_EPOCH, &content);
+        assert!(text.contains("<main>a\\n\\u{202e}&amp;#10;\n</main>"), "{text}");
+        assert!(text.contains("<title>b\\u{1b}</title>"), "{text}");
+    }
 
     #[test]
     fn backquotes_become_code_and_nothing_else_becomes_markup() {

@@ -33,7 +33,7 @@ use super::{
     cost::{Deleted, deleted_data},
 };
 use crate::{
-    plan::{Blocked, Confidence, Consent, Contested, Counts, Outcome, Plan, Tally, Verb},
+    plan::{Blocked, Confidence, Consent, Contested, Counts, Help, Outcome, Plan, Tally, Verb},
     value::safeguard::Safeguard,
 };
 
@@ -75,7 +75,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         etcd: plan.etcd.as_ref().map(|cluster| convert_etcd(plan, cluster)),
         steps: plan.steps.iter().enumerate().map(convert_step).collect(),
         checks: plan.listed_checks().iter().map(convert_check).collect(),
-        warnings: plan.warnings.iter().map(ToString::to_string).collect(),
+        warnings: plan.warnings.iter().map(|warning| warning.message.clone()).collect(),
         diagnostics: diagnostics(plan, &missing),
         ..Document::of_file(file)
     }
@@ -185,12 +185,12 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
     let unread =
         plan.unread.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {
-        let error = Diagnostic::error(code, reason.clone(), help.clone());
+        let error = Diagnostic::error(code, reason, help.as_ref().map(Help::message));
         Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }
     });
     let mut all: Vec<Diagnostic> = unread.chain(blocked).collect();
     let mut needs = |code: &str, flag: &str, what: String| {
-        all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it"))))
+        all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it").into())))
     };
     for claim in &missing.data_loss {
         let what = format!("the plan deletes the data of PVC `{claim}`");

@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     detail::Detail,
-    style::{Style, bytes, count, padded, plain},
+    style::{Style, bytes, count, escaped, padded},
 };
 use crate::{
     plan::Plan,
@@ -25,7 +25,7 @@ pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
         return String::new();
     };
     let title = if prefix.0.is_empty() { "Keys".to_owned() } else { format!("Keys under {prefix}") };
-    let head = [style.bold(&title), plain(source), format!("compared with revision {compared_with}")];
+    let head = [style.bold(&title), source.text(), format!("compared with revision {compared_with}")];
     let mut text = format!("{}\n", style.join(2, &head));
     let groups = group_keys(changes, detail);
     let width = groups.keys().map(|(_, name)| name.width()).max().unwrap_or(0).min(48);
@@ -66,7 +66,7 @@ fn group_keys(changes: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), 
             None
         };
         let name = Key(key[..slash.map_or(key.len(), |slash| from + slash + 1)].to_vec());
-        let (key_count, total_size) = groups.entry((*fate, name.to_string())).or_default();
+        let (key_count, total_size) = groups.entry((*fate, escaped(name))).or_default();
         *key_count += 1;
         *total_size += size;
     }

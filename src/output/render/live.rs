@@ -10,7 +10,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::{
     event::format_duration,
     status::member_cells,
-    style::{Style, padded, plain, visible_width},
+    style::{Style, escaped, padded, visible_width},
 };
 use crate::{report::status::MemberStatus, value::transfer::Transfer};
 
@@ -56,7 +56,7 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
     let time = format_duration(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
     let waiting = waiting_for.map(|what| format!(", waiting for {what}")).unwrap_or_default();
     let title = style.wrap(&format!(" {spinner} "), 6, title);
-    format!("{title}\n{}\n", style.wrap("      ", 6, &format!("{time}{waiting}")))
+    format!("{title}\n{}\n", style.wrap("      ", 6, format!("{time}{waiting}")))
 }
 
 /// Renders a transfer with a progress bar.
@@ -64,16 +64,16 @@ pub fn transfer(transfer: &Transfer, style: Style) -> String {
     const BAR_WIDTH: usize = 20;
     let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR_WIDTH / 100;
     let bar = format!("      {}{} ", "█".repeat(full), "░".repeat(BAR_WIDTH - full));
-    style.line(&bar, 6, &super::transfer(transfer))
+    style.line(&bar, 6, super::transfer(transfer))
 }
 
 /// Renders one status line per member. `age` is the time since the statuses were fetched.
 pub fn members(members: &[MemberStatus], age: Duration, style: Style) -> String {
-    let widest = members.iter().map(|member| visible_width(&plain(&member.name))).max().unwrap_or(0);
+    let widest = members.iter().map(|member| visible_width(&escaped(&member.name))).max().unwrap_or(0);
     let line = |member: &MemberStatus| {
         let [name, role, _, version, ..] = member_cells(member);
         let (mark, state) = match (&member.problem, member.healthy) {
-            (Some(problem), _) => (style.mind("○"), plain(problem)),
+            (Some(problem), _) => (style.mind("○"), escaped(problem)),
             (None, Some(true)) => (style.good("●"), format!("ok, etcd {version}")),
             (None, _) => (style.mind("○"), "does not answer".to_owned()),
         };

@@ -19,7 +19,7 @@ pub fn mismatch(approved: Approved<'_>, now: &Plan, style: Style) -> String {
     }
     let parts: Vec<String> = approved.parts(now).iter().map(ToString::to_string).collect();
     if differing.is_empty() && !parts.is_empty() {
-        output += &style.line("  differs: ", 11, &parts.join("; "));
+        output += &style.line("  differs: ", 11, parts.join("; "));
     }
     output
 }

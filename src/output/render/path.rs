@@ -5,11 +5,14 @@
 use super::style::Style;
 use crate::{
     report::path::{Changed, Checked, Failure, Likely, Seen, Verdict},
-    value::certificate::Side,
+    value::{
+        certificate::Side,
+        message::{Message, message},
+    },
 };
 
 /// A problem's headline, and the detail lines shown below it.
-pub(super) type Problem = (String, Vec<String>);
+pub(super) type Problem = (Message, Vec<Message>);
 
 fn stage_name(checked: &Checked) -> String {
     match checked.side {
@@ -20,22 +23,23 @@ fn stage_name(checked: &Checked) -> String {
 
 /// Describes a failure at one stage of the network path, with its evidence and probable cause.
 pub(super) fn describe_failure(checked: &Checked, failure: &Failure) -> Problem {
-    (format!("{}: {}", stage_name(checked), failure.problem), failure_details(failure))
+    (format!("{}: {}", stage_name(checked), failure.problem).into(), failure_details(failure))
 }
 
-pub(super) fn failure_details(failure: &Failure) -> Vec<String> {
-    let seen =
-        |Seen { source, at, text }: &Seen| format!("seen: {} {source}: {text}", at.strftime("%H:%M:%S"));
+pub(super) fn failure_details(failure: &Failure) -> Vec<Message> {
+    let seen = |Seen { source, at, text }: &Seen| {
+        message!("seen: {at} {source}: {text}", at = at.strftime("%H:%M:%S"), source, text)
+    };
     failure.seen.iter().map(seen).chain(failure.likely.iter().map(format_likely_cause)).collect()
 }
 
-pub(super) fn format_likely_cause(Likely(explanation): &Likely) -> String {
-    format!("likely: {explanation}")
+pub(super) fn format_likely_cause(Likely(explanation): &Likely) -> Message {
+    message!("likely: {explanation}", explanation)
 }
 
-pub(super) fn format_recent_change(Changed { at, text }: &Changed) -> String {
+pub(super) fn format_recent_change(Changed { at, text }: &Changed) -> Message {
     let at = at.map(|at| format!("{} ", at.strftime("%Y-%m-%d %H:%M:%S"))).unwrap_or_default();
-    format!("changed: {at}{text}")
+    message!("changed: {at}{text}", at, text)
 }
 
 /// Renders each problem with a `✗`, and indents its details below it.
@@ -50,10 +54,10 @@ pub(super) fn render_problems(problems: &[Problem], style: Style) -> String {
 
 /// Returns `(label, text)` rows for the stages that passed, failed or were not checked. Unchecked stages are
 /// grouped by reason.
-pub(super) fn stage_summary_rows(path: &[Checked]) -> Vec<(&'static str, String)> {
+pub(super) fn stage_summary_rows(path: &[Checked]) -> Vec<(&'static str, Message)> {
     let names = |predicate: &dyn Fn(&Checked) -> bool| {
         let names: Vec<String> = path.iter().filter(|checked| predicate(checked)).map(stage_name).collect();
-        (!names.is_empty()).then(|| names.join(", "))
+        (!names.is_empty()).then(|| Message::from(names.join(", ")))
     };
     let mut lines = Vec::new();
     lines.extend(names(&|checked| checked.verdict == Verdict::Ok).map(|names| ("links passed", names)));
@@ -62,7 +66,7 @@ pub(super) fn stage_summary_rows(path: &[Checked]) -> Vec<(&'static str, String)
         if let Verdict::NotChecked { reason } = &checked.verdict
             && let Some(names) = names(&|other| other.verdict == checked.verdict)
         {
-            let line = ("not checked", format!("{names}: {reason}"));
+            let line = ("not checked", message!("{names}: {reason}", names, reason));
             if !lines.contains(&line) {
                 lines.push(line);
             }

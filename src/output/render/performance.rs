@@ -1,6 +1,6 @@
 //! Renders the members' performance metrics for `status -v`.
 
-use super::style::{Style, bytes, count};
+use super::style::{Style, bytes, count, escaped};
 use crate::{
     report::status::{ClusterStatus, MemberStatus},
     value::vitals::Latency,
@@ -19,7 +19,7 @@ pub fn performance_section(status: &ClusterStatus, style: Style) -> String {
             latencies.map(|(what, latency)| format!("{what} {}", format_p99(latency))).collect();
         parts.push(count(usize::try_from(metrics.leader_changes).unwrap_or(usize::MAX), "leader") + " seen");
         parts.push(format!("memory {}", bytes(metrics.memory_bytes)));
-        Some(style.line(&format!("  {}  ", member.name), 4, &parts.join(" · ")))
+        Some(style.line(&format!("  {}  ", escaped(&member.name)), 4, parts.join(" · ")))
     };
     let lines: String = status.members.iter().filter_map(line).collect();
     if lines.is_empty() { lines } else { format!("Since each member started (99th percentiles):\n{lines}\n") }

@@ -2,6 +2,8 @@
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
+use anstyle::Style as Ansi;
+
 use super::{
     access::access,
     cost::summarize_impact,
@@ -10,16 +12,17 @@ use super::{
     foreign::{foreign_field_count_notice, foreign_fields_section},
     keys::keys,
     steps::render_steps,
-    style::{Style, bytes, count, plain, when},
+    style::{Style, bytes, count, escaped, plain, verbatim, when},
     volatile::{DATABASE, LEADER},
 };
 use crate::{
     plan::{self, Against, Allowances, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning, needed},
     report::{self, Unfinished, in_numbers, short_name, unread},
     value::{
+        command::{Command, Target},
         member::{Member, Role, quorum},
+        message::{Message, message},
         object::Kind,
-        shell::sanitize_untrusted,
     },
 };
 
@@ -54,7 +57,7 @@ pub struct View<'a> {
     pub shared_warnings: &'a [&'a Warning],
 }
 
-/// The arguments for the suggested command that applies a plan. Build each `target` with [`target`](super::target).
+/// The arguments for the suggested command that applies a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hint<'a> {
     /// Apply the stack file, with `--expect` to ensure that the plan has not changed.
@@ -63,14 +66,14 @@ pub enum Hint<'a> {
         /// identify a plan reliably.
         whole_digest: bool,
         /// The stack file.
-        target: &'a str,
+        target: &'a Target,
         /// The flags for the one-time operations.
         asked: &'a [String],
     },
     /// Apply the saved plan, which already contains the stack file, the operations and the digest.
     Saved {
         /// The saved plan.
-        target: &'a str,
+        target: &'a Target,
     },
 }
 
@@ -130,9 +133,8 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
 fn offline_notice(plan: &Plan, style: Style) -> String {
     let Some(Against { file, .. }) = &plan.against else { return String::new() };
     let line = format!(
-        "predicted from {}, without contacting a cluster. This plan has no digest for `apply --expect`; to \
-         get one, plan without --against.",
-        plain(file)
+        "predicted from {file}, without contacting a cluster. This plan has no digest for `apply --expect`; \
+         to get one, plan without --against."
     );
     style.line(&style.mind("Offline: "), 2, &line)
 }
@@ -140,13 +142,13 @@ fn offline_notice(plan: &Plan, style: Style) -> String {
 fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     let mut parts = vec![
         style.bold(&plan.stack),
-        plan.against.as_ref().map_or_else(|| format!("context {}", plain(&plan.target.context)), recording),
-        format!("namespace {}{}", plan.namespace, namespace_suffix(plan)),
+        plan.against.as_ref().map_or_else(|| format!("context {}", escaped(&plan.target.context)), recording),
+        format!("namespace {}{}", escaped(&plan.namespace), namespace_suffix(plan)),
     ];
     if plan.intended.end.is_some() && plan.blocked.is_empty() {
         parts.push(style.bad(report::command(plan.intended.end)));
     }
-    parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", digest.short())));
+    parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", escaped(digest.short()))));
     let mut text = format!("{}\n", style.join(2, &parts));
     if let Some(etcd) = &plan.etcd {
         let _infallible = writeln!(text, "{}", style.join(2, &describe_etcd_state(plan, etcd, style)));
@@ -162,7 +164,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
 /// Describes the recording that an offline plan uses. Headers show this in place of the Kubernetes context.
 pub fn recording(against: &Against) -> String {
     let applied = against.applied_at.map(|at| format!(", last applied {}", when(at)));
-    format!("offline, against {}{}", plain(&against.file), applied.unwrap_or_default())
+    format!("offline, against {}{}", escaped(&against.file), applied.unwrap_or_default())
 }
 
 /// Returns a label and a one-line description of an unfinished run.
@@ -170,7 +172,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
     let Unfinished { who, started_at, digest: _, steps, asked_for, holds_lock } = unfinished;
     let asked = report::requested(asked_for);
     let first = if *holds_lock { "in progress: " } else { "resumes " };
-    let from = format!("the apply by {}, started {}", sanitize_untrusted(short_name(who)), when(*started_at));
+    let from = format!("the apply by {}, started {}", short_name(who), when(*started_at));
     (first, format!("{from}, with {} of {} done{asked}", steps.done, count(steps.all, "step")))
 }
 
@@ -199,10 +201,10 @@ pub fn describe_etcd_state(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
     // Members keep reporting a deleted member as their leader until they notice that it is gone.
     let leader = match leader {
-        Some(name) if up < quorum(voters.len()) && *has_quorum => format!("{LEADER}{}", plain(name)),
+        Some(name) if up < quorum(voters.len()) && *has_quorum => format!("{LEADER}{}", escaped(name)),
         _ if up < quorum(voters.len()) && may_have_quorum => style.bad("quorum unknown"),
         _ if up < quorum(voters.len()) => style.bad("no quorum"),
-        Some(name) if healthy.contains(name) => format!("{LEADER}{}", plain(name)),
+        Some(name) if healthy.contains(name) => format!("{LEADER}{}", escaped(name)),
         _ if *has_quorum => style.bad(&format!("{LEADER}unknown")),
         _ => style.bad("no leader"),
     };
@@ -219,7 +221,7 @@ pub fn describe_etcd_state(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String
         parts.insert(2, count(learners.len(), "learner"));
     }
     let kinds: BTreeSet<&str> = alarms.iter().map(|alarm| alarm.name.as_str()).collect();
-    parts.extend(kinds.into_iter().map(|name| style.bad(&format!("alarm {}", plain(name)))));
+    parts.extend(kinds.into_iter().map(|name| style.bad(&format!("alarm {}", escaped(name)))));
     parts
 }
 
@@ -250,22 +252,22 @@ fn render_empty_plan(plan: &Plan, view: View<'_>, style: Style) -> String {
 }
 
 fn checks_section(plan: &Plan, style: Style) -> String {
-    let done: Vec<String> = plan
+    let done: Vec<Message> = plan
         .checks
         .iter()
         .filter_map(|check| match check.outcome {
-            Outcome::Pass => Some(format!("{} ok", check.detail)),
-            Outcome::Fail => Some(format!("{}: NOT OK", check.detail)),
+            Outcome::Pass => Some(message!("{detail} ok", detail = check.detail)),
+            Outcome::Fail => Some(message!("{detail}: NOT OK", detail = check.detail)),
             Outcome::Unchecked => None,
         })
         .collect();
     let mut text = String::new();
     if !done.is_empty() {
-        text += &style.line("Checked      ", 13, &done.join(" · "));
+        text += &style.line("Checked      ", 13, Message::join(done, " · "));
     }
     for (detail, names) in open(&plan.checks) {
-        let line = format!("{}: {detail}", names.join(", "));
-        text += &style.line("Not checked  ", 13, &line);
+        let line = message!("{names}: {detail}", names = names.join(", "), detail);
+        text += &style.line("Not checked  ", 13, line);
     }
     with_trailing_blank_line(text)
 }
@@ -278,14 +280,14 @@ fn with_trailing_blank_line(lines: String) -> String {
 /// Returns the names of the checks that could not run, grouped by reason.
 ///
 /// Some checks are repeated for each member. Each check's name is listed only once per reason.
-pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
-    let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
+pub fn open(checks: &[Check]) -> Vec<(&Message, Vec<&str>)> {
+    let mut reasons: Vec<(&Message, Vec<&str>)> = Vec::new();
     for Check { name, outcome, detail } in checks {
         if *outcome != Outcome::Unchecked {
             continue;
         }
         let name = Check::display_name(name);
-        match reasons.iter_mut().find(|(reason, _)| reason == detail) {
+        match reasons.iter_mut().find(|(reason, _)| *reason == detail) {
             Some((_, names)) if names.contains(&name) => {}
             Some((_, names)) => names.push(name),
             None => reasons.push((detail, vec![name])),
@@ -300,15 +302,16 @@ fn warnings_section(plan: &Plan, shared: &[&Warning], style: Style) -> String {
     if !shared.is_empty() {
         let pointer =
             format!("{} shared with other stacks: see below the plans", count(shared.len(), "warning"));
-        text += &warning_lines(&pointer, style);
+        text += &warning_lines(&pointer.into(), style);
     }
     with_trailing_blank_line(text)
 }
 
 /// Renders a warning after a `!`. Any further lines of the message are indented.
-pub(super) fn warning_lines(message: &str, style: Style) -> String {
+pub(super) fn warning_lines(message: &Message, style: Style) -> String {
     let mark = format!("{} ", style.mind("!"));
-    let mut lines = message.lines();
+    let rendered = message.text();
+    let mut lines = rendered.lines().map(verbatim);
     let first = style.line(&mark, 2, lines.next().unwrap_or_default());
     lines.fold(first, |text, line| text + &style.line("    ", 6, line))
 }
@@ -330,17 +333,16 @@ pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
         text += &style.line(&format!("{mark} "), 2, &blocked.reason);
         for plan::Fact { label, text: fact } in &blocked.facts {
             let first = format!("    {}", style.dim(&format!("{label:<9}")));
-            text += &match label.as_str() {
-                plan::Fact::COMMAND => format!("{first}{}\n", plain(fact)),
-                // Do not wrap the flag. Users copy it, and a line break inside its quotes would change the value.
-                _ if fact.starts_with("--take ") => {
-                    format!("{first}{}\n", plain(fact))
-                }
-                _ => style.line(&first, 13, fact),
+            // Users copy commands and flags, and a line break inside their quotes would change a value.
+            let shown = fact.text();
+            text += &if label == plan::Fact::COMMAND || shown.starts_with("--take ") {
+                format!("{first}{}\n", plain(&shown))
+            } else {
+                style.line(&first, 13, fact)
             };
         }
         if let Some(help) = &blocked.help {
-            text += &style.line("  help: ", 8, help);
+            text += &style.line("  help: ", 8, help.message());
         }
         let _infallible = writeln!(text, "  {}\n", style.dim(&blocked.code));
     }
@@ -356,8 +358,9 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
         };
         return style.line(&style.bad("Blocked "), 0, &line);
     }
-    let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
-    text += &style.line("", 0, &summarize_impact(plan));
+    let totals = style.wrap("Plan: ", 0, in_numbers(plan));
+    let mut text = format!("{}\n", style.paint_lines(&totals, Ansi::new().bold()));
+    text += &style.line("", 0, summarize_impact(plan));
     if let Some(rollback) = plan.rollback {
         let notice = format!("{}.", rollback.describe());
         text += &style.line("", 0, &notice);
@@ -378,30 +381,29 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
 /// Formats the suggested apply command. It is never wrapped, so that it can be copied.
 fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
     let needed = needed(plan).flags();
-    let (first, command) = match hint {
-        Hint::Saved { target } => {
-            let flags: String = needed.iter().map(|flag| format!(" {flag}")).collect();
-            (command(plan, "", "", &[]).0, format!("etcdctl-stack apply {target}{flags}"))
-        }
+    let command = match hint {
+        Hint::Saved { target } => Command::tool("apply").quoted_args(needed).with_target(target),
         Hint::File { whole_digest, target, asked } => {
             let digest = if whole_digest { digest.0.clone() } else { digest.short() };
-            command(plan, &digest, target, &[asked, &needed].concat())
+            apply_command(plan, &digest, target, [asked, &needed].concat())
         }
     };
-    format!("{first}  {command}")
+    format!("{}  {}", apply_label(plan), plain(&command.line()))
 }
 
-/// Returns a label such as `Apply it:`, and the command that applies exactly this plan.
-pub fn command(plan: &Plan, digest: &str, target: &str, flags: &[String]) -> (&'static str, String) {
-    let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();
-    let end = plan.intended.end;
-    let first = match end {
+/// Returns the label for the command that applies a plan, such as `Apply it:`.
+pub fn apply_label(plan: &Plan) -> &'static str {
+    match plan.intended.end {
         Some(Ending::Destroy) => "Destroy it:",
         Some(Ending::Release) => "Release it:",
         None => "Apply it:",
-    };
-    let command = report::command(end);
-    (first, format!("etcdctl-stack {command} {target}{flags} --expect {digest}"))
+    }
+}
+
+/// Returns the command that applies exactly this plan. `flags` must already be quoted for a shell.
+pub fn apply_command(plan: &Plan, digest: &str, target: &Target, flags: Vec<String>) -> Command {
+    let command = Command::tool(report::command(plan.intended.end));
+    command.quoted_args(flags).args(["--expect", digest]).with_target(target)
 }
 
 #[cfg(test)]
@@ -418,6 +420,9 @@ mod tests {
             ("nodes", "timed out"),
         ]
         .map(|(name, reason)| Check::new(name, Outcome::Unchecked, reason));
-        assert_eq!(open(&checks), [("forbidden", vec!["nodes", "volumes"]), ("timed out", vec!["nodes"])]);
+        assert_eq!(
+            open(&checks),
+            [(&"forbidden".into(), vec!["nodes", "volumes"]), (&"timed out".into(), vec!["nodes"])]
+        );
     }
 }

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
+use super::style::plain;
 use crate::report::metrics::{Metric, Sample};
 
 /// Renders the samples of any number of stacks, grouped by metric. Drops duplicate series, which the format
@@ -27,7 +28,9 @@ pub fn prometheus(samples: &[Sample]) -> String {
     text
 }
 
-/// Escapes a label value. Context and file names can contain any character.
+/// Escapes a label value. Context and file names can contain any character, but the format has no escape for
+/// control characters other than the line break.
 fn escape_label_value(value: &str) -> String {
-    value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
+    let escape = |line| plain(line).replace('\\', "\\\\").replace('"', "\\\"");
+    Vec::from_iter(value.split('\n').map(escape)).join("\\n")
 }

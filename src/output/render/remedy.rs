@@ -3,60 +3,76 @@
 use super::style::{Style, plain};
 use crate::{
     plan::{Advice, LastResort, Remedy},
-    value::shell::{fill_stack_placeholder, quoted},
+    value::{
+        command::{Command, Target},
+        message::{Message, message},
+        shell::quoted,
+    },
 };
 
 /// Renders a fix after the label `Next:`. Commands are never wrapped, so that they can be copied.
-pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
+pub fn remedy(remedy: &Remedy, target: &Target, style: Style) -> String {
     render_labelled_remedy("Next: ", remedy, target, style)
 }
 
 /// Like [`remedy`], but also handles a fix that is a last resort. The safe step comes first, followed by the last
 /// resort and the condition for using it.
-pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
+pub(crate) fn advice(advice: &Advice, target: &Target, style: Style) -> String {
     let Some(LastResort { try_first, condition, step }) = &advice.last_resort else {
         return remedy(&advice.remedy, target, style);
     };
     remedy(try_first, target, style)
-        + &style.line(&style.mind("Last resort: "), 6, &format!("only if {condition}:"))
+        + &style.line(
+            &style.mind("Last resort: "),
+            6,
+            message!("only if {condition}:", condition).with_target(target),
+        )
         + &render_labelled_remedy("      ", step, target, style)
 }
 
-fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {
-    // Split the connection flags off `target`, because suggested kubectl commands need them too.
-    let flags = [" --context ", " --kubeconfig "].iter().find_map(|flag| target.find(flag));
-    let (file, connection) = target.split_at(flags.unwrap_or(target.len()));
-    let command = |command: String, purpose: &str| {
-        format!("{label}{}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
+/// Renders a command after `label`, and its purpose below. Nothing follows the command, so that the user can
+/// copy the rest of its line.
+pub(super) fn command_and_purpose(
+    label: &str,
+    command: &Command,
+    purpose: impl Into<Message>,
+    style: Style,
+) -> String {
+    format!("{label}{}\n{}", plain(&command.line()), style.line("      ", 6, purpose))
+}
+
+fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &Target, style: Style) -> String {
+    let command = |command_target: &Target, purpose: &Message| {
+        let purpose = purpose.clone().with_target(target);
+        let command = remedy.command().map(|command| command.with_target(command_target));
+        command.map(|command| command_and_purpose(label, &command, purpose, style)).unwrap_or_default()
     };
-    let words = |first: &str, text: &str| style.line(first, 6, &fill_stack_placeholder(text, target));
+    let words = |first: &str, text: &Message| style.line(first, 6, text.clone().with_target(target));
     match remedy {
-        Remedy::Apply { flags, purpose } => {
-            let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();
-            command(format!("etcdctl-stack apply {target}{flags}"), purpose)
+        Remedy::Apply { purpose, .. } | Remedy::Save { purpose, .. } => command(target, purpose),
+        Remedy::Kubectl { purpose, .. } => {
+            // The arguments already have the stack file's context, so only add the flags that the user gave.
+            let typed = Target { kubectl_connection: target.connection.clone(), ..target.clone() };
+            command(&typed, purpose)
         }
-        Remedy::Kubectl { arguments, purpose } => {
-            let words: Vec<String> = arguments.iter().map(|word| quoted(word)).collect();
-            command(format!("kubectl{connection} {}", words.join(" ")), purpose)
-        }
-        Remedy::Save { member, purpose } => command(
-            format!("etcdctl-stack connect {target} --member {member} -- etcdctl snapshot save {member}.db"),
-            purpose,
-        ),
         Remedy::Edit { set, purpose } => {
-            let set: Vec<String> = set.iter().map(|(key, value)| format!("`{key}` to \"{value}\"")).collect();
-            let (file, then) = match file.starts_with("-n ") {
-                true => ("the stack file or the chart's values", "apply that"),
-                false => (file, "run `status` again"),
+            let set = set.iter().map(|(key, value)| message!("`{key}` to \"{value}\"", key, value));
+            let set = Message::join(set, " and ");
+            let (file, then) = match target.stack.as_slice() {
+                [file] => (quoted(file), "run `status` again"),
+                _ => ("the stack file or the chart's values".to_owned(), "apply that"),
             };
-            words(label, &format!("in {file}, set {}, because {purpose}. Then {then}", set.join(" and ")))
+            words(
+                label,
+                &message!("in {file}, set {set}, because {purpose}. Then {then}", file, set, purpose, then),
+            )
         }
         Remedy::ByHand { what } => words(label, what),
         Remedy::Choose { what, choices } => {
             let numbered = (1..).zip(choices).map(|(number, choice)| {
                 render_labelled_remedy(&format!("{number:>4}. "), choice, target, style)
             });
-            words(label, &format!("choose the data to continue with, because {what}"))
+            words(label, &message!("choose the data to continue with, because {what}", what))
                 + &numbered.collect::<String>()
         }
         Remedy::NoCopy { what } => words(&style.bad("No copy of the data is left: "), what),

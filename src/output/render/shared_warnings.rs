@@ -82,7 +82,7 @@ pub fn shared_warnings(groups: &[SharedWarnings], files: &[&str], style: Style) 
 fn heading(plans: &[usize], files: &[&str], style: Style) -> String {
     let line = |title: String, indexes: &[usize]| {
         let names: Vec<&str> = indexes.iter().map(|index| files[*index]).collect();
-        style.line(&format!("{} ", style.bold(&title)), 2, &names.join(", "))
+        style.line(&format!("{} ", style.bold(&title)), 2, names.join(", "))
     };
     if plans.len() <= MAX_STACKS_ALWAYS_NAMED || plans.len() <= files.len() / 2 {
         return line(format!("Warnings for {}:", count(plans.len(), "stack")), plans);

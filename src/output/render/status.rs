@@ -9,15 +9,21 @@ use super::{
     path::{self, Problem},
     performance::performance_section,
     plan::recording,
-    remedy::advice,
-    style::{Style, bytes, count, padded, plain, when},
+    remedy::{advice, command_and_purpose},
+    style::{Style, bytes, count, escaped, padded, when},
 };
 use crate::{
     plan::Advice,
     report::status::{
         CertificateStatus, Clue, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
     },
-    value::{link::Link, member::Role, repair::Repair},
+    value::{
+        command::{Command, Target},
+        link::Link,
+        member::Role,
+        message::{Message, message},
+        repair::Repair,
+    },
 };
 
 /// Whether a status includes the members' performance metrics.
@@ -30,7 +36,7 @@ pub enum Metrics {
 }
 
 /// Renders a cluster's status. `target` names the stack in suggested commands.
-pub fn status(status: &ClusterStatus, target: &str, metrics: Metrics, style: Style) -> String {
+pub fn status(status: &ClusterStatus, target: &Target, metrics: Metrics, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&member_table(&status.members, style));
     text.push_str(&problems_and_warnings(status, style));
@@ -41,7 +47,7 @@ pub fn status(status: &ClusterStatus, target: &str, metrics: Metrics, style: Sty
         text.push_str(&performance_section(status, style));
     }
     for Fact { name, mark, words } in cluster_facts(status, style) {
-        text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
+        text += &style.line(&format!("{name:<14}{mark}"), 14, words);
     }
     for reason in &status.unread {
         text += &style.line(&format!("{} ", style.bad("✗")), 2, reason);
@@ -50,40 +56,46 @@ pub fn status(status: &ClusterStatus, target: &str, metrics: Metrics, style: Sty
 }
 
 /// Renders the suggested next step: a specific fix if one is known, or else a `plan` or `apply` command.
-pub(super) fn next_step(status: &ClusterStatus, target: &str, style: Style) -> Option<String> {
+pub(super) fn next_step(status: &ClusterStatus, target: &Target, style: Style) -> Option<String> {
     let exact = status
         .remedy
         .clone()
         .map(|remedy| advice(&Advice { remedy, last_resort: status.last_resort.clone() }, target, style));
-    exact.or_else(|| Some(format!("{}\n", format_next_command(status.next?, target))))
+    exact.or_else(|| Some(render_next_command(status.next?, target, style)))
 }
 
 pub(super) fn health_label(status: &ClusterStatus, style: Style) -> String {
-    let restarting = match status.restarting.len() {
-        0 => None,
-        1 => Some("1 member keeps restarting".to_owned()),
-        members => Some(format!("{members} members keep restarting")),
-    };
-    if let Some(restarting) = restarting {
-        let state = if status.state == State::Unhealthy { "UNHEALTHY" } else { "UNSTABLE" };
-        return style.bad(&format!("{state}: {restarting}"));
+    let state = state_name(status);
+    match (status.restarting.len(), status.state) {
+        (1, _) => style.bad(&format!("{state}: 1 member keeps restarting")),
+        (members @ 2.., _) => style.bad(&format!("{state}: {members} members keep restarting")),
+        (0, State::Absent) if status.snapshot.is_none() => style.mind(state),
+        (0, State::Absent | State::Unhealthy) => style.bad(state),
+        (0, State::Healthy) => style.good(state),
+        (0, State::Hibernating) => style.mind(&format!("{state}: all members are stopped")),
+        (0, State::Unknown) => style.bad(&format!("{state}: could not be checked")),
     }
+}
+
+/// Returns the cluster's state without any details.
+pub(super) fn state_name(status: &ClusterStatus) -> &'static str {
     match status.state {
-        State::Absent if status.snapshot.is_some() => style.bad("GONE"),
-        State::Absent => style.mind("not created yet"),
-        State::Healthy => style.good("healthy"),
-        State::Hibernating => style.mind("hibernating: all members are stopped"),
-        State::Unhealthy => style.bad("UNHEALTHY"),
-        State::Unknown => style.bad("unknown: could not be checked"),
+        State::Unhealthy => "UNHEALTHY",
+        _ if !status.restarting.is_empty() => "UNSTABLE",
+        State::Absent if status.snapshot.is_some() => "GONE",
+        State::Absent => "not created yet",
+        State::Healthy => "healthy",
+        State::Hibernating => "hibernating",
+        State::Unknown => "unknown",
     }
 }
 
 /// Renders one line per cluster, each followed by that cluster's problems and warnings.
-pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) -> String {
-    let widest = all.iter().map(|(file, _)| file.width()).max().unwrap_or(0);
+pub fn statuses(all: &[(&str, Result<&ClusterStatus, Message>)], style: Style) -> String {
+    let widest = all.iter().map(|(file, _)| escaped(file).width()).max().unwrap_or(0);
     let mut text = String::new();
     for (file, status) in all {
-        let name = style.bold(&padded(&plain(file), widest));
+        let name = style.bold(&padded(&escaped(file), widest));
         let status = match status {
             Ok(status) => status,
             Err(reason) => {
@@ -96,7 +108,7 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
         parts.extend(status.voters_up.map(|up| count(up, "healthy voter")));
         parts.extend(describe_fault_tolerance(status, style));
         let version = status.members.iter().find_map(|member| member.version.as_deref());
-        parts.extend(version.map(|version| format!("etcd {}", plain(version))));
+        parts.extend(version.map(|version| format!("etcd {}", escaped(version))));
         let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
         text.push_str(&problems_and_warnings(status, style));
     }
@@ -112,7 +124,7 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
 
 fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
     let health = health_label(status, style);
-    let mut parts = vec![style.bold(&status.stack), format!("namespace {}", status.namespace)];
+    let mut parts = vec![style.bold(&status.stack), format!("namespace {}", escaped(&status.namespace))];
     parts.extend(status.against.as_ref().map(recording));
     parts.extend(status.cluster_id.map(|id| format!("cluster {id}")));
     parts.push(health);
@@ -145,15 +157,18 @@ pub(super) fn collect_problems(status: &ClusterStatus) -> Vec<Problem> {
     let mut shown = BTreeSet::new();
     let member_problem = |member: &MemberStatus| {
         let unready = (!member.evidence.is_empty()).then_some("is not Ready");
-        let problem = format!("{} {}", member.name, member.problem.as_deref().or(unready)?);
-        let cause = member.cause.iter().map(|cause| format!("cause: {cause}"));
+        let problem = member.problem.as_deref().or(unready)?;
+        let problem = message!("{name} {problem}", name = member.name, problem);
+        let cause = member.cause.iter().map(|cause| message!("cause: {cause}", cause));
         let explained = cause.chain(member.likely.iter().map(path::format_likely_cause));
-        Some((problem, explained.chain(Clue::format_new_clues(&member.evidence, &mut shown)).collect()))
+        let clues = Clue::format_new_clues(&member.evidence, &mut shown);
+        Some((problem, explained.chain(clues).collect()))
     };
-    let cluster_problem = |problem: &String| {
+    let cluster_problem = |problem: &Message| {
         let mut failures =
             status.path.iter().flat_map(|link| link.failures().iter().map(move |failure| (link, failure)));
-        let found = failures.find(|(link, failure)| failure.problem == *problem && link.link != Link::Quorum);
+        let found = failures
+            .find(|(link, failure)| Message::from(&failure.problem) == *problem && link.link != Link::Quorum);
         found.map_or_else(
             || (problem.clone(), Vec::new()),
             |(link, failure)| path::describe_failure(link, failure),
@@ -164,19 +179,18 @@ pub(super) fn collect_problems(status: &ClusterStatus) -> Vec<Problem> {
     if let Some((_, below)) = all.last_mut() {
         below.extend(status.changed.iter().map(path::format_recent_change));
     }
-    all.extend(status.describe_alarms().into_iter().map(|alarm| (alarm, Vec::new())));
+    all.extend(status.describe_alarms().into_iter().map(|alarm| (alarm.into(), Vec::new())));
     all
 }
 
-/// Formats the suggested command. It is never wrapped, so that it can be copied.
-fn format_next_command(next: Next, target: &str) -> String {
-    let (command, purpose) = match next {
+fn render_next_command(next: Next, target: &Target, style: Style) -> String {
+    let (verb, purpose) = match next {
         Next::Apply => ("apply", "to create it"),
         Next::ApplyAgain => ("apply", "to resume"),
         Next::Plan => ("plan", "to see what is wrong"),
         Next::Rights => ("plan", "to list the missing permissions"),
     };
-    format!("Next: etcdctl-stack {command} {target}  {purpose}")
+    command_and_purpose("Next: ", &Command::tool(verb).with_target(target), purpose, style)
 }
 
 pub(super) const TITLES: [&str; 8] =
@@ -205,6 +219,7 @@ fn member_table(members: &[MemberStatus], style: Style) -> String {
     std::iter::once(head).chain(rows.into_iter().map(line)).collect()
 }
 
+/// Returns the escaped cells of a member's row, in the order of `TITLES`.
 pub(super) fn member_cells(member: &MemberStatus) -> [String; 8] {
     let dash = || "-".to_owned();
     let role = match (member.role, member.leader) {
@@ -221,7 +236,7 @@ pub(super) fn member_cells(member: &MemberStatus) -> [String; 8] {
         (None, _) => dash(),
     };
     [
-        plain(&member.name),
+        escaped(&member.name),
         role.to_owned(),
         match member.healthy {
             Some(true) => "ok",
@@ -229,10 +244,10 @@ pub(super) fn member_cells(member: &MemberStatus) -> [String; 8] {
             None => "unknown",
         }
         .to_owned(),
-        member.version.as_deref().map_or_else(dash, plain),
+        member.version.as_deref().map_or_else(dash, escaped),
         database,
-        member.node.clone().unwrap_or_else(dash),
-        member.zone.clone().unwrap_or_else(dash),
+        member.node.as_deref().map_or_else(dash, escaped),
+        member.zone.as_deref().map_or_else(dash, escaped),
         member.id.map_or_else(dash, |id| id.to_string()),
     ]
 }
@@ -243,7 +258,7 @@ fn member_card(row: &[String; 8], style: Style) -> String {
     let named = TITLES[3..].iter().zip(rest).filter(|(_, cell)| *cell != "-");
     let mut rest: Vec<String> =
         named.map(|(title, cell)| format!("{} {cell}", title.to_lowercase())).collect();
-    let head = style.wrap(&format!("{name}  "), 4, &format!("{role}, {health}"));
+    let head = style.wrap(&format!("{name}  "), 4, format!("{role}, {health}"));
     let Some(first) = rest.first_mut() else { return format!("{head}\n") };
     first.insert_str(0, "    ");
     format!("{head}\n{}\n", style.join(4, &rest))
@@ -256,15 +271,19 @@ pub(super) struct Fact {
     /// A coloured prefix such as `✗` or `pending:`. May be empty.
     pub mark: String,
     /// The text after the prefix.
-    pub words: String,
+    pub words: Message,
 }
 
 /// Returns the cluster-wide rows of the status, such as the address, certificates, backups and drift.
 pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
-    let unmarked = |name, words: String| Fact { name, mark: String::new(), words };
+    let unmarked = |name, words: String| Fact { name, mark: String::new(), words: words.into() };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
     let address = status.address.clone().map(|address| unmarked("address", address));
-    let links = path::stage_summary_rows(&status.path).into_iter().map(|(name, words)| unmarked(name, words));
+    let links = path::stage_summary_rows(&status.path).into_iter().map(|(name, words)| Fact {
+        name,
+        mark: String::new(),
+        words,
+    });
     let all = [
         secrets
             .reduce(|joined, secret| format!("{joined}, {secret}"))
@@ -301,7 +320,7 @@ fn certificate_expiry_fact(all: &[CertificateStatus], style: Style) -> Option<Fa
         days if days < SOON => format!("{} ", style.mind("!")),
         _ => String::new(),
     };
-    Some(Fact { name: "certificates", mark, words: format!("{}, {when}", all.len()) })
+    Some(Fact { name: "certificates", mark, words: format!("{}, {when}", all.len()).into() })
 }
 
 fn pending_changes_fact(Pending { state, summary }: &Pending, style: Style) -> Fact {
@@ -319,5 +338,5 @@ fn drift_fact(changed: Option<usize>, style: Style) -> Option<Fact> {
         0 => (style.good("none"), String::new()),
         all => (style.mind("! "), format!("{} outside this tool: see plan --drift", count(all, "change"))),
     };
-    Some(Fact { name: "drift", mark, words })
+    Some(Fact { name: "drift", mark, words: words.into() })
 }

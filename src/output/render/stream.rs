@@ -32,7 +32,10 @@ use super::{
 use crate::{
     plan::{Counts, Ending, Plan, Verb},
     report::{Event, Outcome, Report, command, in_numbers},
-    value::object::{Kind, ObjectKey},
+    value::{
+        message::{Message, message},
+        object::{Kind, ObjectKey},
+    },
 };
 
 /// The format version of the JSON stream, reported as `ui`.
@@ -145,9 +148,9 @@ pub enum Line {
         /// The step's title.
         title: String,
         /// Why the step did not complete.
-        reason: String,
+        reason: Message,
         /// More details.
-        details: Vec<String>,
+        details: Vec<Message>,
     },
     /// The last line.
     ApplySummary {
@@ -240,7 +243,7 @@ pub fn version_json(now: Timestamp) -> Value {
     let tool_version = env!("CARGO_PKG_VERSION");
     json_line(
         "info",
-        &format!("etcdctl-stack {tool_version}"),
+        format!("etcdctl-stack {tool_version}"),
         now,
         Line::Version { ui: STREAM_VERSION, tool_version },
     )
@@ -258,14 +261,13 @@ pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value>
         plan.foreign.iter().map(|field| foreign_field_line(json::convert_foreign_field(field), now));
     let conflicts = json::conflicts(plan).into_iter().map(|conflict| {
         let message = format!("{}: `{}` is set by {}", conflict.address, conflict.field, conflict.manager);
-        json_line("error", &message, now, Line::Conflict { conflict })
+        json_line("error", message, now, Line::Conflict { conflict })
     });
     let errors = json::diagnostics(plan, &missing).into_iter();
-    let warnings =
-        plan.warnings.iter().map(|warning| Diagnostic::warning("plan::warning", warning.to_string()));
+    let warnings = plan.warnings.iter().map(|warning| Diagnostic::warning("plan::warning", &warning.message));
     let diagnostics = errors.chain(warnings).map(|finding| diagnostic_line(finding, now));
     let summary = Line::ChangeSummary { changes: count_changes(plan, "plan"), digest: digest(plan) };
-    let summary = json_line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
+    let summary = json_line("info", format!("plan: {}", in_numbers(plan)), now, summary);
     changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
 }
 
@@ -285,26 +287,26 @@ fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) ->
     let resource_name = key.name.clone();
     let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
     let change = Planned { resource, action };
-    json_line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
+    json_line("info", format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
 }
 
 fn foreign_field_line(foreign_field: ForeignField, now: Timestamp) -> Value {
     let ForeignField { address, field, manager, severity, .. } = &foreign_field;
     let message = format!("{address}: `{field}` is set by {manager}, not by this stack");
-    json_line(log_level(*severity), &message, now, Line::ForeignField { foreign_field })
+    json_line(log_level(*severity), message, now, Line::ForeignField { foreign_field })
 }
 
 fn diagnostic_line(diagnostic: Diagnostic, now: Timestamp) -> Value {
     let message = match diagnostic.severity {
-        Severity::Error => format!("error: {}", diagnostic.summary),
-        Severity::Warning | Severity::Info => format!("warning: {}", diagnostic.summary),
+        Severity::Error => message!("error: {summary}", summary = diagnostic.summary),
+        Severity::Warning | Severity::Info => message!("warning: {summary}", summary = diagnostic.summary),
     };
-    json_line(log_level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
+    json_line(log_level(diagnostic.severity), message, now, Line::Diagnostic { diagnostic })
 }
 
 /// Returns an error `diagnostic` line, for example to explain why a run could not start.
-pub fn stopped_json(code: &str, what: &str, help: Option<&str>, now: Timestamp) -> Value {
-    diagnostic_line(Diagnostic::error(code, what.to_owned(), help.map(str::to_owned)), now)
+pub fn stopped_json(code: &str, what: impl Into<Message>, help: Option<Message>, now: Timestamp) -> Value {
+    diagnostic_line(Diagnostic::error(code, what, help), now)
 }
 
 fn log_level(severity: Severity) -> &'static str {
@@ -338,7 +340,7 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
         Lock::Held => ("info", format!("lock held as {holder}")),
         Lock::Lost => ("error", format!("lost the lock: {holder}")),
     };
-    json_line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
+    json_line(level, message, now, Line::Lock { state, holder: holder.to_owned() })
 }
 
 /// Converts a progress event to a JSON line. `end` selects the command that is suggested for resuming the run, and
@@ -373,21 +375,24 @@ pub fn event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Ti
         ),
         Event::StepNote { number, text } => {
             return diagnostic_line(
-                Diagnostic::warning("apply::note", format!("step {number}: {text}")),
+                Diagnostic::warning("apply::note", message!("step {number}: {text}", number, text)),
                 now,
             );
         }
         Event::Warning { code, text } => return diagnostic_line(Diagnostic::warning(&code, text), now),
         Event::ClusterDown { way_back } => {
-            let (verb, _) = run_wording(end).resume;
-            let ways: Vec<String> = recovery_options(way_back, " ALLOWANCES")
+            let ways = recovery_options(way_back, end, &["ALLOWANCES".to_owned()])
                 .into_iter()
-                .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack {verb} FILE{flags}`"))
-                .collect();
-            return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);
+                .map(|(purpose, command)| message!("{purpose}: {command}", purpose, command));
+            return stopped_json(
+                "apply::cluster_down",
+                "the cluster is down",
+                Some(Message::join(ways, ". ")),
+                now,
+            );
         }
     };
-    json_line("info", &message, now, rest)
+    json_line("info", message, now, rest)
 }
 
 /// Returns the final lines of a run: the error or the final totals, if there are any, and then `apply_summary`.
@@ -396,16 +401,21 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let end = plan.intended.end;
     let is_complete = outcome == Outcome::Completed && left.is_empty();
     let (level, how) = match &outcome {
-        Outcome::Completed => ("info", run_wording(end).done.to_lowercase()),
-        Outcome::Interrupted => ("warn", "interrupted between two steps".to_owned()),
-        Outcome::BrokenOff { number, .. } => ("warn", format!("interrupted in the middle of step {number}")),
-        Outcome::Stopped { number, reason, .. } => ("error", format!("stopped at step {number}: {reason}")),
-        Outcome::LockLost(reason) => ("error", format!("lost the lock: {reason}")),
+        Outcome::Completed => ("info", run_wording(end).done.to_lowercase().into()),
+        Outcome::Interrupted => ("warn", message!("interrupted between two steps")),
+        Outcome::BrokenOff { number, .. } => {
+            ("warn", message!("interrupted in the middle of step {number}", number))
+        }
+        Outcome::Stopped { number, reason, .. } => {
+            ("error", message!("stopped at step {number}: {reason}", number, reason))
+        }
+        Outcome::LockLost(reason) => ("error", message!("lost the lock: {reason}", reason)),
     };
-    let message = format!("{how}; {} done, {} left", count(done, "step"), left.len());
+    let message =
+        message!("{how}; {done} done, {left} left", how, done = count(done, "step"), left = left.len());
     let before =
         failure_line(&outcome, now).or_else(|| is_complete.then(|| final_totals_line(plan, end, now)));
-    let last = json_line(level, &message, now, Line::ApplySummary { outcome, done, left, address: None });
+    let last = json_line(level, message, now, Line::ApplySummary { outcome, done, left, address: None });
     before.into_iter().chain([last]).collect()
 }
 
@@ -422,7 +432,7 @@ fn final_totals_line(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value 
     let changes = count_changes(plan, operation_name(end));
     let Changes { add, change, remove, forget, .. } = changes;
     let message = format!("{command}: {add} added, {change} changed, {remove} removed, {forget} released");
-    json_line("info", &message, now, Line::ChangeSummary { changes, digest: digest(plan) })
+    json_line("info", message, now, Line::ChangeSummary { changes, digest: digest(plan) })
 }
 
 fn failure_line(outcome: &Outcome, now: Timestamp) -> Option<Value> {
@@ -432,16 +442,16 @@ fn failure_line(outcome: &Outcome, now: Timestamp) -> Option<Value> {
         Outcome::Stopped { number, title, reason, details } => (number, title, reason, details),
         Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
             let details = super::event::describe_partial_step(&acted, &not_acted, waiting_for.as_deref());
-            (number, title, "interrupted".to_owned(), details)
+            (number, title, message!("interrupted"), details)
         }
     };
-    let message = format!("step {number} failed: {reason}");
-    Some(json_line("error", &message, now, Line::StepErrored { number, title, reason, details }))
+    let message = message!("step {number} failed: {reason}", number, reason);
+    Some(json_line("error", message, now, Line::StepErrored { number, title, reason, details }))
 }
 
 /// Builds a JSON line from the common `@` keys and the fields of `rest`.
-fn json_line(level: &str, message: &str, now: Timestamp, rest: Line) -> Value {
-    let mut line = json!({ "@level": level, "@message": message, "@timestamp": now });
+fn json_line(level: &str, message: impl Into<Message>, now: Timestamp, rest: Line) -> Value {
+    let mut line = json!({ "@level": level, "@message": message.into(), "@timestamp": now });
     if let (Some(line), Value::Object(rest)) = (line.as_object_mut(), json!(rest)) {
         line.extend(rest);
     }

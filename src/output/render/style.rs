@@ -1,19 +1,19 @@
 //! Colours and line wrapping. Colour is always accompanied by a symbol or word, so plain output loses no
 //! information.
 
-use std::path::Path;
+use std::fmt::Display;
 
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::value::shell::looks_like_suggested_command;
+use crate::value::{command::starts_with_program, message::Message};
 pub use crate::value::{
     quantity::count,
     shell::{plain, quoted},
 };
 
-/// The colour support and width of an output stream.
+/// The colour support and width of an output stream. The methods that colour text also escape it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
     /// Whether colours may be used.
@@ -52,15 +52,21 @@ impl Style {
     }
 
     fn paint(&self, text: &str, style: Ansi) -> String {
+        self.paint_lines(&plain(text), style)
+    }
+
+    /// Colours the result of [`wrap`](Self::wrap), which is already escaped and may have several lines.
+    pub(super) fn paint_lines(&self, text: &str, style: Ansi) -> String {
         if self.color { format!("{style}{text}{style:#}") } else { text.to_owned() }
     }
 
     /// Appends `words` to the prefix `first`, wrapping at spaces and indenting later lines by `indent`. Single
     /// words and commands in backquotes are never split, so that they can be copied.
     ///
-    /// `words` may come from a server, so its control characters are escaped, except for line breaks. `first` is
-    /// not escaped, and must be trusted.
-    pub fn wrap(&self, first: &str, indent: usize, words: &str) -> String {
+    /// A string in `words` is foreign text, so even its line breaks are escaped. `first` may be coloured, so
+    /// the caller must escape it.
+    pub fn wrap(&self, first: &str, indent: usize, words: impl Into<Message>) -> String {
+        let words = words.into().text();
         let mut text = first.to_owned();
         let mut column = visible_width(first);
         for (number, line) in words.trim_end().lines().enumerate() {
@@ -68,17 +74,19 @@ impl Style {
             if number > 0 {
                 column = start_indented_line(&mut text, indent);
             }
-            for word in split_words(line).into_iter().map(plain) {
+            for word in split_words(line) {
                 let length = word.width();
                 let space = usize::from(!is_first_word);
                 let would_fit_below = column > indent && indent + length <= self.width;
-                if column + space + length > self.width && (!is_first_word || would_fit_below) {
+                // GitHub Actions runs a line that starts with `::` as a command, even if the line is indented.
+                let may_start_line = !word.starts_with("::") && (!is_first_word || would_fit_below);
+                if column + space + length > self.width && may_start_line {
                     column = start_indented_line(&mut text, indent);
                 } else if !is_first_word {
                     text.push(' ');
                     column += 1;
                 }
-                text.push_str(&word);
+                text.push_str(word);
                 column += length;
                 is_first_word = false;
             }
@@ -87,12 +95,12 @@ impl Style {
     }
 
     /// Like [`wrap`](Self::wrap), but adds a trailing newline.
-    pub(super) fn line(&self, first: &str, indent: usize, words: &str) -> String {
+    pub(super) fn line(&self, first: &str, indent: usize, words: impl Into<Message>) -> String {
         self.wrap(first, indent, words) + "\n"
     }
 
-    /// Joins `parts` with `·`. A part that does not fit starts a new line, indented by `indent`. The parts are not
-    /// escaped, so they may be coloured but must be trusted.
+    /// Joins `parts` with `·`. A part that does not fit starts a new line, indented by `indent`. The parts
+    /// may be coloured, so the caller must escape them.
     pub fn join(&self, indent: usize, parts: &[String]) -> String {
         const SEPARATOR: &str = "  ·  ";
         let mut text = String::new();
@@ -121,7 +129,7 @@ fn split_words(line: &str) -> Vec<&str> {
         let rest = &line[at + 1..];
         if mark == "`" {
             in_command = !in_command
-                && (looks_like_suggested_command(rest) || rest.starts_with("--set-json "))
+                && (starts_with_program(rest) || rest.starts_with("--set-json "))
                 && rest.contains('`');
         } else if !in_command {
             words.push(&line[start..at]);
@@ -139,15 +147,15 @@ fn start_indented_line(text: &mut String, indent: usize) -> usize {
     indent
 }
 
-/// Returns the shell-quoted arguments that identify a stack in a suggested command: its file, followed by
-/// `--context` and `--kubeconfig` if they were given.
-pub fn target(file: &str, context: Option<&str>, kubeconfig: Option<&Path>) -> String {
-    let flag = |name: &str, value: Option<String>| {
-        value.map(|value| format!(" --{name} {}", quoted(&value))).unwrap_or_default()
-    };
-    let context = flag("context", context.map(str::to_owned));
-    let kubeconfig = flag("kubeconfig", kubeconfig.map(|path| path.display().to_string()));
-    format!("{}{context}{kubeconfig}", quoted(file))
+/// Escapes foreign text that is shown without [`Style::wrap`], such as a name in a heading or in a table.
+pub fn escaped(text: impl Display) -> String {
+    Message::from(text.to_string()).text()
+}
+
+/// Escapes a line but keeps its backquotes. Use it for a value that a diff must show exactly, and for a line
+/// of a message that is already rendered.
+pub fn verbatim(line: &str) -> Message {
+    Message::from_rendered(&plain(line))
 }
 
 /// Counts the terminal columns that `text` takes, ignoring colour codes.
@@ -184,6 +192,13 @@ pub fn when(time: Timestamp) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::value::message::message;
+
+    #[test]
+    fn wrap_never_starts_a_line_with_a_workflow_command() {
+        let style = Style { color: false, width: 10 };
+        assert_eq!(style.wrap("", 2, "the value ::error::x is bad"), "the value ::error::x\n  is bad");
+    }
 
     #[test]
     fn wrap_breaks_at_spaces_and_never_inside_a_word() {
@@ -197,10 +212,9 @@ mod tests {
     #[test]
     fn control_sequences_are_shown_and_not_interpreted() {
         let style = Style { color: false, width: 40 };
-        assert_eq!(
-            style.wrap("  ", 4, "red \u{1b}[31m and a bell \u{7}\nnext line\n"),
-            "  red \\u{1b}[31m and a bell \\u{7}\n    next line"
-        );
+        let words = message!("{foreign}\nnext line\n", foreign = "red \u{1b}[31m\nand a bell \u{7}");
+        assert_eq!(style.wrap("  ", 4, words), "  red \\u{1b}[31m\\nand a bell \\u{7}\n    next line");
+        assert_eq!(style.bold("a\n\u{202e}"), "a\\n\\u{202e}");
     }
 
     #[test]

@@ -4,24 +4,25 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     danger::{Danger, count_by_level},
-    style::{Style, count, padded},
+    style::{Style, count, escaped, padded},
 };
 use crate::{
     plan::{Allowances, Plan},
     report::{in_numbers, reasons},
+    value::message::{Message, message},
 };
 
 /// Renders one line per stack file, followed by the totals. `Err` holds the reason why a file could not be planned.
-pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances, style: Style) -> String {
+pub fn summary(plans: &[(&str, Result<&Plan, Message>)], allowances: &Allowances, style: Style) -> String {
     if plans.is_empty() {
         return "No stack was planned.\n".to_owned();
     }
-    let row = |(file, plan): &(&'_ str, Result<&Plan, String>)| {
-        (danger_level(plan, allowances), (*file).to_owned(), summarize_plan(plan, allowances))
+    let row = |(file, plan): &(&'_ str, Result<&Plan, Message>)| {
+        (danger_level(plan, allowances), escaped(file), summarize_plan(plan, allowances))
     };
-    let mut rows: Vec<(Danger, String, String)> = plans.iter().map(row).collect();
-    rows.sort();
-    let longest = plans.iter().map(|(file, _)| file.width()).max().unwrap_or(0);
+    let mut rows: Vec<(Danger, String, Message)> = plans.iter().map(row).collect();
+    rows.sort_by_cached_key(|(danger, file, line)| (*danger, file.clone(), line.text()));
+    let longest = rows.iter().map(|(_, file, _)| file.width()).max().unwrap_or(0);
     let column = longest.min(style.width / 2);
     let mut text = format!("{}\n", style.bold("Summary"));
     for (danger, file, line) in &rows {
@@ -30,10 +31,10 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
     }
     let dangers: Vec<Danger> = rows.iter().map(|row| row.0).collect();
     let parts: Vec<String> = count_by_level(&dangers).into_iter().map(|(_, words)| words).collect();
-    text + &style.line("", 0, &format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
+    text + &style.line("", 0, format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
 }
 
-fn danger_level(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
+fn danger_level(plan: &Result<&Plan, Message>, allowances: &Allowances) -> Danger {
     match plan {
         Err(_) => Danger::Error,
         Ok(plan) => match Danger::of(plan) {
@@ -54,9 +55,9 @@ fn danger_symbol(danger: Danger, style: Style) -> String {
     }
 }
 
-fn summarize_plan(plan: &Result<&Plan, String>, allowances: &Allowances) -> String {
+fn summarize_plan(plan: &Result<&Plan, Message>, allowances: &Allowances) -> Message {
     let plan = match plan {
-        Err(reason) => return format!("error: {reason}"),
+        Err(reason) => return message!("error: {reason}", reason),
         Ok(plan) => plan,
     };
     let reasons = reasons(plan);
@@ -64,10 +65,14 @@ fn summarize_plan(plan: &Result<&Plan, String>, allowances: &Allowances) -> Stri
     let missing = allowances.missing(plan).flags();
     let backups = if plan.shortens_retention() { "; deletes backups" } else { "" };
     match reasons.as_slice() {
-        [] if plan.is_empty() => "no changes".to_owned(),
-        [] if !missing.is_empty() => format!("needs {}: {}{backups}", missing.join(" "), in_numbers(plan)),
-        [] => format!("{}{backups}", in_numbers(plan)),
-        [reason] => format!("{what}: {reason}"),
-        [reason, more @ ..] => format!("{what}: {reason} (and {} more)", more.len()),
+        [] if plan.is_empty() => message!("no changes"),
+        [] if !missing.is_empty() => {
+            format!("needs {}: {}{backups}", missing.join(" "), in_numbers(plan)).into()
+        }
+        [] => format!("{}{backups}", in_numbers(plan)).into(),
+        [reason] => message!("{what}: {reason}", what, reason),
+        [reason, more @ ..] => {
+            message!("{what}: {reason} (and {more} more)", what, reason, more = more.len())
+        }
     }
 }

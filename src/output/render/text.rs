@@ -11,7 +11,7 @@ use std::ops::Range;
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 use unicode_width::UnicodeWidthStr as _;
 
-use super::style::{Style, plain, visible_width};
+use super::style::{Style, plain, verbatim, visible_width};
 
 /// The characters after which a string is split for comparison.
 const SEPARATORS: [char; 4] = [',', ';', ' ', '&'];
@@ -109,7 +109,7 @@ pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
     let new: Vec<&str> = after.lines().collect();
     let mut text = Vec::new();
     let mut add = |sign: &str, line: &str| {
-        text.push(style.wrap(&format!("{}{sign} ", " ".repeat(indent)), indent + 4, line));
+        text.push(style.wrap(&format!("{}{sign} ", " ".repeat(indent)), indent + 4, verbatim(line)));
     };
     for (tag, old_range, new_range) in diff_operations(&old, &new) {
         if tag != DiffTag::Equal {

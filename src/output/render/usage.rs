@@ -5,8 +5,8 @@
 
 use super::style::{Style, bytes, quoted};
 use crate::value::{
+    command::{Command, Target},
     key::Key,
-    shell::PROGRAM,
     usage::{Entry, OtherPrefixes, Totals, Usage},
 };
 
@@ -20,8 +20,8 @@ struct Row {
     label: String,
 }
 
-/// Renders the tables of prefixes and keys. `target` holds the arguments that select the stack in a suggested command.
-pub fn usage(usage: &Usage, member: &str, target: &str, style: Style) -> String {
+/// Renders the tables of prefixes and keys. `target` names the stack in suggested commands.
+pub fn usage(usage: &Usage, member: &str, target: &Target, style: Style) -> String {
     let parts = [
         style.bold(member),
         format!("revision {}", usage.revision),
@@ -83,16 +83,16 @@ fn format_totals(totals: Totals) -> [String; 5] {
     [bytes(totals.bytes()), keys.to_string(), bytes(live_bytes), old_revisions.to_string(), bytes(old_bytes)]
 }
 
-fn next_steps(usage: &Usage, target: &str, style: Style) -> String {
+fn next_steps(usage: &Usage, target: &Target, style: Style) -> String {
     let mut text =
         style.line("", 0, "Sizes count keys and values. The file also holds etcd's overhead and free space.");
     if let Some(largest) = usage.prefixes.first().filter(|entry| entry.name.0.len() <= MAX_NAME_BYTES) {
-        let prefix = shell_word(&largest.name);
-        text += &format!("To look inside the largest prefix:  {PROGRAM} usage {target} --prefix {prefix}\n");
+        let command = Command::tool("usage").arg("--prefix").arg(&largest.name).with_target(target);
+        text += &format!("To look inside the largest prefix:  {}\n", command.line());
     }
     if usage.total.old_bytes > usage.total.live_bytes {
-        text +=
-            &format!("To plan deleting the old revisions of all keys:  {PROGRAM} plan {target} --maintain\n");
+        let command = Command::tool("plan").arg("--maintain").with_target(target);
+        text += &format!("To plan deleting the old revisions of all keys:  {}\n", command.line());
     }
     text
 }
@@ -116,7 +116,7 @@ mod tests {
     fn render(prefix: &str, keys: &[(&[u8], Totals)]) -> String {
         let mut tally = Tally::new(Scope { prefix: Key(prefix.into()), max_prefixes: 2, max_keys: 2 });
         keys.iter().for_each(|(key, totals)| tally.add(key, *totals));
-        usage(&tally.finish(256 << 20, 4711), "orders-1", "orders.toml", PLAIN)
+        usage(&tally.finish(256 << 20, 4711), "orders-1", &Target::file("orders.toml"), PLAIN)
     }
 
     fn totals(live_bytes: u64, old_revisions: u64) -> Totals {
@@ -170,7 +170,7 @@ To plan deleting the old revisions of all keys:  etcdctl-stack plan orders.toml 
         ];
         for prefix in hostile {
             let text = render("", &[(prefix, totals(1, 0))]);
-            assert!(text.lines().all(|line| shell::sanitize_untrusted(line) == line), "{text}");
+            assert!(text.lines().all(|line| shell::plain(line) == line && !line.contains('`')), "{text}");
             let (_, pasted) = text.trim_end().rsplit_once(" --prefix ").unwrap();
             let words = shell::split(pasted).unwrap();
             assert_eq!(Vec::from_iter(words.iter().map(|word| word.parse())), [Ok(Key(prefix.to_vec()))]);

@@ -22,11 +22,12 @@ use crate::{
         trust::{lost_authority, rotation},
     },
     value::{
+        command::Command,
         field::{self, Owned},
         member::Id,
+        message::{Message, message},
         object::Object,
         repair::Repair,
-        shell::sanitize_untrusted,
     },
     world::{
         observed::{Intended, Live, Observed, journal::Replaced},
@@ -193,7 +194,7 @@ fn require_takeable_field<'a>(
     }
     let help = match others.as_slice() {
         [] => "nobody else sets it: leave `--take` out".to_owned(),
-        others => format!("it is set by {}", sanitize_untrusted(&others.join(", "))),
+        others => format!("it is set by {}", others.join(", ")),
     };
     Err(Blocked::because(
         Code::NothingToTake,
@@ -254,15 +255,19 @@ fn resolve_member_to_replace(
 }
 
 fn require_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
-    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NoSuchMember, reason, help));
+    let refuse = |reason: String, help: Message| Err(Blocked::because(Code::NoSuchMember, reason, help));
     let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
     match listed.find(|member| member.id == id) {
         Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),
         Some(member) => refuse(
             format!("member {id} is {}, which belongs to this stack", member.name),
             "to replace this member, pass its name to `--replace`. To remove the highest-numbered member, \
-             lower `members`",
+             lower `members`"
+                .into(),
         ),
-        None => refuse(format!("etcd lists no member {id}"), "`etcdctl member list` shows the member IDs"),
+        None => refuse(
+            format!("etcd lists no member {id}"),
+            message!("{list} shows the member IDs", list = Command::fixed("etcdctl member list")),
+        ),
     }
 }

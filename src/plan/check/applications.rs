@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    plan::{Draft, Intent, Verb, Warning, WarningCode},
+    plan::{Command, Draft, Intent, Verb, Warning, WarningCode},
     value::{
         certificate::Usage,
         object::{Object, ObjectKey},
@@ -32,7 +32,7 @@ pub fn should_check(plan: &Draft, intent: &Intent) -> bool {
 /// If the plan creates an application's Secret, the command uses the first such application's identity. Otherwise, a
 /// new stack gets a probe for any allowed client, and an existing stack gets `None`. Also returns `None` if `probe`
 /// might refuse the command.
-pub fn suggested_probe_command(plan: &Draft, desired: &Desired) -> Option<String> {
+pub fn suggested_probe_command(plan: &Draft, desired: &Desired) -> Option<Command> {
     let creates =
         |key: &ObjectKey| plan.changes.iter().any(|change| change.key == *key && change.verb == Verb::Create);
     let mut users = desired.stack.tls.users.iter();

@@ -9,11 +9,7 @@ use super::{placement, scheduling};
 use crate::{
     desired::Desired,
     plan::{Warning, WarningCode, compare::template::Template},
-    value::{
-        object::selector::selects_labels,
-        quantity::join_with_and,
-        shell::{backquoted, sanitize_untrusted, without_commands},
-    },
+    value::{object::selector::selects_labels, quantity::join_with_and},
     world::{
         observed::{Live, Lookup, Node, Observed, Pod},
         rules::{
@@ -35,7 +31,7 @@ pub struct Findings {
 impl Findings {
     /// Returns a note if a failed read may hide an obstacle.
     pub fn describe_unchecked(&self) -> Option<String> {
-        let reasons = without_commands(&self.unchecked.join("; "));
+        let reasons = self.unchecked.join("; ");
         (!reasons.is_empty())
             .then(|| format!("whether a node drain would work is not fully checked: {reasons}"))
     }
@@ -59,9 +55,9 @@ pub fn check(desired: &Desired, observed: &Observed) -> Findings {
     let dry_run = observed.proposals.get(&desired.names.pod(first_ordinal));
     match dry_run.map(|response| admission::of_replacement_pod(response, Some(&first_pod.counted))) {
         Some(Admission::Refused(message)) => findings.obstacles.push(format!(
-            "an evicted member would not come back, because the API server would refuse its new pod: {}. Fix \
-             the quota, LimitRange, policy or webhook that rejects the pod, or adjust the stack file to it",
-            without_commands(message)
+            "an evicted member would not come back, because the API server would refuse its new pod: \
+             {message}. Fix the quota, LimitRange, policy or webhook that rejects the pod, or adjust the \
+             stack file to it"
         )),
         Some(Admission::Unknown(reason)) => {
             findings.unchecked.push(format!("the dry run of a pod failed ({reason})"));
@@ -106,7 +102,7 @@ fn describe_several_budgets(
     let own_name = desired.names.budget().name;
     let others: Vec<String> = (live.budgets.as_ref()?.found()?.iter())
         .filter(|budget| budget.name != own_name && selects_labels(&budget.selector, labels))
-        .map(|budget| backquoted(&budget.name))
+        .map(|budget| format!("`{}`", budget.name))
         .collect();
     let names = join_with_and(&others);
     let (cause, help) = match (others.len(), has_own_budget) {
@@ -140,7 +136,7 @@ fn check_nodes(desired: &Desired, live: &Live, findings: &mut Findings) {
                      its pod again, or {alternative}",
                     desired.names.member(ordinal),
                     reasons.join("; "),
-                    sanitize_untrusted(&current.name)
+                    current.name
                 ));
             }
             (_, Lookup::Failed(reason)) if !findings.unchecked.contains(reason) => {

@@ -12,9 +12,10 @@ use crate::{
     },
     plan::{Warning, WarningCode, model::facts::data_folder},
     value::{
+        command::Command,
+        message::message,
         object::{Kind, items},
         repair::{EMPTY_VOLUME_RULE, Repair, repairs_in_mandate},
-        shell::sanitize_untrusted,
     },
     world::observed::{Live, guard::ClusterView},
 };
@@ -29,21 +30,26 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<Warning> {
         return Vec::new();
     }
     let time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M UTC").to_string();
-    let resume = "`etcdctl-stack guard resume FILE`";
+    let resume = Command::tool("guard resume");
     let pause = live.paused(now).map(|pause| {
-        WarningCode::GuardPaused.warning(format!(
-            "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
-            time(pause.until),
-            sanitize_untrusted(&pause.by)
+        WarningCode::GuardPaused.warning(message!(
+            "the guard is paused until {until} (requested by {by}). To end the pause now, run {resume}",
+            until = time(pause.until),
+            by = pause.by,
+            resume
         ))
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
         let at = time(breaker.at);
-        let reason = sanitize_untrusted(&breaker.reason);
-        WarningCode::GuardRepairsSuspended.warning(format!(
+        let reason = &breaker.reason;
+        WarningCode::GuardRepairsSuspended.warning(message!(
             "the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run \
-             {resume}"
+             {resume}",
+            repair,
+            at,
+            reason,
+            resume
         ))
     });
     pause
@@ -88,16 +94,21 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<Warning
     let repairs = repairs.join(" or ");
     let grant = describe_grant_commands(&desired.names);
     match &live.guard_view {
-        ClusterView::Lacks(lacks) => Some(WarningCode::GuardPermissionsMissing.warning(format!(
-            "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
-            lacks.join(", ")
+        ClusterView::Lacks(lacks) => Some(WarningCode::GuardPermissionsMissing.warning(message!(
+            "the guard cannot repair {repairs}, because it has no permission to list {resources}. {grant}",
+            repairs,
+            resources = lacks.join(", "),
+            grant
         ))),
         // Only warn when the repair is first enabled. Otherwise, a user who is not allowed to check the guard's
         // permissions would see the warning in every plan.
         ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => {
-            Some(WarningCode::GuardPermissionsUnchecked.warning(format!(
+            Some(WarningCode::GuardPermissionsUnchecked.warning(message!(
                 "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
-                 could not be checked ({why}). {grant}"
+                 could not be checked ({why}). {grant}",
+                repairs,
+                why,
+                grant
             )))
         }
         _ => None,
@@ -126,12 +137,13 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<W
         .find(|condition| condition["type"] == "Available" && condition["status"] == "False")?;
     let since: Timestamp = unavailable["lastTransitionTime"].as_str()?.parse().ok()?;
     (now.duration_since(since) > STARTS_WITHIN).then(|| {
-        let namespace = &desired.names.namespace;
-        let name = &key.name;
-        WarningCode::GuardNotReady.warning(format!(
-            "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
-             {namespace} logs deployment/{name}` to see why. If the guard is from another build of this \
-             tool, push this build's image with a new tag, set `guard.image` to it, and apply"
+        let logs = Command::kubectl(["-n", &desired.names.namespace, "logs"]);
+        let logs = logs.arg(format!("deployment/{}", key.name));
+        WarningCode::GuardNotReady.warning(message!(
+            "the guard is not making repairs: its pod is not running or not Ready. Run {logs} to see why. If \
+             the guard is from another build of this tool, push this build's image with a new tag, set \
+             `guard.image` to it, and apply",
+            logs
         ))
     })
 }

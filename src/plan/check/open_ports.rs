@@ -59,7 +59,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         safeguard: Safeguard::NetworkPolicy,
         step: Some(step),
         needs_consent: true,
-        message,
+        message: message.into(),
     });
 }
 

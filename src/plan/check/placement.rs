@@ -24,7 +24,26 @@ use crate::{
 pub type Reasons = BTreeMap<&'static str, usize>;
 
 /// The reason for a node that the pod's node selector or node affinity rules out.
-pub const EXCLUDED: &str = "excluded by `placement`";
+const EXCLUDED: &str = "excluded by `placement`";
+
+/// Where the node selector and node affinity that rule out a node come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Constraints {
+    /// From `[placement]`.
+    StackFile,
+    /// From fields that someone else has added to the pod template.
+    PodTemplate,
+}
+
+impl Constraints {
+    /// Returns the words for one of the [`Reasons`].
+    pub fn describe(self, reason: &'static str) -> &'static str {
+        match (self, reason) {
+            (Constraints::PodTemplate, EXCLUDED) => "excluded by the pod template",
+            _ => reason,
+        }
+    }
+}
 
 /// The reason for a node that is only ruled out by the previous pod template.
 pub const REPELLED: &str = "ruled out by the anti-affinity of a running pod";

@@ -5,11 +5,12 @@
 
 use super::{
     Checked, passed,
-    placement::{self, OldVolume},
+    placement::{self, Constraints, OldVolume},
     skipped_node_check, unchecked,
 };
 use crate::{
     plan::{Blocked, Check, Code, Command, Outcome, Warning, WarningCode, model::given::Given},
+    value::message::{Message, message},
     world::{
         observed::{Lookup, Observed},
         roster::Known,
@@ -54,6 +55,7 @@ pub fn check_node_for_replacement<'a>(
     ordinal: usize,
     replicas: usize,
     promised: &mut placement::Promised<'a>,
+    constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Checked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
@@ -99,11 +101,15 @@ pub fn check_node_for_replacement<'a>(
     };
     let new_node =
         if placement::new_node_has_a_volume(desired, live) { NewNode::Helps } else { NewNode::LacksVolume };
-    block_or_warn_unschedulable(given, &member, &reasons, help, new_node, warnings)
+    block_or_warn_unschedulable(given, &member, &reasons, constraints, help.into(), new_node, warnings)
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
-pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<Warning>) -> Option<Checked> {
+pub fn check_any_node_accepts_pods(
+    given: Given<'_>,
+    constraints: Constraints,
+    warnings: &mut Vec<Warning>,
+) -> Option<Checked> {
     let Some(nodes) = given.observed.live.nodes.found() else {
         return Some((skipped_node_check(given), None));
     };
@@ -118,15 +124,17 @@ pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<Warning>
     }
     let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
         or bring a node back";
-    (!reasons.is_empty())
-        .then(|| block_or_warn_unschedulable(given, "a member", &reasons, help, NewNode::Helps, warnings))
+    (!reasons.is_empty()).then(|| {
+        let help = help.into();
+        block_or_warn_unschedulable(given, "a member", &reasons, constraints, help, NewNode::Helps, warnings)
+    })
 }
 
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
-pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked> {
+pub fn check_stranded_volume(given: Given<'_>, ordinal: usize, constraints: Constraints) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
-    let why = placement::rejection_reason(desired, node)?;
+    let why = constraints.describe(placement::rejection_reason(desired, node)?);
     let volume = match &live.volumes {
         Lookup::Found(all) => placement::stranded_volume(desired, live, all, ordinal)?,
         Lookup::Absent => return None,
@@ -139,7 +147,7 @@ pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked
     let node_name = &node.name;
     let reason = format!("{member} would not start again: its volume is on {node_name}, which is {why}");
     let help = super::stranded::help(given, member, node_name);
-    Some(failed_node_check(member, reason, &help, new_node))
+    Some(failed_node_check(member, reason, help, new_node))
 }
 
 /// Checks that the other members leave room for a restarted member on a node that can reach its volume. Adds that node
@@ -148,6 +156,7 @@ pub fn check_room_beside_members<'a>(
     given: Given<'a>,
     ordinal: usize,
     promised: &mut placement::Promised<'a>,
+    constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
@@ -170,18 +179,20 @@ pub fn check_room_beside_members<'a>(
     let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
     let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
     let help = if reasons.contains_key(placement::REPELLED) {
-        RELAX_FIRST_HELP.to_owned()
+        RELAX_FIRST_HELP.into()
     } else if is_tied {
-        format!(
-            "keep the previous `[placement]`, or use {}, which deletes the member's data and lets it rejoin \
-             on another node",
-            Command::replace(member)
+        message!(
+            "keep the previous `[placement]`, or use {replace}, which deletes the member's data and lets it \
+             rejoin on another node",
+            replace = Command::replace(member)
         )
     } else {
-        "a restarted member could not be scheduled and would stay down. First add a node, or relax `[placement]`".to_owned()
+        "a restarted member could not be scheduled and would stay down. First add a node, or relax \
+         `[placement]`"
+            .into()
     };
     let new_node = if is_tied { NewNode::LacksVolume } else { NewNode::Helps };
-    Some(block_or_warn_unschedulable(given, member, &reasons, &help, new_node, warnings))
+    Some(block_or_warn_unschedulable(given, member, &reasons, constraints, help, new_node, warnings))
 }
 
 /// Whether adding a node would let the member run.
@@ -196,11 +207,13 @@ fn block_or_warn_unschedulable(
     given: Given<'_>,
     subject: &str,
     reasons: &placement::Reasons,
-    help: &str,
+    constraints: Constraints,
+    help: Message,
     new_node: NewNode,
     warnings: &mut Vec<Warning>,
 ) -> Checked {
-    let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
+    let why: Vec<String> =
+        reasons.iter().map(|(why, nodes)| format!("{nodes} {}", constraints.describe(why))).collect();
     let why = why.join("; ");
     if new_node == NewNode::Helps && given.desired.stack.placement.autoscaler {
         warnings.push(WarningCode::WaitsForAutoscaler.warning(format!(
@@ -216,9 +229,10 @@ fn autoscaler_detail(subject: &str) -> String {
     format!("the autoscaler has to add a node for {subject}")
 }
 
-fn failed_node_check(subject: &str, reason: String, help: &str, new_node: NewNode) -> Checked {
-    let help =
-        if new_node == NewNode::Helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
+fn failed_node_check(subject: &str, reason: String, mut help: Message, new_node: NewNode) -> Checked {
+    if new_node == NewNode::Helps {
+        help.push(format!(". {AUTOSCALER_HELP}"));
+    }
     let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

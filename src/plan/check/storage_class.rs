@@ -3,6 +3,7 @@
 use super::{Checked, passed, unchecked};
 use crate::{
     plan::{Blocked, Check, Code, Outcome, Warning, WarningCode, model::given::Given},
+    value::{command::Command, message::message},
     world::observed::{Lookup, StorageClass},
 };
 
@@ -66,18 +67,21 @@ fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning
     match class.provisioner.as_deref()? {
         // https://github.com/kubernetes/minikube/issues/12360
         "k8s.io/minikube-hostpath" if has_several_nodes => {
-            Some(WarningCode::MinikubeProvisioner.warning(format!(
+            Some(WarningCode::MinikubeProvisioner.warning(message!(
                 "StorageClass `{name}` uses minikube's default provisioner, which only prepares volumes on \
-                 the first node, so members on other nodes cannot write their data. Run `minikube addons \
-                 enable storage-provisioner-rancher`, and set `storage.class` to \"local-path\""
+                 the first node, so members on other nodes cannot write their data. Run {enable}, and set \
+                 `storage.class` to \"local-path\"",
+                name,
+                enable = Command::fixed("minikube addons enable storage-provisioner-rancher")
             )))
         }
         // Kubernetes passes the PVCs of this built-in provisioner on to the CSI driver.
         "kubernetes.io/aws-ebs" if !has_provided_volume => {
-            Some(WarningCode::EbsDriverNeeded.warning(format!(
+            Some(WarningCode::EbsDriverNeeded.warning(message!(
                 "StorageClass `{name}` uses `kubernetes.io/aws-ebs`, which creates no volumes unless the EBS \
-                 CSI driver is installed. A new EKS cluster lacks that add-on: check with `kubectl get \
-                 csidriver ebs.csi.aws.com`"
+                 CSI driver is installed. A new EKS cluster lacks that add-on: check with {get}",
+                name,
+                get = Command::kubectl(["get", "csidriver", "ebs.csi.aws.com"])
             )))
         }
         _ => None,

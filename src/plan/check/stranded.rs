@@ -1,17 +1,21 @@
 //! The advice for members that cannot restart, because their volumes are on nodes that no longer accept their pods.
 
 use super::placement;
-use crate::plan::{Command, Intent, model::given::Given};
+use crate::{
+    plan::{Command, Intent, model::given::Given},
+    value::message::{Message, message},
+};
 
 /// Explains how to get `member` off the node `node_name`.
 ///
 /// The command replaces every stranded member, because the plan stays blocked if one of them is left out.
-pub fn help(given: Given<'_>, member: &str, node_name: &str) -> String {
+pub fn help(given: Given<'_>, member: &str, node_name: &str) -> Message {
     let is_only_member = given.roster.reading.is_some_and(|reading| reading.membership.members.len() == 1);
     if is_only_member {
-        return format!(
+        return message!(
             "make {node_name} accept pods again. The only member cannot be replaced, so to move it, first raise \
-             `cluster.members` to 3 and apply, with a `[placement]` that still allows {node_name}"
+             `cluster.members` to 3 and apply, with a `[placement]` that still allows {node_name}",
+            node_name
         );
     }
     let mut intent = Intent { replace: [member.to_owned()].into(), ..Intent::default() };
@@ -21,7 +25,12 @@ pub fn help(given: Given<'_>, member: &str, node_name: &str) -> String {
     } else {
         "deletes the data of these members one at a time, and lets each rejoin on another node"
     };
-    format!("make {node_name} accept pods again, or first use {}, which {effect}", Command::apply(intent))
+    message!(
+        "make {node_name} accept pods again, or first use {replace}, which {effect}",
+        node_name,
+        replace = Command::apply(intent),
+        effect
+    )
 }
 
 /// Returns the members whose volumes are stranded, except those that are leaving in a scale-down.

@@ -24,7 +24,6 @@ use crate::{
     value::{
         certificate::{Shows, Side},
         object::Object,
-        shell::backquoted,
     },
     world::observed::Observed,
 };
@@ -112,8 +111,8 @@ fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
         Blocked::because(
             Code::ClientsCutOff,
             format!(
-                "the members accept client certificates from {}, but would reject them after the adoption",
-                backquoted(lost)
+                "the members accept client certificates from `{lost}`, but would reject them after the \
+                 adoption"
             ),
             "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` contains both that \
              CA and the CA that signed the members' certificate",

@@ -14,6 +14,7 @@ use crate::{
     value::{
         access::ROOT,
         certificate::{Facts, Side, Usage},
+        message::message,
         object::ObjectKey,
     },
     world::rules::certificates::{Flaw, require_complete},
@@ -177,18 +178,21 @@ fn require_member_hostnames(given: Given<'_>, facts: &Facts, sides: &[Side]) -> 
 fn open_peer_port_warning(desired: &Desired) -> Option<Warning> {
     let provided = desired.stack.tls.existing.peer.as_ref()?;
     let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
-        true => format!("run {}", Command::restart()),
-        false if desired.stack.version.is_before_3_5() => "add a `[network]` section".to_owned(),
+        true => message!("run {restart}", restart = Command::restart()),
+        false if desired.stack.version.is_before_3_5() => "add a `[network]` section".into(),
         false => format!(
             "set `peer-cert-allowed-hostname = \"{}\"` under `[etcd.extra_args]` once all members use that Secret",
             desired.names.host(0)
-        ),
+        )
+        .into(),
     };
     (desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none()).then(|| {
-        WarningCode::OpenPeerPort.warning(format!(
-            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
-             certificates to other workloads, those workloads can pose as members. To prevent that, {advice}",
-            provided.secret
+        WarningCode::OpenPeerPort.warning(message!(
+            "the peer port accepts every certificate from the CA of `Secret/{secret}`. If that CA also \
+             issues certificates to other workloads, those workloads can pose as members. To prevent that, \
+             {advice}",
+            secret = provided.secret,
+            advice
         ))
     })
 }

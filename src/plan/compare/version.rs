@@ -44,7 +44,7 @@ impl Comparison {
                 Code::UnknownVersion,
                 format!("the members run etcd {runs}, but {what} does not name an etcd version and `cluster.version` is \
                  not set"),
-                &format!("set `cluster.version` to \"{usable}\""),
+                format!("set `cluster.version` to \"{usable}\""),
             ),
             Some(_) => {}
             None if changes_version(given) => {
@@ -73,7 +73,7 @@ impl Comparison {
                     "the members run etcd {runs}, and {wanted} is more than one minor version away: etcd can \
                      only change by one minor version at a time"
                 ),
-                &next.map_or_else(String::new, |next| {
+                next.map_or_else(String::new, |next| {
                     format!("first set `cluster.version` to \"{next}\" and apply, then to \"{wanted}\"")
                 }),
             );

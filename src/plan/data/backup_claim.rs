@@ -4,7 +4,8 @@
 use super::backup_test::is_due;
 use crate::{
     desired::{Desired, ORDINALS},
-    plan::{Blocked, Code, Draft, WarningCode},
+    plan::{Blocked, Code, Command, Draft, WarningCode},
+    value::message::message,
     world::observed::Live,
 };
 
@@ -31,10 +32,11 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         .flat_map(|backup| &backup.schedule)
         .any(|schedule| schedule.keep.is_some());
     if prunes && plan.intended.restore.is_some() && !is_resumed {
-        plan.warnings.push(WarningCode::OldSnapshotsNeverPruned.warning(format!(
+        plan.warnings.push(WarningCode::OldSnapshotsNeverPruned.warning(message!(
             "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC \
-             `{name}` forever. If the PVC has no room for them, delete them with `etcdctl-stack backups \
-             FILE --delete NAME`"
+             `{name}` forever. If the PVC has no room for them, delete them with {delete}",
+            name,
+            delete = Command::tool("backups").args(["--delete", "NAME"]),
         )));
     }
     if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {

@@ -7,13 +7,13 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{Desired, parse_applied_stack},
-    plan::{Command, Draft, Intent},
+    desired::{Desired, Names, parse_applied_stack},
+    plan::{Command, Draft},
     value::{
+        message::{Message, message},
         object::{Kind, Object, items},
         point::format_utc_seconds,
         policy_delay::may_be_filtered,
-        shell::sanitize_untrusted,
         streamer::is_rolled_out,
     },
     world::{
@@ -40,9 +40,9 @@ pub enum Verdict {
     /// The test passed, or this machine has nothing to test.
     NoProblem,
     /// The test could not run in full, so it says nothing about the settings.
-    Inconclusive(String),
+    Inconclusive(Message),
     /// Backups do not work.
-    Failed(String),
+    Failed(Message),
 }
 
 /// Returns true if a failed test also fails the run, because nobody would see the scheduled backups fail. A restore
@@ -68,6 +68,7 @@ pub fn unresolved_failure<'a>(
     last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
     let failed = live.failed_backup_test.as_ref()?;
+    // The Lease stores the failure only as text, and an older image may have written it.
     if failed.why.starts_with(OLDER_IMAGE) {
         // A Ready streamer proves nothing here. The streamer does not use `keep_daily`, so it can become Ready even
         // with the older image.
@@ -85,38 +86,45 @@ pub fn unresolved_failure<'a>(
     (last_worked < Some(failed.at)).then_some(failed)
 }
 
-/// Describes when and why the backup test failed, and how to repeat it.
-pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
-    let again = Command::apply(Intent::default());
-    format!(
-        "the backup has failed its test on {}: {}. Run {again} to repeat the test",
-        format_utc_seconds(*at),
-        why.trim_end_matches('.')
-    )
+/// Says why the test fails if the streamer does not become Ready.
+pub fn describe_unready_streamer(names: &Names) -> Message {
+    let streamer = format!("deployment/{}", names.streamer(Kind::Deployment).name);
+    let logs = Command::kubectl(["-n", &names.namespace, "logs", &streamer, "--all-pods"]);
+    message!("snapshots work, but the streamer is not Ready: run {logs} to see why", logs)
 }
 
-/// Like [`describe`], for a failure that was read from the Lease. Anyone who may update the Lease can choose its text.
-pub fn describe_recorded(FailedTest { at, why }: &FailedTest) -> String {
-    describe(&FailedTest { at: *at, why: sanitize_untrusted(why) })
+/// Describes when and why the backup test failed, and how to repeat it.
+///
+/// The Lease stores the reason only as text, which is foreign. If it starts with our own advice about the
+/// streamer, we show our own copy of that advice, whose command can be pointed at the reader's cluster.
+pub fn describe(names: &Names, FailedTest { at, why }: &FailedTest) -> Message {
+    let advice = describe_unready_streamer(names);
+    let why = match why.strip_prefix(&advice.text()) {
+        Some(rest) => message!("{advice}{rest}", advice, rest),
+        None => why.into(),
+    };
+    message!(
+        "the backup has failed its test on {at}: {why}. Run {again} to repeat the test",
+        at = format_utc_seconds(*at),
+        why = why.without_final_period(),
+        again = Command::plain_apply(),
+    )
 }
 
 /// Describes a test whose pod never started. Such a test says nothing about the settings, so no failure is recorded.
 ///
 /// With a schedule, the advice is to run the CronJob. `backup` could succeed through the user's machine even though
 /// the CronJob's pods cannot reach the bucket.
-pub fn describe_untested(desired: &Desired, why: &str) -> String {
+pub fn describe_untested(desired: &Desired, why: &str) -> Message {
     let has_schedule = desired.stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some());
     let advice = if has_schedule {
-        format!(
-            "To test it, run `kubectl -n {} create job backup-test --from=cronjob/{}`, and check that the Job \
-             completes",
-            desired.names.namespace,
-            desired.names.backup().name
-        )
+        let create = Command::kubectl(["-n", &desired.names.namespace, "create", "job", "backup-test"])
+            .arg(format!("--from=cronjob/{}", desired.names.backup().name));
+        message!("To test it, run {create}, and check that the Job completes", create)
     } else {
-        "Run `etcdctl-stack backup FILE` to test it".to_owned()
+        message!("Run {backup} to test it", backup = Command::tool("backup"))
     };
-    format!("the backup was not tested: {why}. {advice}")
+    message!("the backup was not tested: {why}. {advice}", why, advice)
 }
 
 /// Returns the error message for a `backup.image` from an older release. Returns `None` unless the stack file sets a
@@ -143,11 +151,19 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
 pub const UNFINISHED: &str = "the test did not finish";
 
 /// Returns a hint that lists the NetworkPolicies that might block the test pod's connection to the bucket. Returns
-/// `None` if the error `why` points to another cause, or if no policy restricts the pod's egress.
-pub fn egress_hint(desired: &Desired, pod: &Object, policies: &[Value], why: &str) -> Option<String> {
+/// `None` if `error` points to another cause, or if no policy restricts the pod's egress.
+///
+/// `error` is `None` if the test did not finish. Otherwise it is the pod's termination message, which is only text and
+/// may come from an older image.
+pub fn egress_hint(
+    desired: &Desired,
+    pod: &Object,
+    policies: &[Value],
+    error: Option<&str>,
+) -> Option<String> {
     let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.pvc_name().is_none())?;
     let may_be_blocked =
-        why == UNFINISHED || why.contains(&backup.bucket.to_string()) && may_be_filtered(why);
+        error.is_none_or(|error| error.contains(&backup.bucket.to_string()) && may_be_filtered(error));
     let selecting =
         policies.iter().filter(|policy| isolates(policy, "Egress", &pod.body["metadata"]["labels"]));
     let names = Vec::from_iter(selecting.filter_map(|policy| policy["metadata"]["name"].as_str()));
@@ -189,16 +205,17 @@ mod tests {
     fn hint_for_a_refused_bucket_connection_names_the_egress_policy_and_port() {
         let desired = with_backup("endpoint = 'https://minio.invalid/'");
         let pod = backup_test_pod(&desired.stack, &desired.names).unwrap();
-        let hint = |direction: &str, why: &str| {
+        let hint = |direction: &str, error: Option<&str>| {
             let spec = json!({ "podSelector": {}, "policyTypes": [direction] });
-            egress_hint(&desired, &pod, &[json!({ "metadata": { "name": "deny" }, "spec": spec })], why)
+            egress_hint(&desired, &pod, &[json!({ "metadata": { "name": "deny" }, "spec": spec })], error)
         };
-        let refused = "listing s3://c failed: Connection refused";
+        let refused = Some("listing s3://c failed: Connection refused");
         let expected = "`deny`: check that a rule allows the bucket's server, minio.invalid:443";
         assert!(hint("Egress", refused).unwrap().ends_with(expected));
+        assert!(hint("Egress", None).unwrap().ends_with(expected));
         assert_eq!(hint("Ingress", refused), None);
-        assert_eq!(hint("Egress", "listing s3://c failed: AccessDenied"), None);
-        assert_eq!(hint("Egress", "a-0: cannot be reached: Connection refused"), None);
+        assert_eq!(hint("Egress", Some("listing s3://c failed: AccessDenied")), None);
+        assert_eq!(hint("Egress", Some("a-0: cannot be reached: Connection refused")), None);
     }
 
     #[test]
@@ -214,10 +231,10 @@ mod tests {
     #[test]
     fn advice_for_an_untested_backup_runs_the_cron_job_if_there_is_one() {
         let mut desired = with_backup("");
-        let advice = describe_untested(&desired, "no node");
+        let advice = describe_untested(&desired, "no node").text();
         assert!(advice.contains("`kubectl -n b create job backup-test --from=cronjob/a-backup`"), "{advice}");
         desired.stack.backup.as_mut().unwrap().schedule = None;
-        assert!(describe_untested(&desired, "no node").contains("`etcdctl-stack backup FILE`"));
+        assert!(describe_untested(&desired, "no node").text().contains("`etcdctl-stack backup FILE`"));
     }
 
     #[test]

@@ -19,7 +19,6 @@ use crate::{
         data_directory,
         member::DataPlace,
         object::{DATA_MOUNT, items},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Live,
 };
@@ -50,7 +49,7 @@ pub fn check_location_unchanged(desired: &Desired, live: &Live) -> Option<Blocke
     };
     let mut blocked = check_recorded_location(desired, recorded, journal?.folder.as_ref())?;
     if !live.has_journal_or_lock() {
-        blocked.reason += &format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs");
+        blocked.reason.push(format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs"));
     }
     Some(blocked)
 }
@@ -68,33 +67,28 @@ fn check_recorded_location(
     {
         return Some(reason);
     }
-    let quoted = |value: &str| Some(format!("\"{}\"", sanitize_untrusted(value)));
+    let quoted = |value: &str| Some(format!("\"{value}\""));
     let (key, place, old) = match (&recorded.claim, &wanted.claim) {
         (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), Some("its old value".to_owned())),
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), quoted("volume")),
-        (Some(claim), Some(wanted_claim)) if claim != wanted_claim => (
-            "inherited.claim",
-            format!("on the PVCs {}", backquoted(&format!("{claim}-{}-*", desired.names.stack))),
-            quoted(claim),
-        ),
+        (Some(claim), Some(wanted_claim)) if claim != wanted_claim => {
+            ("inherited.claim", format!("on the PVCs `{claim}-{}-*`", desired.names.stack), quoted(claim))
+        }
         _ if recorded.folder != wanted.folder => {
             let place = match active {
-                Some(named) if data_directory::is_named(named) => {
-                    format!("in the directory {}", backquoted(named))
-                }
+                Some(named) if data_directory::is_named(named) => format!("in the directory `{named}`"),
                 Some(restored) if *restored != recorded.folder => format!(
-                    "in the directory {}, which a restore created to replace {}",
-                    backquoted(restored),
-                    backquoted(&recorded.folder)
+                    "in the directory `{restored}`, which a restore created to replace `{}`",
+                    recorded.folder
                 ),
-                _ => format!("in the directory {}", backquoted(&recorded.folder)),
+                _ => format!("in the directory `{}`", recorded.folder),
             };
             ("inherited.data_dir", place, quoted(&recorded.folder))
         }
         _ if recorded.log != wanted.log => match &recorded.log {
             Some(log) => (
                 "inherited.wal_dir",
-                format!("with the write-ahead log in the directory {}", backquoted(log)),
+                format!("with the write-ahead log in the directory `{log}`"),
                 quoted(log),
             ),
             None => {
@@ -117,8 +111,8 @@ fn check_data_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked>
     (actual != desired.names.own_folder.as_deref()).then(|| match actual {
         Some(own) => immutable_key_error(
             "cluster.data_folder",
-            &format!("below the directory {}", backquoted(own)),
-            Some(format!("\"{}\"", sanitize_untrusted(own))),
+            &format!("below the directory `{own}`"),
+            Some(format!("\"{own}\"")),
         ),
         None => immutable_key_error("cluster.data_folder", "in the same place on every volume", None),
     })

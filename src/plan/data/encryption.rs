@@ -11,11 +11,7 @@ use crate::{
             safeguards::{GivenUp, last_applied_settings},
         },
     },
-    value::{
-        recipient::VARIABLE,
-        safeguard::Safeguard,
-        shell::{backquoted, sanitize_untrusted},
-    },
+    value::{message::message, recipient::VARIABLE, safeguard::Safeguard},
     world::observed::{Live, Lookup},
 };
 
@@ -47,8 +43,9 @@ pub fn check_removal(plan: &mut Draft, desired: &Desired, live: &Live, intent: &
         safeguard: Safeguard::BackupEncryption,
         step: snapshot.into_iter().chain(cron_job).min().or(first_step),
         needs_consent,
-        message: format!(
-            "new backups will NOT be encrypted, because `backup.encrypt_to` is removed. {OLDER_BACKUPS}"
+        message: message!(
+            "new backups will NOT be encrypted, because `backup.encrypt_to` is removed. {OLDER_BACKUPS}",
+            OLDER_BACKUPS,
         ),
     });
 }
@@ -62,15 +59,15 @@ pub fn check_private_keys(plan: &mut Draft, desired: &Desired, live: &Live, inte
         return;
     };
     let Some(step) = step_that_relies_on_keys(plan, desired, live, intent) else { return };
-    let secret = backquoted(&secret.name);
+    let secret = &secret.name;
     let message = match &live.backup_keys {
         Some(Lookup::Found(keys)) if keys.contradicts(&backup.encrypt_to) => format!(
-            "no private key in {VARIABLE} of Secret {secret} matches `backup.encrypt_to`, so those keys cannot \
-             decrypt new backups. Correct `backup.encrypt_to`, or add its private key to the Secret"
+            "no private key in {VARIABLE} of Secret `{secret}` matches `backup.encrypt_to`, so those keys \
+             cannot decrypt new backups. Correct `backup.encrypt_to`, or add its private key to the Secret"
         ),
         Some(Lookup::Failed(why)) => format!(
-            "the private keys in Secret {secret} may not match `backup.encrypt_to`. The Secret cannot be read: {}",
-            sanitize_untrusted(why)
+            "the private keys in Secret `{secret}` may not match `backup.encrypt_to`. The Secret cannot be \
+             read: {why}"
         ),
         Some(Lookup::Found(_) | Lookup::Absent) | None => return,
     };
@@ -78,7 +75,7 @@ pub fn check_private_keys(plan: &mut Draft, desired: &Desired, live: &Live, inte
         safeguard: Safeguard::BackupKeyCheck,
         step: Some(step),
         needs_consent: true,
-        message,
+        message: message.into(),
     });
 }
 

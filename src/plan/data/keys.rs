@@ -13,7 +13,7 @@ use super::way_back;
 use crate::{
     desired::{Desired, Names},
     plan::{
-        Action, Blocked, Code, Command, Cost, Draft, Intent, Restore, Step, Warning, WarningCode,
+        Action, Blocked, Code, Command, Cost, Draft, Help, Intent, Restore, Step, Warning, WarningCode,
         model::{
             facts::{recorded_cluster, running_quota},
             given::Given,
@@ -22,6 +22,7 @@ use crate::{
     value::{
         key::Key,
         limit,
+        message::{Message, message},
         options::option,
         point::WATCHES_FROM,
         put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, estimate_transaction_bytes},
@@ -255,13 +256,14 @@ pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: 
                 count(*create, "key")
             )));
         }
-        Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
-        _ => "a comparison needs a snapshot and a cluster with a quorum",
+        Some(Err(NotCompared::Failed(why, _))) => why.clone(),
+        Some(Err(NotCompared::NoAnswer(why))) => why.into(),
+        _ => "a comparison needs a snapshot and a cluster with a quorum".into(),
     };
-    Some(WarningCode::KeysNotCompared.warning(format!("the keys were not compared: {why}")))
+    Some(WarningCode::KeysNotCompared.warning(message!("the keys were not compared: {why}", why)))
 }
 
-fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_restore(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
@@ -277,12 +279,13 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
         let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
-            format!(
-                "run {} to discard the unfinished run. Once the cluster has a quorum, restore the keys again",
-                Command::abandon()
+            message!(
+                "run {abandon} to discard the unfinished run. Once the cluster has a quorum, restore the \
+                 keys again",
+                abandon = Command::abandon(),
             )
         } else {
-            "first bring the cluster back up: run `status` for instructions".to_owned()
+            "first bring the cluster back up: run `status` for instructions".into()
         };
         return Some(cannot_restore("keys cannot be restored until the cluster has a quorum", help));
     }
@@ -304,7 +307,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     }
     // A plan restores keys as soon as the client Service exists. But a move creates that Service before the cluster.
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
-        let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
+        let help = message!("first create the cluster with {apply}", apply = Command::plain_apply());
         return Some(cannot_restore(
             "keys cannot be restored yet: an earlier `--move-in` stopped before it created this stack's \
              etcd cluster",
@@ -326,7 +329,8 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
             request.origin.argument_and_identity().0,
             request.planned_at
         );
-        return Some(cannot_restore(reason, "`etcdctl-stack changes FILE` lists the revisions"));
+        let help = message!("{changes} lists the revisions", changes = Command::tool("changes"));
+        return Some(cannot_restore(reason, help));
     }
     match &observed.live.keys {
         Some(Ok(_)) => None,
@@ -372,27 +376,30 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
                 "etcd has compacted revision {planned_at}, so this tool cannot tell which keys have changed \
                  since the plan"
             ),
-            format!("plan again: {}", plan_again(&from)),
+            message!("plan again: {plan}", plan = plan_again(&from)),
         ),
         NotCompared::Compacted { oldest, log } => {
-            let log = log.as_ref().map(|log| format!(", and {log}")).unwrap_or_default();
+            let log = log.as_ref().map(|log| message!(", and {log}", log)).unwrap_or_default();
             let help = match saved {
-                Some(_) => format!(
-                    "restore that revision from the snapshot that the unfinished run saved: {}",
-                    plan_again(&from)
+                Some(_) => message!(
+                    "restore that revision from the snapshot that the unfinished run saved: {plan}",
+                    plan = plan_again(&from),
                 ),
-                None => format!(
+                None => message!(
                     "the oldest available revision is `@{oldest}`. To go further back, restore from a \
-                     snapshot: {}",
-                    plan_again("latest")
+                     snapshot: {plan}",
+                    oldest,
+                    plan = plan_again("latest"),
                 ),
             };
-            cannot_restore(format!("etcd has compacted `{}`{log}", origin.argument_and_identity().0), help)
+            let (asked, _) = origin.argument_and_identity();
+            cannot_restore(message!("etcd has compacted `{asked}`{log}", asked, log), help)
         }
         NotCompared::Failed(why, help) => {
-            let help =
-                help.clone().unwrap_or("`etcdctl-stack backups FILE` lists what can be restored".to_owned());
-            cannot_restore(format!("the old keys cannot be read: {why}"), help)
+            let help = help.clone().unwrap_or_else(|| {
+                message!("{backups} lists what can be restored", backups = Command::tool("backups"))
+            });
+            cannot_restore(message!("the old keys cannot be read: {why}", why), help)
         }
         NotCompared::NoAnswer(why) => {
             cannot_restore(format!("the keys cannot be read now: {why}"), "plan again")

@@ -10,12 +10,13 @@
 
 use crate::{
     plan::{
-        Blocked, Code, Command, Ending, Intent, Warning, WarningCode,
+        Blocked, Code, Command, Ending, Help, Intent, Warning, WarningCode,
         data::way_back,
         model::{facts::recorded_cluster, given::Given},
     },
     value::{
         member::{Role, quorum},
+        message::message,
         repair::Repair,
     },
     world::{
@@ -76,12 +77,12 @@ pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Bl
     Some(Blocked::because(
         Code::CannotRecover,
         format!("{name} does not answer, and its pod may have newer data than any other member or backup"),
-        Blocked::with_last_resort(
-            &format!("keep the pod of {name}, and bring the member back"),
+        Help::with_last_resort(
+            format!("keep the pod of {name}, and bring the member back"),
             "it cannot be brought back",
-            &format!(
-                "discard the member's data with `kubectl -n {} delete pod {name}`",
-                desired.names.namespace
+            message!(
+                "discard the member's data with {delete}",
+                delete = Command::kubectl(["-n", &desired.names.namespace, "delete", "pod", name]),
             ),
         ),
     ))
@@ -89,18 +90,21 @@ pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Bl
 
 /// Returns advice for a cluster without volumes in which no member responds. In order of preference: repair a member
 /// whose pod may still have data, restore a backup, or start an empty cluster.
-pub fn total_outage_advice(given @ Given { desired, observed, .. }: Given<'_>) -> String {
-    let help = check_unsaved_data(given)
-        .and_then(|reason| reason.help)
-        .or_else(|| way_back::help(desired, &observed.live));
-    help.unwrap_or_else(|| {
-        format!(
-            "{}. If you have a snapshot elsewhere, use {}. For an empty cluster, start over with {}",
-            observed.live.snapshots.describe_none(),
-            Command::restore_with_placeholder(),
-            Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
+pub fn total_outage_advice(given @ Given { desired, observed, .. }: Given<'_>) -> Help {
+    if let Some(help) = check_unsaved_data(given).and_then(|reason| reason.help) {
+        return help;
+    }
+    let advice = way_back::help(desired, &observed.live).unwrap_or_else(|| {
+        let destroy = Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() };
+        message!(
+            "{no_snapshot}. If you have a snapshot elsewhere, use {restore}. For an empty cluster, start \
+             over with {destroy}",
+            no_snapshot = observed.live.snapshots.describe_none(),
+            restore = Command::restore_with_placeholder(),
+            destroy = Command::apply(destroy),
         )
-    })
+    });
+    advice.into()
 }
 
 /// Blocks the plan if a cluster without volumes has too few voters with data to ever regain quorum. The help points
@@ -131,12 +135,12 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
         {
             newer_backup.help?
         }
-        Some(member) => format!(
-            "keep the pod of {}, and run {} to save that member's data and restore the keys into a new \
-             cluster",
-            member.name,
-            Command::recover()
-        ),
+        Some(member) => Help::from(message!(
+            "keep the pod of {name}, and run {recover} to save that member's data and restore the keys into \
+             a new cluster",
+            name = member.name,
+            recover = Command::recover(),
+        )),
         None => total_outage_advice(given),
     };
     Some(Blocked::because(

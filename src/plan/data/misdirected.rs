@@ -8,8 +8,8 @@ use serde_json::json;
 use super::folders;
 use crate::{
     desired::{Desired, data_folder, set_data_dir},
-    plan::{Blocked, Code},
-    value::shell::{backquoted, quoted},
+    plan::{Blocked, Code, Command},
+    value::message::message,
     world::{
         observed::Observed,
         roster::{Known, Roster},
@@ -51,21 +51,15 @@ impl Misdirected {
         ];
         Some(Misdirected {
             reason: format!(
-                "the members are using the data directory {}, but `data-folder` in `{bootstrap}` names {}: a \
-                 member that restarts would load different data",
-                backquoted(running),
-                backquoted(named)
+                "the members are using the data directory `{running}`, but `data-folder` in `{bootstrap}` \
+                 names `{named}`: a member that restarts would load different data"
             ),
             patch: arguments.map(str::to_owned).into(),
         })
     }
 
     pub fn into_blocked(self) -> Blocked {
-        let arguments: Vec<String> = self.patch.iter().map(|argument| quoted(argument)).collect();
-        Blocked::because(
-            Code::OtherDataFolder,
-            self.reason,
-            format!("`kubectl {}` corrects it", arguments.join(" ")),
-        )
+        let help = message!("{patch} corrects it", patch = Command::kubectl(self.patch));
+        Blocked::because(Code::OtherDataFolder, self.reason, help)
     }
 }

@@ -6,8 +6,8 @@
 
 use crate::{
     desired::{Desired, MISSING_KEYS},
-    plan::{Command, Intent, Warning, WarningCode},
-    value::{put_back::PutBack, shell::sanitize_untrusted},
+    plan::{Command, Warning, WarningCode},
+    value::{message::message, put_back::PutBack},
     world::observed::{Intended, Journal, Live},
 };
 
@@ -46,15 +46,15 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
     if intended.restore.is_some() || intended.put_back.as_ref().is_some_and(restores_missing_keys) {
         return None;
     }
-    Some(if unfinished.is_some() { Command::apply(Intent::default()) } else { Command::restore(&origin) })
+    Some(if unfinished.is_some() { Command::plain_apply() } else { Command::restore(&origin) })
 }
 
 /// Warns if a plan lets clients connect without first restoring the missing keys.
 pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
-    Some(WarningCode::KeyRestoreUnfinished.warning(format!(
-        "this plan lets clients into a new cluster that may be missing keys from {}, because the restore \
-         was interrupted. To restore those keys first, run {}",
-        sanitize_untrusted(&snapshot_argument(desired, live)?),
-        command(desired, live, intended)?
+    Some(WarningCode::KeyRestoreUnfinished.warning(message!(
+        "this plan lets clients into a new cluster that may be missing keys from {snapshot}, because the \
+         restore was interrupted. To restore those keys first, run {restore}",
+        snapshot = snapshot_argument(desired, live)?,
+        restore = command(desired, live, intended)?,
     )))
 }

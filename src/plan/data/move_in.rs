@@ -21,12 +21,13 @@ use super::{
 use crate::{
     desired::{Desired, move_in_restore_pod},
     plan::{
-        Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, Warning, WarningCode,
+        Action, Blocked, Code, Command, Cost, Help, Intent, MovePart, Restore, Step, Warning, WarningCode,
         model::given::Given,
     },
     value::{
+        message::{Message, message},
         quantity::{Quantity, count},
-        source::{Demands, Moving, Phase, SourceReading, UNNAMED},
+        source::{Demands, Moving, Phase, SourceError, SourceReading},
     },
     world::{
         observed::{Intended, Journal, Live, Observed},
@@ -74,22 +75,25 @@ pub fn needs_source_status(live: &Live, intent: &Intent) -> bool {
         && (is_move_requested(live, intent) || recorded_phase(live) > Phase::Open)
 }
 
-fn cannot_move(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_move(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked {
     Blocked::because(Code::CannotMove, reason, help)
 }
 
 /// Returns the source cluster's status, or an error that explains how to connect to it.
 fn require_source_status(live: &Live) -> Result<&SourceReading, Blocked> {
-    let help = "if `etcdctl endpoint status` fails too, start the source cluster or correct these environment variables: \
-     ETCDCTL_ENDPOINTS (must list every member), ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER \
-     (must have the root role)";
     let read = live.source.as_ref().ok_or_else(|| {
         cannot_move("the state of the source cluster was not read", "plan against the cluster")
     })?;
     let otherwise = ". If the source cluster is permanently lost, find the newest file under `moved/` in your snapshot folder, \
      and restore it into a stack with another name using `--restore`. Changes made after that file was saved are \
      lost";
-    let help = [help, if recorded_phase(live) > Phase::Open { otherwise } else { "" }].concat();
+    let help = message!(
+        "if {status} fails too, start the source cluster or correct these environment variables: \
+         ETCDCTL_ENDPOINTS (must list every member), ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and \
+         ETCDCTL_USER (must have the root role){otherwise}",
+        status = Command::fixed("etcdctl endpoint status"),
+        otherwise = if recorded_phase(live) > Phase::Open { otherwise } else { "" },
+    );
     read.as_ref().map_err(|why| cannot_move(format!("the source cannot be read: {why}"), help))
 }
 
@@ -124,7 +128,7 @@ pub fn planning_override(
         )),
         Stage::Stopped | Stage::MayServe => Err(cannot_move(
             "a move is unfinished, and its source was stopped",
-            format!("{}. {}", unfinished.finish_or_abandon_advice(), unfinished.rollback_advice()),
+            unfinished.finish_or_roll_back_advice(),
         )),
         Stage::BeforeTheStop if intent.restore.is_some() || intent.scope.is_some() => {
             Err(cannot_move("a move is unfinished", unfinished.finish_or_abandon_advice()))
@@ -200,11 +204,11 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     }
     // We need the source's address to check that the source is down. The only exception is resuming the run that has
     // already recorded the source as stopped.
-    if live.source == Some(Err(UNNAMED.to_owned()))
+    if let Some(Err(why @ SourceError::Unnamed)) = &live.source
         && (phase == Phase::Stopping || !has_unfinished_move_run(live))
     {
         return Err(cannot_move(
-            format!("cannot check whether the source cluster is still running: {UNNAMED}"),
+            format!("cannot check whether the source cluster is still running: {why}"),
             "set the ETCDCTL_ variables to the values they had when the move began, even if the source has \
              stopped",
         ));
@@ -212,10 +216,7 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     if phase == Phase::Stopped && unfinished.source.is_some() {
         let reason = "the source cluster is back up, and this stack must not serve the copied data while the source is \
              running";
-        return Err(cannot_move(
-            reason,
-            format!("{}. {}", unfinished.finish_or_abandon_advice(), unfinished.rollback_advice()),
-        ));
+        return Err(cannot_move(reason, unfinished.finish_or_roll_back_advice()));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
         && let Some(Unfit { reason, help }) = find_endpoint_mismatch(source, fence.cluster_id)

@@ -14,7 +14,7 @@ use crate::{
         Blocked, Code, Command,
         model::{facts::data_folder, given::Given},
     },
-    value::shell::backquoted,
+    value::message::{Message, message},
     world::observed::Journal,
 };
 
@@ -30,9 +30,8 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
         (
             Code::BootstrapClaim,
             format!(
-                "the restored data in the directory {} was only on PVC {}, which was deleted or replaced",
-                backquoted(&folder),
-                backquoted(&claim)
+                "the restored data in the directory `{folder}` was only on PVC `{claim}`, which was deleted \
+                 or replaced"
             ),
         )
     } else if journal.cluster_id.is_none() && journal.founding.is_none() {
@@ -41,10 +40,8 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
         (
             Code::OtherDataFolder,
             format!(
-                "`data-folder` in `{bootstrap}` points the members at the directory {}, but the journal records \
-                 that their data is in the directory {}",
-                backquoted(&folder),
-                backquoted(recorded)
+                "`data-folder` in `{bootstrap}` points the members at the directory `{folder}`, but the \
+                 journal records that their data is in the directory `{recorded}`"
             ),
         )
     } else {
@@ -53,16 +50,17 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(code, reason, recovery_help(given, journal)))
 }
 
-fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
+fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> Message {
     if let Some(intent) = previous::switch_back_intent(desired, &observed.live) {
-        return format!(
-            "keep the PVCs and the journal, and run {} to switch the members back to their previous data",
-            Command::apply(intent)
+        return message!(
+            "keep the PVCs and the journal, and run {undo} to switch the members back to their previous data",
+            undo = Command::apply(intent),
         );
     }
     if journal.unfinished().is_some_and(|run| run.intended.move_source_id().is_some()) {
         return move_in::lost_copy_advice(move_in::CopyWrites::Possible);
     }
-    way_back::help(desired, &observed.live)
-        .unwrap_or_else(|| format!("restore a snapshot with {}", Command::restore_with_placeholder()))
+    way_back::help(desired, &observed.live).unwrap_or_else(|| {
+        message!("restore a snapshot with {restore}", restore = Command::restore_with_placeholder())
+    })
 }

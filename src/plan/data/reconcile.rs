@@ -18,7 +18,7 @@
 
 use crate::{
     desired::{Names, VOLUME_RECORD, restored_folder},
-    value::{member::Id, shell::sanitize_untrusted, source::Phase},
+    value::{member::Id, source::Phase},
     world::observed::{Claim, DormantCluster, Journal, Served, VolumeRecord, journal::Source},
 };
 
@@ -107,10 +107,7 @@ fn newest_volume_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String
         return Ok(None);
     };
     VolumeRecord::parse(text).map(Some).map_err(|problem| {
-        format!(
-            "the annotation `{VOLUME_RECORD}` of PVC `{name}` cannot be read ({})",
-            sanitize_untrusted(&problem)
-        )
+        format!("the annotation `{VOLUME_RECORD}` of PVC `{name}` cannot be read ({problem})")
     })
 }
 

@@ -21,10 +21,9 @@
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Command, Intent, OPERATIONS, Restore, Warning, WarningCode,
+        Blocked, Code, Command, Help, Intent, OPERATIONS, Restore, Warning, WarningCode,
         data::folders,
         model::{
-            blocked,
             facts::{can_log_in, data_folder, recorded_cluster},
             given::Given,
         },
@@ -33,8 +32,8 @@ use crate::{
     },
     value::{
         member::{Contents, Id},
+        message::{Message, message},
         quantity::Quantity,
-        shell::backquoted,
         source::Phase,
     },
     world::{
@@ -181,7 +180,7 @@ fn restore_for_move_in(live: &Live, begun: Option<Restored>) -> Option<Restored>
     })
 }
 
-fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_restore(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
@@ -245,11 +244,13 @@ pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &In
         Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
-    Some(WarningCode::RestoredDatabaseFull.warning(format!(
+    Some(WarningCode::RestoredDatabaseFull.warning(message!(
         "{reason}. No member can join while the database is full, so `apply` may stop after starting the \
-         first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards, \
+         first member. Raise the quota now if `storage.size` allows it; otherwise run {maintain} afterwards, \
          which {MAINTAIN_DELETES}",
-        Command::maintain()
+        reason,
+        maintain = Command::maintain(),
+        MAINTAIN_DELETES,
     )))
 }
 
@@ -294,17 +295,19 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
     {
         let name = &member.name;
         let first = if restored.is_recovery() || saves_snapshot {
-            "Once a snapshot is saved".to_owned()
+            "Once a snapshot is saved".into()
         } else {
-            format!(
-                "This plan saves no snapshot, so first run {}. Then",
-                blocked::member_snapshot_command(name)
+            message!(
+                "This plan saves no snapshot, so first run {save}. Then",
+                save = Command::save_member_snapshot(name),
             )
         };
-        return Some(WarningCode::RestoreWithTerminatingPvc.warning(format!(
+        return Some(WarningCode::RestoreWithTerminatingPvc.warning(message!(
             "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
              delete pod {name} (this deletes its data) and apply again. Writes that are not in the \
-             restored snapshot are lost"
+             restored snapshot are lost",
+            name,
+            first,
         )));
     }
     Some(match &restored.source {
@@ -325,8 +328,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                     starts, the saved snapshot is the only copy of the data"
                     .to_owned(),
                 false => format!(
-                    "The remaining members' current data stays on their volumes, in the directory {}",
-                    backquoted(folder)
+                    "The remaining members' current data stays on their volumes, in the directory `{folder}`"
                 ),
             };
             WarningCode::RecoveryLosesWrites.warning(format!(
@@ -336,11 +338,11 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             ))
         }
         Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => {
-            WarningCode::RestoreDiscardsNewerData.warning(format!(
-                "members or their volumes may still have newer data{}. To keep that data instead of \
-                 restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
-                describe_recoverable_data(given),
-                Command::recover()
+            WarningCode::RestoreDiscardsNewerData.warning(message!(
+                "members or their volumes may still have newer data{details}. To keep that data instead of \
+                 restoring the snapshot, use {recover}. `--restore previous` cannot undo this restore",
+                details = describe_recoverable_data(given),
+                recover = Command::recover(),
             ))
         }
         Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
@@ -349,28 +351,24 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
         {
             WarningCode::RestoreUndoUncertain.warning(format!(
                 "you may not be able to undo this restore, because not every member still has its data. \
-                 The remaining data stays on the volumes, in the directory {}",
-                backquoted(folder)
+                 The remaining data stays on the volumes, in the directory `{folder}`"
             ))
         }
         Source::Snapshot { .. } if changes_version(given) => {
             WarningCode::RestoreUndoImpossible.warning(format!(
                 "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
-                 The current data stays on the members' volumes, in the directory {}",
-                backquoted(folder)
+                 The current data stays on the members' volumes, in the directory `{folder}`"
             ))
         }
         Source::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
-            "the members' current data stays on their volumes, in the directory {}, so you can undo this \
-             restore with `--restore previous`. Each volume holds both the old and the restored database \
-             until its member is replaced",
-            backquoted(folder)
+            "the members' current data stays on their volumes, in the directory `{folder}`, so you can undo \
+             this restore with `--restore previous`. Each volume holds both the old and the restored \
+             database until its member is replaced"
         )),
         Source::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
             "this plan finishes `--restore previous`: it raises the revision, so that clients' watches fail \
              instead of missing changes. No write is lost, and the cluster gets a new ID. The members' \
-             current data also stays on their volumes, in the directory {}",
-            backquoted(folder)
+             current data also stays on their volumes, in the directory `{folder}`"
         )),
     })
 }
@@ -439,8 +437,7 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
 /// the other members would stay down while the run waited.
 fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
     let (name, node) = roster.members().find_map(|member| Some((&member.name, member.silent_node()?)))?;
-    let help =
-        Blocked::with_last_resort(&format!("bring {node} back"), "it is gone for good", "delete the node");
+    let help = Help::with_last_resort(format!("bring {node} back"), "it is gone for good", "delete the node");
     Some(cannot_restore(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
@@ -458,9 +455,9 @@ fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
     let mut members = roster.members().take(needed).filter(keeps_volume);
     let name = &members.find_map(|member| member.pod.filter(|pod| pod.node.is_none()))?.name;
     let help = if roster.has_quorum() {
-        format!("first get its pod running again, or use {}", Command::replace(name))
+        message!("first get its pod running again, or use {replace}", replace = Command::replace(name)).into()
     } else {
-        Blocked::with_last_resort(
+        Help::with_last_resort(
             "first get its pod running again",
             "the volume is gone for good",
             "delete its PVC",

@@ -23,11 +23,11 @@ use crate::{
     },
     stack::Cloud,
     value::{
+        message::{Message, message},
         object::{is_bucket_server_variable, items},
         quantity::{count, join_with_and},
         retention::{Policy, Reduction, StoreRetention},
         safeguard::Safeguard,
-        shell::backquoted,
     },
     world::observed::{KnownSnapshot, Live, Snapshots},
 };
@@ -118,7 +118,7 @@ impl Shortening {
     }
 
     /// Says what will be deleted, when and why. `is_affected` is true if such a backup was found.
-    fn describe(&self, is_affected: bool, listing: &Snapshots) -> String {
+    fn describe(&self, is_affected: bool, listing: &Snapshots) -> Message {
         let Shortening { before, after, reductions, .. } = self;
         let cause = match before {
             None => "the backup CronJob is created with retention settings".to_owned(),
@@ -137,14 +137,17 @@ impl Shortening {
             _ => describe_deleted(after, reductions),
         };
         let doubt = match &listing.unread {
-            Some(why) if !is_affected => format!(". It is unknown whether there are any: {why}"),
-            _ => String::new(),
+            Some(why) if !is_affected => message!(". It is unknown whether there are any: {why}", why),
+            _ => Message::default(),
         };
-        format!(
-            "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
-             deletes {deleted}{doubt}",
-            if is_affected { "will" } else { "may" },
-            backquoted(after.schedule.as_deref().unwrap_or_default()),
+        message!(
+            "backups {will} be deleted, because {cause}. The next scheduled backup (`{schedule}` in UTC) \
+             permanently deletes {deleted}{doubt}",
+            will = if is_affected { "will" } else { "may" },
+            cause,
+            schedule = after.schedule.as_deref().unwrap_or_default(),
+            deleted,
+            doubt,
         )
     }
 }
@@ -240,8 +243,8 @@ fn describe_deleted(store: &StoreRetention, reductions: &[Reduction]) -> String 
         continuous.map(|_| "those that the change log needs".to_owned()),
     ];
     format!(
-        "this cluster's older snapshots in {}. It keeps only {}{}",
-        backquoted(&store.location),
+        "this cluster's older snapshots in `{}`. It keeps only {}{}",
+        store.location,
         join_with_and(&Vec::from_iter(kept.into_iter().flatten())),
         log.map(|log| format!(". It also deletes {log}")).unwrap_or_default()
     )

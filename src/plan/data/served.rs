@@ -20,7 +20,7 @@ use crate::{
     plan::{
         Action, Command, Cost, Draft, Expects, Intent, Step, Warning, WarningCode, model::facts::data_folder,
     },
-    value::shell::{backquoted, sanitize_untrusted},
+    value::message::{Message, message},
     world::{
         observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
         roster::Roster,
@@ -37,17 +37,20 @@ pub struct Gap {
 
 impl Gap {
     /// Describes the missing data and how to return to it. `start` begins the sentence, as in "this plan starts".
-    pub fn of(&self, start: &str) -> String {
+    pub fn of(&self, start: &str) -> Message {
         let way = match &self.way_back {
-            Some(intent) => {
-                format!("{} returns to the data that the members had before", Command::apply(intent.clone()))
-            }
-            None => {
-                "`etcdctl-stack backups FILE` lists the snapshots, which may have those writes".to_owned()
-            }
+            Some(intent) => switch_back_advice(intent.clone()),
+            None => message!(
+                "{backups} lists the snapshots, which may have those writes",
+                backups = Command::tool("backups"),
+            ),
         };
-        format!("{start} {}. {way}", self.what)
+        message!("{start} {what}. {way}", start, what = self.what, way)
     }
+}
+
+fn switch_back_advice(intent: Intent) -> Message {
+    message!("{undo} returns to the data that the members had before", undo = Command::apply(intent))
 }
 
 /// Describes the writes that could be lost by starting the members on the active data directory. Returns `None` if
@@ -80,8 +83,8 @@ fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap
         Ok(record) => record,
         Err(why) => {
             let what = format!(
-                "the data in the directory {}, which may be older than the data that clients last used: {why}",
-                backquoted(&folder)
+                "the data in the directory `{folder}`, which may be older than the data that clients last \
+                 used: {why}"
             );
             return Some(Gap { what, way_back: None });
         }
@@ -96,7 +99,7 @@ fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap
 
 /// Returns the `status` warning for an unfinished restore or an outdated data directory, with instructions for
 /// returning to the earlier data.
-pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<String> {
+pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<Message> {
     let live = &observed.live;
     if let Some(gap) = unapproved_rollback(desired, observed) {
         return Some(gap.of("the members serve"));
@@ -111,15 +114,15 @@ pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<
         return gap;
     }
     if can_abandon(desired, live) && !restore::is_beyond_repair(desired, live, &roster) {
-        let first = gap.unwrap_or_else(|| "a restore is unfinished".to_owned());
-        return Some(format!(
-            "{first}. {} cancels the restore and starts the members with their existing data",
-            Command::abandon()
+        return Some(message!(
+            "{first}. {abandon} cancels the restore and starts the members with their existing data",
+            first = gap.unwrap_or_else(|| "a restore is unfinished".into()),
+            abandon = Command::abandon(),
         ));
     }
     gap.or_else(|| {
-        let way_back = Command::apply(previous::switch_back_intent(desired, live)?);
-        Some(format!("a restore is unfinished. {way_back} returns to the data that the members had before"))
+        let way_back = switch_back_advice(previous::switch_back_intent(desired, live)?);
+        Some(message!("a restore is unfinished. {way_back}", way_back))
     })
 }
 
@@ -150,10 +153,7 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
                 "any writes that were not copied from the source cluster".to_owned()
             }
             (Some(Source::Folder(_) | Source::Rebuild), _) => {
-                format!(
-                    "any writes that are only in the data directory {}",
-                    backquoted(&data_folder(desired, live))
-                )
+                format!("any writes that are only in the data directory `{}`", data_folder(desired, live))
             }
             _ if missing_keys::snapshot_argument(desired, live).is_some() => {
                 "the keys that have not been restored yet (the snapshot still has them)".to_owned()
@@ -171,7 +171,7 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
 fn describe_other_served_folders(desired: &Desired, live: &Live) -> String {
     let served = reconciled_volume_record(desired, live).map(|record| record.served).unwrap_or_default();
     let active = data_folder(desired, live);
-    let others: Vec<String> = served.directories_other_than(&active).map(backquoted).collect();
+    let others = Vec::from_iter(served.directories_other_than(&active).map(|other| format!("`{other}`")));
     if others.is_empty() {
         "another data directory on the volumes".to_owned()
     } else {
@@ -206,11 +206,11 @@ fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &s
     let snapshot = founding.as_ref().and_then(|founding| founding.snapshot.as_ref());
     let what = match (cluster, snapshot.map(|sha256| record.snapshots.get(sha256))) {
         (Some(id), _) => format!("the data of cluster {id}"),
-        (None, Some(Some(name))) => format!("the snapshot {}", sanitize_untrusted(name)),
+        (None, Some(Some(name))) => format!("the snapshot {name}"),
         (None, Some(None)) => "a restored snapshot".to_owned(),
         (None, None) => "the data".to_owned(),
     };
-    format!("{what} in the directory {}", backquoted(folder))
+    format!("{what} in the directory `{folder}`")
 }
 
 /// Adds a warning and requires `--allow-rollback` if the members would serve data that could lack recent writes. There

@@ -13,6 +13,7 @@ use crate::{
         Action, Cost, Draft, Ending, Step, Warning, WarningCode, data::way_back,
         model::facts::recorded_cluster,
     },
+    value::message::message,
     world::{
         observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
         rules::way_back::Judge,
@@ -88,34 +89,35 @@ impl Draft {
 fn lost_data_warning(live: &Live) -> Option<Warning> {
     let lost = way_back::backups_of_lost_data(live);
     let message = match way_back::help_for_choices(&Judge::of(&lost)) {
-        Some(help) => format!(
+        Some(help) => message!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
-             that data back, {help}"
+             that data back, {help}",
+            help,
         ),
-        None => format!(
+        None => message!(
             "this plan creates an EMPTY cluster, and cannot tell whether an earlier cluster has snapshots: \
-             {}. Once that is fixed, a new stack needs no allowance",
-            lost.unread.as_ref().filter(|_| lost.is_thorough)?
+             {why}. Once that is fixed, a new stack needs no allowance",
+            why = lost.unread.as_ref().filter(|_| lost.is_thorough)?,
         ),
     };
     Some(WarningCode::EmptyClusterDespiteBackups.warning(message))
 }
 
 fn unchecked_warning(live: &Live) -> Option<Warning> {
-    Some(WarningCode::EmptyClusterBackupsUnchecked.warning(format!(
+    Some(WarningCode::EmptyClusterBackupsUnchecked.warning(message!(
         "this plan creates an empty cluster. `apply` first looks for snapshots of an earlier cluster, and \
-         stops if it finds any or cannot look. {}",
-        live.snapshots.unread.as_ref()?
+         stops if it finds any or cannot look. {why}",
+        why = live.snapshots.unread.as_ref()?
     )))
 }
 
 /// Mentions the backups that need no consent, in case the user wants their data after all.
 fn other_backups_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     snapshot(desired, live)?;
-    Some(WarningCode::EmptyClusterAfterDestroy.warning(format!(
+    Some(WarningCode::EmptyClusterAfterDestroy.warning(message!(
         "this plan creates an empty cluster. There are snapshots of a stack with this name that was \
-         destroyed, or is in another Kubernetes cluster. To start with that data instead, {}",
-        way_back::help(desired, live)?
+         destroyed, or is in another Kubernetes cluster. To start with that data instead, {help}",
+        help = way_back::help(desired, live)?,
     )))
 }
 

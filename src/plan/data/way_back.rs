@@ -13,7 +13,11 @@ use crate::{
         Action, Blocked, Code, Command, Draft, Expects, Warning, WarningCode,
         model::{facts::recorded_cluster, given::Given},
     },
-    value::{member::Id, object::Object},
+    value::{
+        member::Id,
+        message::{Message, message},
+        object::Object,
+    },
     world::{
         observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
         roster::Known,
@@ -53,31 +57,33 @@ pub fn block_if_backup_is_newer(Given { desired, observed, .. }: Given<'_>, best
     Some(Blocked::because(
         Code::SnapshotIsNewer,
         format!("the members' remaining data is at revision {best}, but {what} is newer: {newest}"),
-        format!(
-            "{}. If that backup is damaged, move it out of the backup location and plan again",
-            help(desired, &observed.live)?
+        message!(
+            "{restore}. If that backup is damaged, move it out of the backup location and plan again",
+            restore = help(desired, &observed.live)?,
         ),
     ))
 }
 
 /// Returns advice with a restore command for each candidate backup. If the user has to choose, the advice explains
 /// why. Returns `None` if there are no backups.
-pub fn help(desired: &Desired, live: &Live) -> Option<String> {
+pub fn help(desired: &Desired, live: &Live) -> Option<Message> {
     help_for_choices(&judge(desired, live))
 }
 
 /// Like [`help`], for the candidates of this judge.
-pub fn help_for_choices(judge: &Judge<'_>) -> Option<String> {
-    let options = judge
-        .choices
-        .iter()
-        .map(|backup| format!("use {} for {}", Command::restore(&backup.path), judge.describe(backup)));
-    let advice = options.reduce(|joined, next| format!("{joined}. Or {next}"))?;
-    Some(
-        judge
-            .why_user_must_choose()
-            .map_or(advice.clone(), |why| format!("you have to choose a backup, because {why}: {advice}")),
-    )
+pub fn help_for_choices(judge: &Judge<'_>) -> Option<Message> {
+    if judge.choices.is_empty() {
+        return None;
+    }
+    let options = judge.choices.iter().map(|backup| {
+        let restore = Command::restore(&backup.path);
+        message!("use {restore} for {data}", restore, data = judge.describe(backup))
+    });
+    let advice = Message::join(options, ". Or ");
+    Some(match judge.why_user_must_choose() {
+        Some(why) => message!("you have to choose a backup, because {why}: {advice}", why, advice),
+        None => advice,
+    })
 }
 
 /// The backups that may have writes which the members lack.
@@ -137,9 +143,11 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         _ => beyond.iter().collect(),
     };
     let left_out = describe_writes_in(&left_out).map(|writes| {
-        WarningCode::NewerBackupLeftOut.warning(format!(
+        WarningCode::NewerBackupLeftOut.warning(message!(
             "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
-             longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
+             longer suggest restoring them. Run {backups} to list them",
+            writes,
+            backups = Command::tool("backups"),
         ))
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
@@ -148,8 +156,11 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         ""
     };
     let unread = observed.live.snapshots.unread.as_ref().map(|why| {
-        WarningCode::NewerBackupsUnchecked
-            .warning(format!("a newer backup may exist, because {why}{accepts}"))
+        WarningCode::NewerBackupsUnchecked.warning(message!(
+            "a newer backup may exist, because {why}{accepts}",
+            why,
+            accepts
+        ))
     });
     left_out.into_iter().chain(unread).collect()
 }

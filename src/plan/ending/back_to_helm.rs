@@ -7,7 +7,11 @@
 use crate::{
     desired::{KEPT_FROM_HELM, Names},
     plan::{Warning, WarningCode},
-    value::shell::{backquoted, quoted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        shell::quoted,
+    },
     world::observed::{HelmRelease, Live},
 };
 
@@ -22,20 +26,20 @@ const UPGRADE_NOTE: &str =
     "(replace CHART). If Flux manages the release, run no Helm command, and revert your commit instead";
 
 /// Returns the steps that make the previous tool recreate its StatefulSet.
-pub fn steps(names: &Names, live: &Live) -> Vec<String> {
-    let Some(release) = live.former_helm_release() else { return vec![step_for_unread_release(names, live)] };
+pub fn steps(names: &Names, live: &Live) -> Vec<Message> {
+    let Some(release) = live.former_helm_release() else {
+        return vec![step_for_unread_release(names, live).into()];
+    };
     let upgrade = upgrade_command(release, live);
     if release.part.is_none() {
-        let label = format!(
-            "`kubectl --namespace {} label secret,configmap -l name={},status,version owner=helm`",
-            quoted(&release.namespace),
-            quoted(&release.name)
-        );
-        return vec![label, format!("`{upgrade}` {UPGRADE_NOTE}")];
+        let label = Command::kubectl(["--namespace", &release.namespace, "label", "secret,configmap"]);
+        let label = label.args(["-l", &format!("name={},status,version", release.name), "owner=helm"]);
+        return vec![label.into(), message!("{upgrade} {UPGRADE_NOTE}", upgrade, UPGRADE_NOTE)];
     }
-    let mut steps = vec![format!("`{upgrade} --take-ownership` {UPGRADE_NOTE}")];
+    let upgrade = upgrade.arg("--take-ownership");
+    let mut steps = vec![message!("{upgrade} {UPGRADE_NOTE}", upgrade, UPGRADE_NOTE)];
     if is_taken_out(release) {
-        steps.extend(keep_commands(names));
+        steps.extend(keep_commands(names).into_iter().map(Message::from));
     }
     steps
 }
@@ -43,17 +47,16 @@ pub fn steps(names: &Names, live: &Live) -> Vec<String> {
 /// Warns against the revisions that the adoption has removed etcd from. Returns `None` if there are none.
 pub fn rollback_warning(names: &Names, live: &Live) -> Option<Warning> {
     let release = live.former_helm_release().filter(|release| is_taken_out(release))?;
-    Some(WarningCode::HelmRollbackDeletesEtcd.warning(format!(
-        "after going back, never roll Helm release {} back to a revision that exists now (see `helm \
-         --namespace {} history {}`). The adoption has removed etcd from all of them, so Helm would \
-         delete `{}` and every member's pod, unless you have run the `annotate` commands above. A plain \
-         `helm rollback` after the upgrade selects such a revision. If it happens, the PVCs remain, and \
-         this command brings etcd back into the release: `{} --no-hooks`",
-        backquoted(&release.name),
-        quoted(&release.namespace),
-        quoted(&release.name),
-        names.stateful_set(),
-        upgrade_command(release, live)
+    Some(WarningCode::HelmRollbackDeletesEtcd.warning(message!(
+        "after going back, never roll Helm release `{name}` back to a revision that exists now (see \
+         {history}). The adoption has removed etcd from all of them, so Helm would delete `{set}` and \
+         every member's pod, unless you have run the `annotate` commands above. A plain `helm rollback` \
+         after the upgrade selects such a revision. If it happens, the PVCs remain, and this command \
+         brings etcd back into the release: {upgrade}",
+        name = release.name,
+        history = helm_command(release, "history"),
+        set = names.stateful_set(),
+        upgrade = upgrade_command(release, live).arg("--no-hooks")
     )))
 }
 
@@ -61,15 +64,15 @@ fn is_taken_out(release: &HelmRelease) -> bool {
     release.part.as_ref().is_some_and(|part| !part.is_current)
 }
 
-fn upgrade_command(release: &HelmRelease, live: &Live) -> String {
+fn helm_command(release: &HelmRelease, verb: &str) -> Command {
+    Command::fixed("helm").args(["--namespace", &release.namespace, verb, &release.name])
+}
+
+fn upgrade_command(release: &HelmRelease, live: &Live) -> Command {
     let charts = live.former.found().into_iter().flat_map(|former| &former.charts);
     let version = charts.filter_map(|chart| version_of(chart)).next().unwrap_or("VERSION");
-    format!(
-        "helm --namespace {} upgrade {} CHART --version {} --reuse-values",
-        quoted(&release.namespace),
-        quoted(&release.name),
-        quoted(&version.replace('_', "+"))
-    )
+    let version = version.replace('_', "+");
+    helm_command(release, "upgrade").args(["CHART", "--version", &version, "--reuse-values"])
 }
 
 /// Returns the version in a chart's name and version, such as `apisix-2.14.0`. Both parts may contain dashes.
@@ -81,16 +84,17 @@ fn version_of(chart: &str) -> Option<&str> {
 }
 
 /// Returns the commands that keep a rollback from deleting the StatefulSet and what its pods need.
-fn keep_commands(names: &Names) -> Vec<String> {
-    let annotate = |objects: String| {
+fn keep_commands(names: &Names) -> Vec<Command> {
+    let annotate = |objects: &[&str]| {
         let (name, keep) = KEPT_FROM_HELM;
-        format!("`kubectl --namespace {} annotate --overwrite {objects} {name}={keep}`", names.namespace)
+        let annotate = Command::kubectl(["--namespace", &names.namespace, "annotate", "--overwrite"]);
+        annotate.args(objects).arg(format!("{name}={keep}"))
     };
     let labels = names.inherited.labels.iter().filter(|(name, _)| *name != COMPONENT_LABEL);
     let selector = Vec::from_iter(labels.map(|(name, value)| format!("{name}={value}"))).join(",");
-    let mut commands = vec![annotate(format!("statefulset/{}", names.stateful_set().name))];
+    let mut commands = vec![annotate(&[&format!("statefulset/{}", names.stateful_set().name)])];
     if !selector.is_empty() {
-        commands.push(annotate(format!("{SUPPORTING_KINDS} -l {}", quoted(&selector))));
+        commands.push(annotate(&[SUPPORTING_KINDS, "-l", &selector]));
     }
     commands
 }

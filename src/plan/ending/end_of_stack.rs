@@ -16,7 +16,7 @@ use crate::{
         model::facts::{reported_version, running_version},
         ownership::inventory::{self, recorded_inventory, still_existing},
     },
-    value::{object::Kind, shell::sanitize_untrusted},
+    value::{message::message, object::Kind},
     world::{
         observed::{
             Observed, Unread,
@@ -94,14 +94,12 @@ fn unfinished_run_reason(plan: &Draft, run: &Run, begun: Ending) -> Blocked {
         code,
         format!(
             "stack `{}` {what}: the run started by {} stopped after {} of {} steps",
-            plan.stack,
-            sanitize_untrusted(&run.who),
-            run.steps.done,
-            run.steps.all
+            plan.stack, run.who, run.steps.done, run.steps.all
         ),
-        format!(
+        message!(
             "{command} resumes the run. Use `--abandon` to discard the run and make a new plan from the current \
-         state"
+         state",
+            command
         ),
     )
 }

@@ -8,13 +8,13 @@ use super::{destroy::pvc_key, unattended, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Change, Command, Draft, Intent, Verb, Warning, WarningCode,
+        Change, Command, Draft, Verb, Warning, WarningCode,
         data::{folders, served},
         model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
         ownership::{inventory::recorded_inventory, prune::delete},
     },
-    value::{object::Kind, version::minor_of},
+    value::{message::message, object::Kind, version::minor_of},
     world::observed::{Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
 };
 
@@ -83,10 +83,11 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let should_be_annotated =
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
     (is_open || should_be_annotated && !is_annotated).then(|| {
-        WarningCode::ReleaseDuringJoin.warning(format!(
+        WarningCode::ReleaseDuringJoin.warning(message!(
             "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after \
-             the release. To avoid that, first finish the run with {}",
-            Command::apply(Intent::default())
+             the release. To avoid that, first finish the run with {apply}",
+            key,
+            apply = Command::plain_apply()
         ))
     })
 }
@@ -95,9 +96,10 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
 fn downgrade_warning(observed: &Observed) -> Option<Warning> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
-    Some(WarningCode::ReleaseDuringDowngrade.warning(format!(
-        "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
-         with `apply`, or run `etcdctl downgrade cancel`",
-        minor_of(to)
+    Some(WarningCode::ReleaseDuringDowngrade.warning(message!(
+        "a downgrade to etcd {minor} is enabled, so no new member can join. First finish the version change \
+         with `apply`, or run {cancel}",
+        minor = minor_of(to),
+        cancel = Command::fixed("etcdctl downgrade cancel")
     )))
 }

@@ -14,7 +14,9 @@ use crate::{
     plan::{Action, Draft, Step, Warning, WarningCode},
     value::{
         certificate::Side,
+        command::Command,
         member::{Id, same_address},
+        message::{Message, message},
         object::{Object, items},
         shell::quoted,
     },
@@ -81,11 +83,11 @@ pub fn undo_adoption(plan: &mut Draft, desired: &Desired, observed: &Observed) {
         roster.members().filter_map(|member| reenable_prestop_hook_command(names, member, replicas)),
     );
     if !commands.is_empty() {
-        plan.warnings.push(WarningCode::PreStopHooksDisabled.warning(format!(
+        plan.warnings.push(WarningCode::PreStopHooksDisabled.warning(message!(
             "the `preStop` hooks stay disabled. An enabled hook removes the member from etcd when the \
              pod stops, so first upgrade the chart and wait until it has finished restarting the \
-             members. Only then, enable the hooks:\n{}",
-            commands.join("\n")
+             members. Only then, enable the hooks:\n{commands}",
+            commands = Message::join(commands, "\n")
         )));
     }
 }
@@ -117,13 +119,12 @@ fn restart_warning(names: &Names, roster: &Roster<'_>, set: Option<&Object>) -> 
 
 /// Lists the steps that return the released cluster to its previous tool. `postponed` has the original peer URLs of
 /// the members that keep both URLs.
-fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>)]) -> String {
-    let kubectl = format!("kubectl --namespace {}", names.namespace);
-    let set = names.stateful_set().name;
-    let mut steps = vec![format!("`{kubectl} delete statefulset {set} --cascade=orphan --ignore-not-found`")];
+fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>)]) -> Message {
+    let delete = kubectl(names).args(["delete", "statefulset", &names.stateful_set().name]);
+    let mut steps = vec![Message::from(delete.syntax("--cascade=orphan --ignore-not-found"))];
     steps.extend(postponed.iter().map(|(id, urls)| {
-        let urls = quoted(&urls.join(","));
-        format!("`etcdctl-stack connect FILE -- etcdctl member update {id} --peer-urls={urls}`")
+        let update = Command::tool("connect").syntax("-- etcdctl member update").arg(id);
+        update.arg(format!("--peer-urls={}", urls.join(","))).into()
     }));
     steps.extend(back_to_helm::steps(names, live));
     let why = if postponed.is_empty() {
@@ -136,10 +137,12 @@ fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>
          previous tool can no longer manage it. "
     };
     let to = if why.is_empty() { "to" } else { "If no pod has been recreated and you want to" };
-    format!(
+    message!(
         "{why}{to} return the cluster to its previous tool after the release, take these steps in order (see \
-         \"Going back\" in docs/migrating.md):\n{}",
-        steps.join("\n")
+         \"Going back\" in docs/migrating.md):\n{steps}",
+        why,
+        to,
+        steps = Message::join(steps, "\n")
     )
 }
 
@@ -170,16 +173,28 @@ fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
 ///
 /// Both waits are needed. If a new StatefulSet has taken over running pods, `rollout status` reports success before the
 /// first pod has restarted. And `updatedReplicas` counts the last pod before its container has started.
-fn reenable_prestop_hook_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<String> {
+fn reenable_prestop_hook_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<Message> {
     let hook = member.pod?.stop_hook.as_ref()?;
-    let set = names.stateful_set().name;
-    let kubectl = format!("kubectl --namespace {}", names.namespace);
-    Some(format!(
-        "`{kubectl} wait statefulset/{set} --for={} --timeout=30m && {kubectl} rollout status statefulset/{set} && \
-         {kubectl} exec {} --container {} -- sh -c {}`",
-        quoted(&format!("jsonpath={{.status.updatedReplicas}}={replicas}")),
-        member.name,
-        quoted(&hook.container),
-        quoted(&hook.needs?.script_to_rearm_hook(member.listed?.id))
-    ))
+    let script = hook.needs?.script_to_rearm_hook(member.listed?.id);
+    let set = format!("statefulset/{}", names.stateful_set().name);
+    let condition = format!("--for={}", quoted(&format!("jsonpath={{.status.updatedReplicas}}={replicas}")));
+    let commands = [
+        kubectl(names).args(["wait", &set]).quoted_args([condition]).arg("--timeout=30m"),
+        kubectl(names).args(["rollout", "status", &set]),
+        kubectl(names).args([
+            "exec",
+            &member.name,
+            "--container",
+            &hook.container,
+            "--",
+            "sh",
+            "-c",
+            &script,
+        ]),
+    ];
+    Some(message!("`{line}`", line = Message::join(commands.map(Command::bare), " && ")))
+}
+
+fn kubectl(names: &Names) -> Command {
+    Command::kubectl(["--namespace", &names.namespace])
 }

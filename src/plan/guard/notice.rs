@@ -1,6 +1,6 @@
 //! Builds the guard's notices, which tell the user what it found and which command to run.
 
-use std::fmt;
+use std::{cmp::Ordering, fmt};
 
 use super::{
     GuardContext,
@@ -12,21 +12,39 @@ use crate::{
         guard::{describe_grant_commands, pod_labels},
     },
     plan::trust::bindings::guard_rbac_commands,
-    value::{object::Kind, repair::Repair, shell::sanitize_untrusted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        object::Kind,
+        repair::Repair,
+    },
     world::observed::guard::{Breaker, Obstacle},
 };
 
 /// A message for the user, which the guard publishes as a Kubernetes Event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     /// The Event's reason.
     pub reason: Reason,
     /// The repair that the notice is about, if any.
     pub repair: Option<Repair>,
     /// The Event's message.
-    pub message: String,
+    pub message: Message,
     /// What `status` shows for the notice; `None` if the notice is only an Event.
     pub(crate) obstacle: Option<Obstacle>,
+}
+
+impl Ord for Notice {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let this = (self.reason, self.repair, self.message.text(), &self.obstacle);
+        this.cmp(&(other.reason, other.repair, other.message.text(), &other.obstacle))
+    }
+}
+
+impl PartialOrd for Notice {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 /// The reason of an Event.
@@ -58,23 +76,24 @@ impl fmt::Display for Reason {
 
 impl Notice {
     /// Creates a notice whose message is prefixed with the repair's name.
-    pub fn about(reason: Reason, repair: Repair, message: &str) -> Self {
-        Notice { reason, repair: Some(repair), message: format!("{repair}: {message}"), obstacle: None }
+    pub fn about(reason: Reason, repair: Repair, message: impl Into<Message>) -> Self {
+        let message = message!("{repair}: {message}", repair, message = message.into());
+        Notice { reason, repair: Some(repair), message, obstacle: None }
     }
 
     /// Reports that the guard is inactive, for the reason in `message`.
-    pub fn stood_down(message: String) -> Self {
-        Notice { reason: Reason::GuardStoodDown, repair: None, message, obstacle: None }
+    pub fn stood_down(message: impl Into<Message>) -> Self {
+        Notice { reason: Reason::GuardStoodDown, repair: None, message: message.into(), obstacle: None }
     }
 
     /// Reports that the guard could not make `repair`, because it has no permission to list the resources in `lacks`.
     pub(crate) fn missing_list_permission(repair: Repair, lacks: &[String], names: &Names) -> Self {
-        let message = format!(
-            "the repair is blocked, because the guard has no permission to list {}. {}",
-            lacks.join(", "),
-            describe_grant_commands(names)
+        let message = message!(
+            "the repair is blocked, because the guard has no permission to list {resources}. {grant}",
+            resources = lacks.join(", "),
+            grant = describe_grant_commands(names)
         );
-        Notice::about(Reason::RepairBlocked, repair, &message)
+        Notice::about(Reason::RepairBlocked, repair, message)
     }
 
     /// Returns true if the notice reports progress rather than a problem.
@@ -102,92 +121,97 @@ impl Notice {
         } else {
             Reason::RepairNeeded
         };
-        Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
+        Notice::about(
+            reason,
+            need.repair,
+            message!("{proof}. {who}. By hand: {command}", proof = need.proof, who, command = need.command),
+        )
     }
 
     /// Reports that `repair` is not possible, because the guard's test of the backup bucket failed.
     pub(crate) fn bucket_test_failed(repair: Repair, why: &str, names: &Names) -> Self {
-        let text = format!(
-            "the guard cannot store the snapshot that it must take before deleting data: {}. {}",
-            why.trim_end_matches('.'),
-            bucket_help(names)
+        let text = message!(
+            "the guard cannot store the snapshot that it must take before deleting data: {why}. {help}",
+            why = why.trim_end_matches('.'),
+            help = bucket_help(names)
         );
-        let notice =
-            Notice::about(Reason::RepairBlocked, repair, &format!("the repair is blocked, because {text}"));
-        Notice { obstacle: Some(Obstacle { text, is_of_access: true, unreached: Vec::new() }), ..notice }
+        let notice = Notice::about(
+            Reason::RepairBlocked,
+            repair,
+            message!("the repair is blocked, because {text}", text),
+        );
+        let obstacle = Obstacle { text: text.text(), is_of_access: true, unreached: Vec::new() };
+        Notice { obstacle: Some(obstacle), ..notice }
     }
 
     /// Reports that `repair` is blocked, quoting the proof of its first need. If `needs` has no entry for the repair,
     /// the repair is left over from an unfinished run.
-    pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
+    pub(super) fn blocked(repair: Repair, why: impl Into<Message>, needs: &[&Need]) -> Self {
+        let why = why.into();
         let message = match needs.iter().find(|need| need.repair == repair) {
-            Some(need) => format!("{repair}: {}, but {why}", need.proof),
-            None => format!("{repair}: the repair is unfinished, but {why}"),
+            Some(need) => message!("{repair}: {proof}, but {why}", repair, proof = need.proof, why),
+            None => message!("{repair}: the repair is unfinished, but {why}", repair, why),
         };
-        Notice::for_obstacle(
-            Some(repair),
-            Obstacle { text: message, is_of_access: false, unreached: Vec::new() },
-        )
+        let obstacle = Obstacle { text: message.text(), is_of_access: false, unreached: Vec::new() };
+        Notice::for_obstacle(Some(repair), message, obstacle)
     }
 
     /// Reports a fault that the guard cannot repair.
     pub(super) fn for_concern(concern: &Concern) -> Self {
         let Concern { message, is_of_access, unreached, .. } = concern;
-        Notice::for_obstacle(
-            None,
-            Obstacle { text: message.clone(), is_of_access: *is_of_access, unreached: unreached.clone() },
-        )
+        let obstacle =
+            Obstacle { text: message.text(), is_of_access: *is_of_access, unreached: unreached.clone() };
+        Notice::for_obstacle(None, message.clone(), obstacle)
     }
 
     /// Creates a notice for an obstacle, with a hint to run `status`, which fetches the guard's obstacles. If the
     /// obstacle is a missing permission, the hint is omitted, because the text already explains how to grant the
     /// permission.
-    fn for_obstacle(repair: Option<Repair>, obstacle: Obstacle) -> Self {
-        let message = if obstacle.is_of_access {
-            obstacle.text.clone()
-        } else {
-            format!("{}. {STATUS_HINT}", obstacle.text)
-        };
+    ///
+    /// Notices refer to `status` instead of suggesting a fix, because `status` considers all faults together and
+    /// validates its advice by planning it.
+    fn for_obstacle(repair: Option<Repair>, mut message: Message, obstacle: Obstacle) -> Self {
+        if !obstacle.is_of_access {
+            message.push(message!(". {status} says what to do", status = Command::tool("status")));
+        }
         Notice { reason: Reason::RepairBlocked, repair, message, obstacle: Some(obstacle) }
     }
 
     /// Reports that the breaker of `repair` is open, and how to close it.
     pub(super) fn for_suspended_repair(repair: Repair, breaker: &Breaker) -> Self {
-        let message = format!(
-            "stopped, because {}. Run `etcdctl-stack guard resume FILE` to re-enable this repair",
-            breaker.reason
+        let message = message!(
+            "stopped, because {reason}. Run {resume} to re-enable this repair",
+            reason = breaker.reason,
+            resume = Command::tool("guard resume")
         );
-        Notice::about(Reason::BreakerOpened, repair, &message)
+        Notice::about(Reason::BreakerOpened, repair, message)
     }
 }
 
-fn bucket_help(names: &Names) -> String {
+fn bucket_help(names: &Names) -> Message {
     let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
-    format!(
-        "The guard gets its credentials from `backup.secret`, or from the ServiceAccount `{}` (see \
+    message!(
+        "The guard gets its credentials from `backup.secret`, or from the ServiceAccount `{account}` (see \
          `guard.service_account_annotations`), and retries every 2 minutes. If you change the credentials, \
-         restart the guard with `kubectl -n {} delete pod -l {}`",
-        names.guard(Kind::ServiceAccount).name,
-        names.namespace,
-        labels.join(",")
+         restart the guard with {restart}",
+        account = names.guard(Kind::ServiceAccount).name,
+        restart = Command::kubectl(["-n", &names.namespace, "delete", "pod", "-l", &labels.join(",")]),
     )
 }
 
-/// Sanitizes an obstacle's text for display in `status`.
+/// Returns an obstacle's text for display in `status`.
 ///
-/// The text is untrusted, because the guard's pod could run any image. A command stays intact only if it ends the text
-/// and exactly matches a command that we derive from the stack file.
-pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> String {
+/// The text is foreign, because the guard's pod could run any image, including an older one. Every image serves the
+/// problem and its fix as one string. If that string ends with a fix that we also derive from the stack file, we show
+/// our own copy of the fix, whose commands can be pointed at the reader's cluster.
+pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> Message {
     let grants = desired
         .bindings()
         .into_iter()
         .filter_map(|(_, binding)| guard_rbac_commands(desired, &binding.object.key));
-    let mut own_advice = grants.chain([bucket_help(&desired.names)]);
-    let with_advice = own_advice
-        .find_map(|advice| Some(sanitize_untrusted(obstacle.text.strip_suffix(&advice)?) + &advice));
-    with_advice.unwrap_or_else(|| sanitize_untrusted(&obstacle.text))
+    let with_own_fix = grants.chain([bucket_help(&desired.names)]).find_map(|fix| {
+        let problem = obstacle.text.strip_suffix(&fix.text())?;
+        Some(message!("{problem}{fix}", problem, fix))
+    });
+    with_own_fix.unwrap_or_else(|| Message::from(&obstacle.text))
 }
-
-/// Notices refer to `status` instead of suggesting a fix, because `status` considers all faults together and
-/// validates its advice by planning it.
-const STATUS_HINT: &str = "`etcdctl-stack status FILE` says what to do";

@@ -14,7 +14,6 @@ use jiff::SignedDuration;
 use super::{GuardContext, Waits};
 use crate::{
     plan::{
-        Command, Intent,
         data::lost_in_pods,
         trust::{
             bindings,
@@ -23,7 +22,9 @@ use crate::{
         },
     },
     value::{
+        command::Command,
         member::{Alarm, Id},
+        message::{Message, message},
         repair::Repair,
     },
     world::{
@@ -70,7 +71,7 @@ pub struct Need {
 pub struct Concern {
     /// Identifies the concern across observations.
     pub key: String,
-    pub message: String,
+    pub message: Message,
     /// How long the concern must last before it is reported. Zero for faults that cannot be transient.
     pub wait: SignedDuration,
     /// Whether the concern is a missing permission. If so, the message says how to grant the permission.
@@ -88,7 +89,7 @@ impl Need {
             identity: String::new(),
             pod: None,
             proof,
-            command: Command::apply(Intent::default()),
+            command: Command::plain_apply(),
             wait: required_wait(context, repair),
             obstacle: None,
             recreate: None,
@@ -209,7 +210,7 @@ fn quorum_obstacle(context: GuardContext<'_>) -> Option<String> {
 /// expiring certificates that the guard cannot renew.
 pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let GuardContext { desired, observed, roster, now, .. } = context;
-    let concern = |key: String, message: String| Concern {
+    let concern = |key: String, message: Message| Concern {
         key,
         message,
         wait: wait_capped_at(context, 60),
@@ -219,33 +220,36 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let live = &observed.live;
     let mut concerns = Vec::new();
     let unreached = |known: &Known<'_>| members::unreached(context, known);
-    let cluster_concern = |key: &str, message: String| Concern {
+    let cluster_concern = |key: &str, message: Message| Concern {
         unreached: roster.members().filter_map(unreached).collect(),
         ..concern(key.to_owned(), message)
     };
     match &observed.members {
         Members::Failed(why) => {
-            concerns.push(cluster_concern("members", format!("no member answers the guard: {why}")))
+            concerns.push(cluster_concern("members", message!("no member answers the guard: {why}", why)))
         }
         _ if !roster.has_quorum() => {
             let message = "there is no quorum, so the guard cannot replace any member";
-            concerns.push(cluster_concern("quorum", message.to_owned()));
+            concerns.push(cluster_concern("quorum", message.into()));
         }
         _ => concerns.extend(members::unhealthy_without_proof(context).map(|(known, message)| Concern {
             unreached: Vec::from_iter(unreached(known)),
-            ..concern(known.name.clone(), message)
+            ..concern(known.name.clone(), message.into())
         })),
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
-    concerns
-        .extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} must be resolved manually"))));
+    concerns.extend(
+        alarms.map(|alarm| concern(alarm.clone(), message!("the {alarm} must be resolved manually", alarm))),
+    );
     for (key, trouble) in bindings::written_secret_states(desired, live) {
         let Some(trouble) = trouble else { continue };
         concerns.push(match bindings::guard_rbac_commands(desired, &key) {
             Some(grant) if bindings::lacks_permission(live, &key) => {
-                let message = format!(
-                    "the guard has no permission to renew `{key}`. To grant the permission, run {grant}"
+                let message = message!(
+                    "the guard has no permission to renew `{key}`. To grant the permission, run {grant}",
+                    key,
+                    grant
                 );
                 Concern { is_of_access: true, ..concern(key.to_string(), message) }
             }
@@ -262,7 +266,11 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
             facts.not_after.duration_since(now) < facts.not_after.duration_since(facts.not_before) / 4;
         if is_late && !was_renewed(live, key, facts, now) {
             let end = end(days_left(facts, now));
-            let message = format!("the certificate in `{}` {end}, and the guard cannot renew it", key.name);
+            let message = message!(
+                "the certificate in `{secret}` {end}, and the guard cannot renew it",
+                secret = key.name,
+                end
+            );
             concerns.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), message) });
         }
     }

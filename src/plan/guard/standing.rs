@@ -8,7 +8,10 @@
 use super::GuardContext;
 use crate::{
     plan::compare,
-    value::shell::sanitize_untrusted,
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::observed::{Lookup, Unread, guard::is_guard},
 };
 
@@ -57,7 +60,7 @@ impl Inactive {
 /// must not collect proofs.
 pub fn inactive_reason(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
-) -> Option<(Inactive, Option<String>)> {
+) -> Option<(Inactive, Option<Message>)> {
     let live = &observed.live;
     let names = &desired.names;
     let needed = [names.stateful_set(), names.bootstrap()];
@@ -65,7 +68,7 @@ pub fn inactive_reason(
     if let Some(unread) =
         compare::unread(observed).chain(objects).chain(Unread::of("the lock", &live.lease)).next()
     {
-        return Some((Inactive::Unreadable, Some(unread.to_string())));
+        return Some((Inactive::Unreadable, Some(message!("{unread}", unread))));
     }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
         if matches!(&live.lease, Lookup::Found(holder) if holder.holds_lock_at(now) && !is_guard(&holder.identity))
@@ -74,9 +77,12 @@ pub fn inactive_reason(
         }
         let done = run.steps.done;
         let total = run.steps.all;
-        let message = format!(
+        let message = message!(
             "a run started by a user has stopped after {done} of {total} steps, and repairs are suspended \
-             until that run is finished. Resume it with `etcdctl-stack apply FILE`"
+             until that run is finished. Resume it with {apply}",
+            done,
+            total,
+            apply = Command::plain_apply()
         );
         return Some((Inactive::RunUnfinished, Some(message)));
     }
@@ -86,10 +92,11 @@ pub fn inactive_reason(
     }
     let pause = live.paused(now)?;
     let until = pause.until.strftime("%Y-%m-%d %H:%M UTC");
-    let message = format!(
-        "{} has paused the guard until {until}. To end the pause early, run `etcdctl-stack guard resume \
-         FILE`",
-        sanitize_untrusted(&pause.by)
+    let message = message!(
+        "{who} has paused the guard until {until}. To end the pause early, run {resume}",
+        who = pause.by,
+        until,
+        resume = Command::tool("guard resume")
     );
     Some((Inactive::Paused, Some(message)))
 }

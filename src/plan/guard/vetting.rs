@@ -10,7 +10,13 @@
 use super::GuardContext;
 use crate::{
     plan::{Action, Check, Cost, Outcome, Plan, Scope, Step},
-    value::{binding::Binds, certificate::Writes, object::Kind, repair::Repair},
+    value::{
+        binding::Binds,
+        certificate::Writes,
+        message::{Message, message},
+        object::Kind,
+        repair::Repair,
+    },
     world::roster::Known,
 };
 
@@ -20,7 +26,7 @@ use crate::{
 /// - A step has an action that no repair in `scope` allows, or costs more than a restart or a deleted PVC.
 /// - It is unknown whether the replacement of a member would find a node.
 /// - The plan has no steps, although the repair is not finished.
-pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<Message> {
     let is_allowed = |step: &Step| {
         let is_listed =
             |action: &Action| scope.any(|repair| repair_allows(context, scope, plan, repair, action));
@@ -29,10 +35,13 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
     };
     let forbidden_step = || plan.steps.iter().find(|step| !is_allowed(step));
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
-        .or_else(|| plan.unread.first().map(ToString::to_string))
-        .or_else(|| forbidden_step().map(|step| format!("this step needs manual approval: {}", step.title)))
+        .or_else(|| plan.unread.first().map(|unread| message!("{unread}", unread)))
+        .or_else(|| {
+            forbidden_step()
+                .map(|step| message!("this step needs manual approval: {title}", title = step.title))
+        })
         .or_else(|| reject_unchecked_placement(context, scope, plan))
-        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
+        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).into()))
 }
 
 /// Explains why an incomplete plan has no steps.
@@ -46,7 +55,7 @@ fn why_no_steps(context: GuardContext<'_>) -> &'static str {
 
 /// Rejects a plan that replaces a member if the nodes or volumes could not be checked. Removing a member cannot be
 /// undone, so we must know that its replacement can be scheduled.
-fn reject_unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+fn reject_unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<Message> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
     }
@@ -55,10 +64,10 @@ fn reject_unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &P
             || check.name == Check::NODES && context.observed.live.nodes.found().is_none()
     };
     let unknown = plan.checks.iter().find(is_unknown)?;
-    Some(format!(
-        "the guard cannot check whether a node has room for a new member ({}). See `deploy/guard.yaml` for \
-         the required permissions",
-        unknown.detail
+    Some(message!(
+        "the guard cannot check whether a node has room for a new member ({detail}). See `deploy/guard.yaml` \
+         for the required permissions",
+        detail = unknown.detail
     ))
 }
 

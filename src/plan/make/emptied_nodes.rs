@@ -16,8 +16,11 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Cost, Draft, Intent, Outcome, Step, Wait, WarningCode},
-    value::quantity::count,
+    plan::{Action, Check, Command, Cost, Draft, Intent, Outcome, Step, Wait, WarningCode},
+    value::{
+        message::{Message, message},
+        quantity::count,
+    },
     world::{
         observed::{Live, Lookup},
         rules::{
@@ -28,8 +31,8 @@ use crate::{
 };
 
 /// The annotations that keep the cluster autoscaler and Karpenter from removing a node.
-const KEEP: &str =
-    "cluster-autoscaler.kubernetes.io/scale-down-disabled=true karpenter.sh/do-not-disrupt=true";
+const KEEP: [&str; 2] =
+    ["cluster-autoscaler.kubernetes.io/scale-down-disabled=true", "karpenter.sh/do-not-disrupt=true"];
 
 /// A PVC that the plan keeps, and the node that its member runs on.
 struct KeptPvc<'a> {
@@ -55,17 +58,16 @@ pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, int
         plan.checks.push(volume_check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
-        plan.warnings.push(WarningCode::AutoscalerMayDeleteVolumes.warning(format!(
-            "if the members' volumes are on node-local disks, {}",
-            describe_risk(&unknown)
+        plan.warnings.push(WarningCode::AutoscalerMayDeleteVolumes.warning(message!(
+            "if the members' volumes are on node-local disks, {risk}",
+            risk = describe_risk(&unknown),
         )));
     }
     if !local.is_empty() {
-        let snapshot = "To be able to recover from that loss, store a snapshot in a bucket or in a persistent \
-             directory";
-        plan.warnings.push(WarningCode::AutoscalerDeletesVolumes.warning(format!(
-            "the members' volumes are tied to their nodes, so {}. {snapshot}",
-            describe_risk(&local)
+        plan.warnings.push(WarningCode::AutoscalerDeletesVolumes.warning(message!(
+            "the members' volumes are tied to their nodes, so {risk}. To be able to recover from that loss, \
+             store a snapshot in a bucket or in a persistent directory",
+            risk = describe_risk(&local),
         )));
     }
     if local.is_empty() && unknown.is_empty() {
@@ -171,11 +173,11 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
 }
 
 /// Describes the risk of data loss, with the command that protects these PVCs' nodes from the autoscaler.
-fn describe_risk(kept: &[&KeptPvc<'_>]) -> String {
+fn describe_risk(kept: &[&KeptPvc<'_>]) -> Message {
     let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
-    format!(
+    message!(
         "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep the \
-         nodes, first run `kubectl annotate --overwrite node {} {KEEP}`",
-        Vec::from_iter(nodes).join(" ")
+         nodes, first run {annotate}",
+        annotate = Command::kubectl(["annotate", "--overwrite", "node"]).args(nodes).args(KEEP),
     )
 }

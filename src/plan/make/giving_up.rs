@@ -16,6 +16,7 @@ use crate::{
             restore, served,
         },
     },
+    value::message::message,
     world::{
         observed::{Journal, Members, Observed, journal::Run},
         roster::Roster,
@@ -46,14 +47,18 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
     }
     let gap = served::find_missing_writes(desired, observed)?;
     let way_back = Command::apply(gap.way_back?);
-    let finish = Command::apply(Intent::default());
+    let finish = Command::plain_apply();
     Some(Blocked::because(
         Code::UnfinishedRestore,
         format!(
             "`--abandon` cannot undo this restore, because the members are already configured to use {}",
             gap.what
         ),
-        format!("{way_back} returns to the data from before the restore, and {finish} finishes the restore"),
+        message!(
+            "{way_back} returns to the data from before the restore, and {finish} finishes the restore",
+            way_back,
+            finish,
+        ),
     ))
 }
 
@@ -63,7 +68,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, way_on) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
-        Some(moving) => (moving.describe(), moving.finish_or_abandon_advice()),
+        Some(moving) => (moving.describe(), moving.finish_or_abandon_advice().message()),
         None if run.intended.move_source_id().is_some()
             || Roster::of(&desired.names, observed).has_quorum() =>
         {
@@ -73,17 +78,21 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
             let is_pending = restore::pending(desired, &observed.live, &run.intended).is_some();
             let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
             let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.way_back);
-            let undo = undo.map(|intent| format!(", or undo it with {}", Command::apply(intent)));
+            let undo = undo.map(|intent| message!(", or undo it with {undo}", undo = Command::apply(intent)));
             (
                 "a restore is unfinished, and the cluster does not appear to be serving clients".to_owned(),
-                format!("finish it with {}{}", Command::apply(Intent::default()), undo.unwrap_or_default()),
+                message!(
+                    "finish it with {finish}{undo}",
+                    finish = Command::plain_apply(),
+                    undo = undo.unwrap_or_default(),
+                ),
             )
         }
     };
     Some(Blocked::because(
         Code::UnfinishedRestore,
         reason,
-        format!("{way_on}. {anyway} releases the stack as it is"),
+        message!("{way_on}. {anyway} releases the stack as it is", way_on, anyway),
     ))
 }
 

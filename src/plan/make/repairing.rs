@@ -30,7 +30,7 @@ use crate::{
         order, recorded_cluster,
         trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
-    value::{object::ObjectKey, repair::Repair, shell::backquoted},
+    value::{object::ObjectKey, repair::Repair},
     world::{observed::journal::Replaced, roster::Known},
 };
 
@@ -143,7 +143,7 @@ fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
     let reason = match change.verb {
         Verb::Update => {
             let field = change.fields.iter().find(|field| field.before.is_none())?;
-            format!("{} was removed from `{key}` since the last apply", backquoted(&field.path))
+            format!("`{}` was removed from `{key}` since the last apply", field.path)
         }
         _ => format!("`{key}` was deleted or replaced since the last apply"),
     };

@@ -34,6 +34,7 @@ use crate::{
         order::StepsAround,
         trust::{access, arriving_users, lost_authority},
     },
+    value::message::message,
     world::observed::{
         Observed,
         journal::{Restored, Source},
@@ -139,7 +140,7 @@ fn build_restore_state(
             .unwrap_or_default();
         // Check again that the data directory is usable, because an unfinished run could have chosen it long ago.
         if let Some(why) = previous::why_cannot_switch_back(desired, live, &cluster) {
-            let help = format!("{} keeps the current data", Command::abandon());
+            let help = message!("{abandon} keeps the current data", abandon = Command::abandon());
             return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
         }
         let voters = previous::Voters::of(desired, live, &cluster);
@@ -205,7 +206,10 @@ fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'
                 "the members belong to cluster {serves}, but the journal records cluster {recorded}, so \
                  their data cannot be saved automatically before the restore"
             ),
-            "save their data with `etcdctl-stack backup FILE`, and add `--skip-snapshot`",
+            message!(
+                "save their data with {backup}, and add `--skip-snapshot`",
+                backup = Command::tool("backup"),
+            ),
         )
     })
 }

@@ -19,14 +19,15 @@ use super::{changing, request::Request};
 use crate::{
     desired::{Desired, with_replicas},
     plan::{
-        Action, Blocked, Code, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait, WarningCode,
+        Action, Blocked, Code, Command, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait,
+        WarningCode,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
-        model::{blocked::member_snapshot_command, facts::recorded_cluster, given::Given},
+        model::{facts::recorded_cluster, given::Given},
         objects::between_moves::with_live_membership,
         ownership::field_owner,
     },
-    value::{limit, member::Role, object::ObjectKey},
+    value::{limit, member::Role, message::message, object::ObjectKey},
     world::{
         observed::{
             Intended, Journal, Lookup, Members, Observed,
@@ -206,9 +207,9 @@ fn block_if_survivors_unsuitable(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",
             known.name
         );
-        let help = format!(
-            "save a snapshot with {}, and restore it into a stack with volumes",
-            member_snapshot_command(&known.name)
+        let help = message!(
+            "save a snapshot with {save}, and restore it into a stack with volumes",
+            save = Command::save_member_snapshot(&known.name),
         );
         Blocked::because(Code::CannotRecover, reason, help)
     })

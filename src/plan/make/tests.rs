@@ -189,14 +189,15 @@ fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
     assert!(!is_granted(&scene));
 }
 
-fn unchecked<'a>(plan: &'a Plan, name: &str) -> Option<&'a str> {
+fn unchecked(plan: &Plan, name: &str) -> Option<String> {
     let check = plan.checks.iter().find(|check| check.name == name && check.outcome == Outcome::Unchecked)?;
-    Some(&check.detail)
+    Some(check.detail.text())
 }
 
 #[test]
 fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
-    let vouches = |plan: &Plan| plan.warnings.iter().any(|warning| warning.message.contains("was saved to"));
+    let vouches =
+        |plan: &Plan| plan.warnings.iter().any(|warning| warning.message.text().contains("was saved to"));
     let mut scene = Scene::second_destroy();
     scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
     assert!(scene.plan().is_applicable() && vouches(&scene.plan()), "{:?}", scene.plan().blocked);
@@ -208,7 +209,7 @@ fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
         scene.observed.live.saved_snapshot = found;
         let plan = scene.plan();
         let detail = format!("whether `pvc://backups/final.db` still exists: {reason}");
-        assert_eq!(unchecked(&plan, Check::SNAPSHOT), Some(detail.as_str()));
+        assert_eq!(unchecked(&plan, Check::SNAPSHOT), Some(detail));
         assert!(!vouches(&plan) && scene.needs(reads::Read::SavedSnapshotThoroughly));
     }
 }
@@ -221,7 +222,7 @@ fn destroy_is_blocked_if_the_final_snapshot_is_gone_or_cannot_be_read() {
         let mut scene = Scene::second_destroy();
         scene.observed.live.has_snapshot = false;
         scene.observed.live.saved_snapshot = Some(found);
-        let help = scene.plan().into_draft().blocked.pop().unwrap().help.unwrap();
+        let help = scene.plan().into_draft().blocked.pop().unwrap().help.unwrap().text();
         assert!(help.contains(reason) && help.ends_with("`--skip-snapshot`"), "{help}");
         scene.intent.skip_snapshot = true;
         assert!(scene.plan().is_applicable());
@@ -238,7 +239,7 @@ fn unreadable_volume_counts_as_local_unless_its_pvc_names_a_cloud_disk() {
         scene.observed.live.provisioners = pvcs.map(|pvc| (pvc, provisioner.to_owned())).collect();
         assert_eq!(scene.needs_consent(), needs_consent, "{provisioner}");
         assert_eq!(
-            scene.plan().warnings.iter().any(|warning| warning.message.contains("autoscaler")),
+            scene.plan().warnings.iter().any(|warning| warning.message.text().contains("autoscaler")),
             needs_consent,
             "{provisioner}"
         );
@@ -291,7 +292,7 @@ fn resumed_run_looks_for_its_snapshot_through_a_pod_and_otherwise_saves_another(
     let unconfirmed = scene.plan();
     assert!(unconfirmed.digest.is_some());
     assert_eq!(
-        unchecked(&unconfirmed, Check::SNAPSHOT),
+        unchecked(&unconfirmed, Check::SNAPSHOT).as_deref(),
         Some("whether `s3://backups/a.db` still exists: refused")
     );
     assert!(scene.needs(reads::Read::SavedSnapshotThoroughly) && !saves(&scene));

@@ -11,14 +11,16 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Command, Etcd, Precondition, Warning, WarningCode,
+        Action, Blocked, Code, Etcd, Precondition, Warning, WarningCode,
         model::{
             facts::{live_quota, running_quota},
             given::Given,
         },
     },
     value::{
+        command::Command,
         member::{Ailment, Alarm, Id, Member, Role, Status, can_lose},
+        message::{Message, message},
         quantity::Quantity,
         version::Version,
     },
@@ -88,7 +90,7 @@ pub fn database_space(given: Given<'_>) -> Space {
 }
 
 /// Returns the reason and the help text for a database that does not fit within the quota.
-fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, String) {
+fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, Message) {
     let largest = |of: fn(&Status) -> i64| {
         Quantity::in_mebibytes(u64::try_from(max_across_members(reading, of)).unwrap_or(0))
     };
@@ -112,11 +114,15 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
     let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
     let maintain = Command::maintain();
     let first = if space::is_defragmenting_enough(used.bytes(), quota) {
-        format!("only {used} of the database is in use, so {}", space::advise_maintenance(&maintain))
+        message!(
+            "only {used} of the database is in use, so {advice}",
+            used,
+            advice = space::advise_maintenance(maintain)
+        )
     } else {
-        space::advise_checking_usage(&maintain)
+        space::advise_checking_usage(maintain)
     };
-    let help = format!("{first}. To delete nothing, set `etcd.quota` above {more}");
+    let help = message!("{first}. To delete nothing, set `etcd.quota` above {more}", first, more);
     (reason, help)
 }
 
@@ -167,7 +173,10 @@ pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let full = (is_full || lowers_quota_too_early).then(|| {
         let (reason, help) = describe_full_database(given.desired, reading);
         let help = if lowers_quota_too_early {
-            format!("first run {} with the old quota, then lower the quota", Command::maintain())
+            message!(
+                "first run {maintain} with the old quota, then lower the quota",
+                maintain = Command::maintain()
+            )
         } else {
             help
         };
@@ -203,7 +212,11 @@ fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Block
     Some(Blocked::because(
         Code::Alarm,
         format!("the database became full while {name} was joining"),
-        format!("use {}{room}: the member rejoins once the database has free space", Command::replace(name)),
+        message!(
+            "use {replace}{room}: the member rejoins once the database has free space",
+            replace = Command::replace(name),
+            room
+        ),
     ))
 }
 
@@ -274,8 +287,10 @@ fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Block
         Blocked::because(
             Code::UnknownMemberLeads,
             format!("member {leader} is the leader and does not belong to this stack"),
-            "first transfer leadership to another member: run `etcdctl move-leader` against the leader's \
-             endpoint",
+            message!(
+                "first transfer leadership to another member: run `etcdctl move-leader` against the \
+                 leader's endpoint"
+            ),
         )
     })
 }
@@ -336,28 +351,40 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
             return None;
         }
         if let Some(cause) = known.describe_cause_beyond_pod_status() {
-            return Some(format!("{name} {what}: {cause}"));
+            return Some(message!("{name} {what}: {cause}", name, what, cause));
         }
         Some(match known.trouble() {
-            Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
+            Some(trouble) => message!(
+                "{name} {what}: its pod is not running ({trouble})",
+                name,
+                what,
+                trouble = trouble.describe()
+            ),
             None if what == Ailment::Corrupt => {
-                format!("{name} {what}; {} rebuilds it from the other members", Command::replace(name))
+                message!(
+                    "{name} {what}; {replace} rebuilds it from the other members",
+                    name,
+                    what,
+                    replace = Command::replace(name)
+                )
             }
             // Do not suggest `--replace`: the data is probably intact, and a new member would fail the same way.
             None if known.evidence().is_some() && known.pod.is_some_and(Pod::is_running) => {
-                format!("{name} {what}")
+                message!("{name} {what}", name, what)
             }
             None => {
-                format!(
-                    "{name} {what}; if its volume is lost, {} rebuilds it from the other members",
-                    Command::replace(name)
+                message!(
+                    "{name} {what}; if its volume is lost, {replace} rebuilds it from the other members",
+                    name,
+                    what,
+                    replace = Command::replace(name)
                 )
             }
         })
     };
     let full = (state.space == Space::Full).then(|| {
         let (reason, help) = describe_full_database(desired, reading);
-        WarningCode::DatabaseFull.warning(format!("{reason}; {help}"))
+        WarningCode::DatabaseFull.warning(message!("{reason}; {help}", reason, help))
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
     let unhealthy =
@@ -389,18 +416,21 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
 /// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
+fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> Message {
+    let disarm = Command::fixed("etcdctl alarm disarm");
     if alarm.is_of_space() {
-        "clear the alarm with `etcdctl alarm disarm`, then plan again. If the members are still running \
-         with a smaller quota, any write will raise the alarm again, so stop all client writes before you \
-         clear it"
-            .to_owned()
+        message!(
+            "clear the alarm with {disarm}, then plan again. If the members are still running with a \
+             smaller quota, any write will raise the alarm again, so stop all client writes before you \
+             clear it",
+            disarm
+        )
     } else if alarm.is_of_corruption()
         && let Some(Known { name, .. }) = whose
     {
-        format!("{} rebuilds it from the other members", Command::replace(name))
+        message!("{replace} rebuilds it from the other members", replace = Command::replace(name))
     } else {
-        "fix the cause, then clear the alarm with `etcdctl alarm disarm`".to_owned()
+        message!("fix the cause, then clear the alarm with {disarm}", disarm)
     }
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     plan::{Warning, WarningCode},
+    value::message::{Message, message},
     world::{
         observed::Clue,
         roster::{Known, Roster},
@@ -26,12 +27,11 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<Warning> {
                 .map(|cause| format!("cause: {cause}"))
         };
         let cause = known.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
-        let lines: Vec<String> =
-            cause.into_iter().chain(Clue::format_new_clues(&clues, &mut shown)).collect();
-        Some(WarningCode::MemberDiagnostics.warning(format!(
-            "diagnostics for {}:\n{}",
-            known.name,
-            lines.join("\n")
+        let lines = cause.map(Message::from).into_iter().chain(Clue::format_new_clues(&clues, &mut shown));
+        Some(WarningCode::MemberDiagnostics.warning(message!(
+            "diagnostics for {name}:\n{lines}",
+            name = known.name,
+            lines = Message::join(lines, "\n")
         )))
     };
     roster.members().filter_map(warning).collect()

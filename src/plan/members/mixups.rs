@@ -3,6 +3,7 @@
 use crate::{
     desired::Names,
     plan::{Blocked, Code, Draft, WarningCode},
+    value::{command::Command, message::message},
     world::{
         observed::{Mixup, journal::Restored},
         roster::{Known, Roster},
@@ -30,7 +31,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
             reasons.push(Blocked::because(
                 Code::OtherCluster,
                 what,
-                "`etcdctl-stack status FILE` says what to do",
+                message!("{status} says what to do", status = Command::tool("status")),
             ));
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(

@@ -2,8 +2,11 @@
 
 use crate::{
     desired::Desired,
-    plan::{Command, Intent},
-    value::shell::backquoted,
+    plan::Intent,
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::observed::Claim,
 };
 
@@ -12,7 +15,7 @@ use crate::{
 pub fn describe_old_class_pvcs<'a>(
     desired: &Desired,
     claims: impl IntoIterator<Item = (usize, &'a Claim)>,
-) -> Option<String> {
+) -> Option<Message> {
     let wanted = desired.stack.storage.class.as_ref()?;
     let mut described = Vec::new();
     let mut intent = Intent::default();
@@ -20,7 +23,7 @@ pub fn describe_old_class_pvcs<'a>(
         if let Some(class) = &claim.class
             && class != wanted
         {
-            described.push(format!("PVC `{}` keeps its StorageClass {}", claim.name, backquoted(class)));
+            described.push(format!("PVC `{}` keeps its StorageClass `{class}`", claim.name));
             intent.replace.insert(desired.names.member(ordinal));
         }
     }
@@ -30,13 +33,22 @@ pub fn describe_old_class_pvcs<'a>(
         _ if desired.stack.members < 2 => {
             "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
              cluster first"
-                .to_owned()
+                .into()
         }
-        1 => format!("{command} deletes the PVC and its data, and lets the member rejoin on a new PVC"),
-        _ => format!(
+        1 => message!(
+            "{command} deletes the PVC and its data, and lets the member rejoin on a new PVC",
+            command
+        ),
+        _ => message!(
             "{command} deletes these PVCs and their data one at a time, and lets each member rejoin on a \
-             new PVC"
+             new PVC",
+            command
         ),
     };
-    Some(format!("{}, but the stack file says `{wanted}`: {help}", described.join(", ")))
+    Some(message!(
+        "{pvcs}, but the stack file says `{wanted}`: {help}",
+        pvcs = described.join(", "),
+        wanted,
+        help
+    ))
 }

@@ -6,8 +6,8 @@
 
 use crate::{
     desired::{STACK_LABEL, is_protection, missing_protection},
-    plan::{Action, Change, Command, Step, Verb, Warning, WarningCode, actions::Inputs},
-    value::quantity::count,
+    plan::{Action, Change, Step, Verb, Warning, WarningCode, actions::Inputs},
+    value::{command::Command, message::message, quantity::count},
 };
 
 /// Returns a step that annotates the unprotected data PVCs, including those of former members.
@@ -30,13 +30,13 @@ pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<Warning> {
     let is_exposed =
         set.label(STACK_LABEL).is_some() && !missing_protection(&set.body["spec"]["template"]).is_empty();
     is_exposed.then(|| {
-        WarningCode::ArgoMayPrunePods.warning(format!(
-            "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
+        WarningCode::ArgoMayPrunePods.warning(message!(
+            "an Argo CD application named `{stack}` could prune the members' pods while the StatefulSet is \
              recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
-             If that application exists, run {} before you make this change, so that the pods are \
+             If that application exists, run {restart} before you make this change, so that the pods are \
              recreated with prune protection",
-            names.stack,
-            Command::restart()
+            stack = names.stack,
+            restart = Command::restart()
         ))
     })
 }

@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 
 use super::procedures::{Listed, State};
 use crate::{
-    plan::{Command, Warning, WarningCode, model::given::Given},
+    plan::{Warning, WarningCode, model::given::Given},
+    value::{command::Command, message::message},
     world::{
         observed::{Journal, Pod, journal::Run},
         roster::Known,
@@ -62,9 +63,10 @@ pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<W
             && state.rollout.outdated.contains(&known.ordinal)
     };
     let name = &given.roster.members().find(is_stuck_learner)?.name;
-    Some(WarningCode::LearnerUnresponsive.warning(format!(
+    Some(WarningCode::LearnerUnresponsive.warning(message!(
         "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
-         template. If that is the cause, run {} to replace the member using the current template",
-        Command::replace(name)
+         template. If that is the cause, run {replace} to replace the member using the current template",
+        name,
+        replace = Command::replace(name)
     )))
 }

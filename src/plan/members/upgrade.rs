@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use super::procedures::{Moved, State, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Code, Precondition, Step, Wait, Warning, WarningCode,
+        Action, Blocked, Code, Help, Precondition, Step, Wait, Warning, WarningCode,
         compare::Comparison,
         data::snapshot::Snapshot,
         model::{
@@ -26,10 +26,11 @@ use crate::{
         ownership::adopt_cluster::{missing_volume_blocker, stateful_set_to_adopt},
     },
     value::{
+        command::Command,
         member::{Role, Status},
+        message::message,
         object::ObjectKey,
         options::data_path,
-        shell::quoted,
         version::{Version, minor_of},
     },
     world::observed::Journal,
@@ -343,13 +344,13 @@ fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warn
             Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
         }
     };
-    WarningCode::UpgradeNeedsV2Check.warning(format!(
+    let check = Command::kubectl(["exec", "-n", &desired.names.namespace, &desired.names.member(0)])
+        .syntax("-- etcdutl check v2store")
+        .arg(format!("--data-dir={}", path.as_deref().unwrap_or("DATA_DIR")));
+    WarningCode::UpgradeNeedsV2Check.warning(message!(
         "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
-         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
-         \"Before etcd 3.6\" in docs/migrating.md",
-        desired.names.namespace,
-        desired.names.member(0),
-        quoted(path.as_deref().unwrap_or("DATA_DIR"))
+         {check}. If the check finds v2 data, see \"Before etcd 3.6\" in docs/migrating.md",
+        check
     ))
 }
 
@@ -379,7 +380,7 @@ fn rollback_warning(runs: Version, wanted: Version) -> Warning {
     ))
 }
 
-fn blocked_version_change(reason: String, help: impl Into<String>) -> Blocked {
+fn blocked_version_change(reason: String, help: impl Into<Help>) -> Blocked {
     Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version")
 }
 

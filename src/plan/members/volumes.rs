@@ -16,11 +16,15 @@ use super::{
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Action, Blocked, Change, Code, Command, FieldChange, Intent, Source, Verb, Warning, WarningCode,
+        Action, Blocked, Change, Code, FieldChange, Intent, Source, Verb, Warning, WarningCode,
         model::{facts::matches_storage, given::Given},
         objects::immutable,
     },
-    value::{quantity::Quantity, shell::backquoted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        quantity::Quantity,
+    },
     world::{
         observed::{Claim, Live, Observed},
         roster::Known,
@@ -173,7 +177,7 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// Returns the problem and its fix, if the driver has refused `storage.size` for any of these PVCs. Replacing a member
 /// would not help, because the driver would refuse a new volume of that size too.
-fn describe_refused_size(given: Given<'_>, claims: &[(usize, &Claim)]) -> Option<(String, String)> {
+fn describe_refused_size(given: Given<'_>, claims: &[(usize, &Claim)]) -> Option<(String, Message)> {
     let size = given.desired.stack.storage.size;
     let mut small = claims.iter().filter(|(_, claim)| is_smaller_than(claim, size));
     let refused = small.find_map(|(_, claim)| find_refusal_of_size(&given.observed.live, claim, size))?;
@@ -186,7 +190,7 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
         let failure = find_proof_of_fixed_size(live, claim).and_then(Claim::describe_pending_expansion);
         failure.unwrap_or_else(|| match &claim.class {
             Some(class) if !class.is_empty() => {
-                format!("StorageClass {} does not allow volumes to grow", backquoted(class))
+                format!("StorageClass `{class}` does not allow volumes to grow")
             }
             _ => "PVCs without a StorageClass cannot grow".to_owned(),
         })
@@ -214,7 +218,7 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
 fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Claim)]) -> Blocked {
     let names: Vec<String> = overstated.iter().map(|(_, claim)| format!("PVC `{}`", claim.name)).collect();
     let (why, help) = if has_expansion_recovery(&given.observed.live) {
-        let help = "wait until the expansion has finished or failed, and plan again".to_owned();
+        let help = "wait until the expansion has finished or failed, and plan again".into();
         ("the storage driver is still working on that request", help)
     } else {
         let help = with_replace_advice(given, REVERT_SIZE, overstated);
@@ -250,13 +254,17 @@ fn with_replace_advice(
     Given { desired, roster, .. }: Given<'_>,
     help: &str,
     claims: &[&(usize, &Claim)],
-) -> String {
+) -> Message {
     if desired.stack.members < 2 || !roster.has_quorum() {
-        return help.to_owned();
+        return help.into();
     }
     let replace = claims.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
     let command = Command::apply(Intent { replace, ..Intent::default() });
-    format!("{help}. Alternatively, replace these members so that each rejoins on a new volume: {command}")
+    message!(
+        "{help}. Alternatively, replace these members so that each rejoins on a new volume: {command}",
+        help,
+        command
+    )
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
@@ -264,9 +272,9 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
-        format!(
-            "{} deletes the PVC and its data, and lets the member rejoin on a new PVC",
-            Command::replace(&desired.names.member(ordinal))
+        message!(
+            "{replace} deletes the PVC and its data, and lets the member rejoin on a new PVC",
+            replace = Command::replace(&desired.names.member(ordinal))
         )
     };
     let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state));
@@ -274,15 +282,15 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     if !is_size_changing(given)
         && let Some((problem, fix)) = describe_refused_size(given, &retained_pvcs(given, state))
     {
-        all.push(WarningCode::PvcCannotGrow.warning(format!("{problem}. To grow it, {fix}")));
+        all.push(WarningCode::PvcCannotGrow.warning(message!("{problem}. To grow it, {fix}", problem, fix)));
     }
     for (ordinal, claim) in retained_pvcs(given, state) {
         if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
-            all.push(WarningCode::PvcCannotGrow.warning(format!(
-                "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
-                claim.name,
-                claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
-                replace(ordinal)
+            all.push(WarningCode::PvcCannotGrow.warning(message!(
+                "PVC `{pvc}` has {size}, less than `storage.size`, and cannot grow: {replace}",
+                pvc = claim.name,
+                size = claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
+                replace = replace(ordinal)
             )));
         }
     }

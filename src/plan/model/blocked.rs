@@ -6,11 +6,13 @@ use serde_json::Value;
 
 use super::{
     code::Code,
+    help::Help,
     warning::{Warning, WarningCode},
 };
 use crate::value::{
+    command::Command,
+    message::{Message, message},
     object::ObjectKey,
-    shell::{LAST_RESORT, backquoted, without_commands},
 };
 
 /// The reason shown for a check that was skipped because no request was sent to the API server.
@@ -22,12 +24,12 @@ pub struct Blocked {
     /// A stable code, such as `plan::foreign_object`.
     pub code: String,
     /// The reason, with names and numbers.
-    pub reason: String,
+    pub reason: Message,
     /// Labelled details that accompany the reason.
     #[serde(default)]
     pub facts: Vec<Fact>,
     /// What the user can do.
-    pub help: Option<String>,
+    pub help: Option<Help>,
     /// The stack file key that causes the problem, such as `storage.size`.
     #[serde(default)]
     pub key: Option<Box<str>>,
@@ -65,35 +67,25 @@ pub struct Fact {
     /// A short label for the detail.
     pub label: String,
     /// The text of the detail.
-    pub text: String,
+    pub text: Message,
 }
 
 impl Fact {
     /// The label for a fact that is a shell command. Such facts are never line-wrapped.
     pub const COMMAND: &str = "run";
 
-    pub(crate) fn new(label: &str, text: String) -> Self {
-        Fact { label: label.to_owned(), text }
+    pub(crate) fn new(label: &str, text: impl Into<Message>) -> Self {
+        Fact { label: label.to_owned(), text: text.into() }
+    }
+
+    pub(crate) fn command(command: Command) -> Self {
+        Fact::new(Fact::COMMAND, command.bare())
     }
 }
 
 impl Blocked {
-    /// Appends a last resort to a help text: a `step` that is only safe if `condition` holds. Saved plans store the
-    /// help as one string, so the format must stay parseable by `split_last_resort`.
-    pub(crate) fn with_last_resort(help: &str, condition: &str, step: &str) -> String {
-        format!("{help}{LAST_RESORT}{condition}: {step}")
-    }
-
-    /// Splits a text from `with_last_resort` into its help, condition and step. Returns `None` if the text has no last
-    /// resort.
-    pub(crate) fn split_last_resort(text: &str) -> Option<[&str; 3]> {
-        let (help, rest) = text.rsplit_once(LAST_RESORT)?;
-        let (condition, step) = rest.split_once(": ")?;
-        Some([help, condition, step])
-    }
-
     /// Creates a reason to block a plan, with a diagnostic code and a help text.
-    pub fn because(code: Code, reason: impl Into<String>, help: impl Into<String>) -> Self {
+    pub fn because(code: Code, reason: impl Into<Message>, help: impl Into<Help>) -> Self {
         let code = code.as_str().to_owned();
         let help = Some(help.into());
         Blocked { code, reason: reason.into(), facts: Vec::new(), help, key: None, contested: None }
@@ -110,17 +102,23 @@ impl Blocked {
 
     /// Joins the reason and its help into one line, for use as a warning.
     pub(crate) fn into_warning(self, code: WarningCode) -> Warning {
-        code.warning(format!("{}; {}", self.reason, self.help.unwrap_or_default()))
+        code.warning(message!("{reason}; {help}", reason = self.reason, help = self.help_message()))
+    }
+
+    /// Returns the whole help, which is empty if there is none.
+    pub fn help_message(&self) -> Message {
+        self.help.as_ref().map(Help::message).unwrap_or_default()
+    }
+
+    /// Returns the reason, the facts and the help.
+    pub(crate) fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
+        let facts = self.facts.iter_mut().map(|fact| &mut fact.text);
+        [&mut self.reason].into_iter().chain(facts).chain(self.help.iter_mut().flat_map(Help::messages_mut))
     }
 
     pub(crate) fn is(&self, code: Code) -> bool {
         self.code == code.as_str()
     }
-}
-
-/// Returns the command that saves a snapshot of one member. The command works without a quorum.
-pub fn member_snapshot_command(member: &str) -> String {
-    format!("`etcdctl-stack connect FILE --member {member} -- etcdctl snapshot save {member}.db`")
 }
 
 /// The result of one of a plan's preflight checks.
@@ -131,7 +129,7 @@ pub struct Check {
     /// The result.
     pub outcome: Outcome,
     /// A description for the user, such as `StorageClass fast-ssd (expandable, WaitForFirstConsumer)`.
-    pub detail: String,
+    pub detail: Message,
 }
 
 impl Check {
@@ -161,12 +159,12 @@ impl Check {
     }
 
     /// Returns the check for a plan that depends on the snapshot at `path`, which is not known to exist.
-    pub(crate) fn unconfirmed_snapshot(path: &str, reason: &str) -> Self {
-        let detail = format!("whether {} still exists: {}", backquoted(path), without_commands(reason));
+    pub(crate) fn unconfirmed_snapshot(path: &str, reason: impl Into<Message>) -> Self {
+        let detail = message!("whether `{path}` still exists: {reason}", path, reason = reason.into());
         Check::new(Check::SNAPSHOT, Outcome::Unchecked, detail)
     }
 
-    pub(crate) fn new(name: &str, outcome: Outcome, detail: impl Into<String>) -> Self {
+    pub(crate) fn new(name: &str, outcome: Outcome, detail: impl Into<Message>) -> Self {
         Check { name: name.to_owned(), outcome, detail: detail.into() }
     }
 }

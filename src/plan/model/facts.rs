@@ -8,9 +8,11 @@ use crate::{
     stack::Storage,
     value::{
         certificate::{Facts, Shows},
+        command::Command,
         data_directory,
         field::{self, Owned, Owner, Path},
         member::{Id, Status},
+        message::message,
         object::{Object, ObjectKey},
         options::option,
         version::Version,
@@ -64,7 +66,10 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
                     "annotation `{CLUSTER_ID}` of `{}` is not a cluster ID",
                     desired.names.stateful_set()
                 ),
-                "set the annotation to the `cluster_id` that `etcdctl member list -w json --hex` shows",
+                message!(
+                    "set the annotation to the `cluster_id` that {list} shows",
+                    list = Command::fixed("etcdctl member list -w json --hex")
+                ),
             ));
         }
     };

@@ -11,7 +11,6 @@ use crate::{
         field::takeover,
         git_ops::Mark,
         object::{Kind, Object, ObjectKey},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Inventory,
 };
@@ -21,10 +20,8 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
     let missing_label = |label: &str| Some(format!("it has no label `{label}`"));
     match (found.label(STACK_LABEL), found.label(MANAGED_BY)) {
         (Some(label), Some(manager)) if label == stack && manager == FIELD_MANAGER => None,
-        (Some(label), _) if label != stack => Some(format!("it belongs to stack {}", backquoted(label))),
-        (_, Some(manager)) if manager != FIELD_MANAGER => {
-            Some(format!("it is managed by {}", backquoted(manager)))
-        }
+        (Some(label), _) if label != stack => Some(format!("it belongs to stack `{label}`")),
+        (_, Some(manager)) if manager != FIELD_MANAGER => Some(format!("it is managed by `{manager}`")),
         (None, _) => missing_label(STACK_LABEL),
         (Some(_), _) => missing_label(MANAGED_BY),
     }
@@ -68,7 +65,7 @@ pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
 pub fn first_owner_reference(object: &Object) -> Option<String> {
     let owner = object.body.pointer("/metadata/ownerReferences/0")?;
     let text = |field: &str| owner[field].as_str().unwrap_or_default();
-    Some(sanitize_untrusted(&format!("{}/{}", text("kind"), text("name"))))
+    Some(format!("{}/{}", text("kind"), text("name")))
 }
 
 /// Names the Flux or Argo CD resource that applies `object` from Git, if any.
@@ -79,6 +76,6 @@ pub fn gitops_resource_name(object: &Object) -> Option<String> {
 /// Returns the object's other field managers, ignoring controllers that only write its status.
 pub fn set_by_others(object: &Object) -> Vec<String> {
     let names: BTreeSet<String> =
-        takeover::others(&object.body).into_iter().map(|other| sanitize_untrusted(&other.manager)).collect();
+        takeover::others(&object.body).into_iter().map(|other| other.manager).collect();
     names.into_iter().collect()
 }

@@ -7,7 +7,7 @@ use crate::{
     value::{
         object::{Kind, Named},
         put_back::PutBack,
-        shell::{quoted, sanitize_untrusted},
+        shell::quoted,
     },
     world::observed::{Intended, journal::Source},
 };
@@ -95,16 +95,7 @@ pub const OPERATIONS: &[Operation] = &[
         typed: |intent| flags_with_values(&intent.take),
         recorded: |run| to_strings(&run.take),
         describe: |run| {
-            run.take
-                .iter()
-                .map(|owned| {
-                    format!(
-                        "take {} from {}",
-                        sanitize_untrusted(&owned.field),
-                        sanitize_untrusted(&owned.manager)
-                    )
-                })
-                .collect()
+            run.take.iter().map(|owned| format!("take {} from {}", owned.field, owned.manager)).collect()
         },
     },
     Operation {

@@ -13,6 +13,7 @@ use crate::{
     plan::{Action, Cost, Draft, Step, WarningCode},
     stack::{Backup, Stack},
     value::{
+        message::Message,
         object::ObjectKey,
         safeguard::{Safeguard, SafeguardSettings},
     },
@@ -30,7 +31,7 @@ pub(crate) struct GivenUp {
     /// Whether the step needs `--allow-delete`. If not, the plan only announces the effect.
     pub needs_consent: bool,
     /// The warning, which says what happens and why.
-    pub message: String,
+    pub message: Message,
 }
 
 impl Draft {
@@ -52,10 +53,10 @@ impl Draft {
     }
 
     /// Says how the plan gives up a safeguard. A saved plan has no warning codes, so it only yields the general effect.
-    pub(crate) fn explain_safeguard(&self, safeguard: Safeguard) -> String {
+    pub(crate) fn explain_safeguard(&self, safeguard: Safeguard) -> Message {
         match self.warnings.iter().find(|warning| warning.code == warning_code(safeguard)) {
             Some(warning) => warning.message.clone(),
-            None => format!("the plan {}", safeguard.effect()),
+            None => format!("the plan {}", safeguard.effect()).into(),
         }
     }
 

@@ -2,9 +2,9 @@
 //!
 //! The codes are internal. JSON and saved plans hold only the messages.
 
-use std::fmt;
-
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::value::message::Message;
 
 /// Something that a reviewer should know about, but that does not block the plan.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -12,31 +12,25 @@ pub struct Warning {
     /// What the warning is about. Use it to find a warning, never the message.
     pub code: WarningCode,
     /// The text for the user.
-    pub message: String,
+    pub message: Message,
 }
 
 impl WarningCode {
     /// Creates a warning with this code.
-    pub fn warning(self, message: impl Into<String>) -> Warning {
+    pub fn warning(self, message: impl Into<Message>) -> Warning {
         Warning { code: self, message: message.into() }
-    }
-}
-
-impl fmt::Display for Warning {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.message)
     }
 }
 
 impl Serialize for Warning {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&self.message)
+        self.message.serialize(serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Warning {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer).map(|message| WarningCode::Saved.warning(message))
+        Message::deserialize(deserializer).map(|message| WarningCode::Saved.warning(message))
     }
 }
 
@@ -500,7 +494,7 @@ mod tests {
         ];
         sort(&mut warnings);
         assert_eq!(
-            warnings.map(|warning| warning.message),
+            warnings.map(|warning| warning.message.text()),
             ["data", "access", "run", "first risk", "second risk", "info"]
         );
     }

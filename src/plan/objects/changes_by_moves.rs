@@ -26,10 +26,7 @@ use crate::{
         },
         trust::certificates,
     },
-    value::{
-        object::{Kind, Object, ObjectKey},
-        shell::backquoted,
-    },
+    value::object::{Kind, Object, ObjectKey},
     world::observed::Live,
 };
 
@@ -74,7 +71,7 @@ fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Optio
     steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
         Action::Issue { object, .. } if object.key != *key => None,
         Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.authority.is_none() => {
-            Some(format!("trust only {}", backquoted(name)))
+            Some(format!("trust only `{name}`"))
         }
         Action::Issue { reason, .. } => Some(certificates::describe_issuance(secret, reason)),
         _ => None,

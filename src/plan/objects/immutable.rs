@@ -26,7 +26,6 @@ use crate::{
         field::{Path, is_in, owners_where},
         object::{Kind, Object, ObjectKey, words},
         quantity::Quantity,
-        shell::{backquoted, sanitize_untrusted},
     },
 };
 
@@ -296,7 +295,7 @@ pub fn block_refused_change(key: &ObjectKey, unchangeable: &[Unchangeable]) -> O
         WayOut::AroundPods | WayOut::Recreate => None,
     })?;
     let Unchangeable { path, before, after, way: _ } = field;
-    let reason = format!("{} of `{key}` can never change: {why}", backquoted(path));
+    let reason = format!("`{path}` of `{key}` can never change: {why}");
     let help = "restore the old value, or create another stack and move the data";
     let facts = [Fact::new("you want", display_value(after)), Fact::new("now", display_value(before))];
     Some(Blocked::because(Code::Immutable, reason, help).with_facts(facts))
@@ -319,7 +318,7 @@ pub fn summary(unchangeable: &[Unchangeable]) -> String {
 }
 
 fn display_value(value: &Option<Value>) -> String {
-    value.as_ref().map_or_else(|| "none".to_owned(), |value| sanitize_untrusted(&words(value)))
+    value.as_ref().map_or_else(|| "none".to_owned(), words)
 }
 
 fn display_field_name(path: &str) -> String {
@@ -389,10 +388,13 @@ mod tests {
         let live = stateful_set("8Gi", json!({ "spec": { "serviceName": "other" } }));
         let blocked = block_refused_change(&wanted.key, &immutable_differences(&wanted, &live)).unwrap();
         assert!(
-            blocked.reason.starts_with("`spec.serviceName` of `StatefulSet/ns/orders` can never change"),
+            blocked
+                .reason
+                .text()
+                .starts_with("`spec.serviceName` of `StatefulSet/ns/orders` can never change"),
             "{blocked:?}"
         );
-        assert_eq!(blocked.facts[1].text, "other");
+        assert_eq!(blocked.facts[1].text.text(), "other");
         let mut renamed = wanted.clone();
         renamed.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = json!("wal");
         assert!(block_refused_change(&wanted.key, &immutable_differences(&wanted, &renamed)).is_some());

@@ -23,7 +23,6 @@ use crate::{
     value::{
         field::{self, Owned},
         object::{Kind, Object},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Live,
 };
@@ -120,10 +119,8 @@ pub fn recreation_blockers(
             Blocked::because(
                 Code::ToleratedField,
                 format!(
-                    "`{key}` would be recreated ({what}) and lose {}. That field is listed under \
-                 `[[ownership.tolerate]]` and is managed by {}",
-                    backquoted(&field),
-                    sanitize_untrusted(&manager)
+                    "`{key}` would be recreated ({what}) and lose `{field}`. That field is listed under \
+                 `[[ownership.tolerate]]` and is managed by {manager}"
                 ),
                 "put the field's current value into the stack file, remove the field from \
              `[[ownership.tolerate]]`, and apply. You can undo both edits afterwards",

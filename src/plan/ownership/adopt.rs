@@ -21,7 +21,6 @@ use crate::{
             takeover::{self, NOBODY, Predecessor},
         },
         object::{Kind, Object, ObjectKey, selector::selects_labels},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Live, Lookup, journal::Adopted},
 };
@@ -196,7 +195,7 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
         // An earlier run either released the object, or was interrupted after taking its fields.
         [] => "an earlier run of this tool".to_owned(),
         [NOBODY] => "an unknown tool or user".to_owned(),
-        names => sanitize_untrusted(&names.join(", ")),
+        names => names.join(", "),
     }
 }
 
@@ -244,7 +243,7 @@ fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
     let describe = |owner: Owner| {
         let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
-        format!("{} ({}{time})", sanitize_untrusted(&owner.manager), owner.operation)
+        format!("{} ({}{time})", owner.manager, owner.operation)
     };
     let managers: Vec<String> = owners.map(describe).collect();
     (!managers.is_empty()).then(|| Fact::new("made by", managers.join("; ")))
@@ -256,7 +255,7 @@ fn describe_deployment_tool(found: &Object) -> Option<Fact> {
         let name = found.annotation("meta.helm.sh/release-name")?;
         let namespace = found.annotation("meta.helm.sh/release-namespace");
         let place = namespace.map(|namespace| format!("{namespace}/")).unwrap_or_default();
-        Some(format!("Helm release {}", backquoted(&format!("{place}{name}"))))
+        Some(format!("Helm release `{place}{name}`"))
     };
     let what = object_owner::gitops_resource_name(found).or_else(helm)?;
     Some(Fact::new("part of", format!("{what}, which may apply it again")))
@@ -268,7 +267,7 @@ fn adoption_refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Obj
         return Some(format!("it belongs to {owner}, which controls its lifecycle"));
     }
     if let Some(stack) = found.label(STACK_LABEL).filter(|stack| *stack != desired.stack.name) {
-        return Some(format!("it belongs to stack {}", backquoted(stack)));
+        return Some(format!("it belongs to stack `{stack}`"));
     }
     if found.body.pointer("/metadata/deletionTimestamp").is_some() {
         return Some("it is being deleted".to_owned());
@@ -294,8 +293,7 @@ fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String
     let actual = kind(found);
     if wanted != actual {
         return Some(format!(
-            "its `type` is {}, not `{wanted}`, and the type of a Secret is immutable",
-            backquoted(&actual)
+            "its `type` is `{actual}`, not `{wanted}`, and the type of a Secret is immutable"
         ));
     }
     let is_immutable = found.body["immutable"] == true;
@@ -341,7 +339,7 @@ fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: 
         return Some(why);
     }
     let path = immutable::immutable_differences(wanted, found).into_iter().next()?.path;
-    Some(format!("its {} differs, and that StatefulSet field is immutable", backquoted(&path)))
+    Some(format!("its `{path}` differs, and that StatefulSet field is immutable"))
 }
 
 /// Checks that the StatefulSet belongs to the cluster on the volumes. Returns the reason if that is in doubt.

@@ -16,15 +16,16 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code, Warning, WarningCode,
-        model::{blocked::member_snapshot_command, given::Given, object_owner::others},
+        model::{given::Given, object_owner::others},
     },
     value::{
         certificate::Side,
+        command::Command,
         member::{Id, quorum},
+        message::{Message, message},
         object::{Object, other_containers},
         options::{data_folder, has_self_signed_peers},
         service_ports,
-        shell::backquoted,
     },
     world::{
         observed::{
@@ -45,11 +46,15 @@ mod running_options;
 
 pub use refusals::adoption_blockers;
 
-/// The advice for a cluster that cannot be adopted.
-const INTO_A_NEW_STACK: &str = "move the cluster into a new stack with `--move-in`, which keeps every \
-    write and its revision (see docs/moving.md). If the cluster runs a version older than etcd 3.4, stop \
-    the clients instead, save a snapshot with `etcdctl-stack backup FILE --no-drill`, and restore it into \
-    a new stack with `--restore SNAPSHOT`";
+/// Returns the advice for a cluster that cannot be adopted.
+fn new_stack_advice() -> Message {
+    message!(
+        "move the cluster into a new stack with `--move-in`, which keeps every write and its revision (see \
+         docs/moving.md). If the cluster runs a version older than etcd 3.4, stop the clients instead, save \
+         a snapshot with {backup}, and restore it into a new stack with `--restore SNAPSHOT`",
+        backup = Command::tool("backup").arg("--no-drill")
+    )
+}
 
 /// Returns the StatefulSet if it still belongs to another tool and is being adopted with `[inherited]`.
 pub fn stateful_set_to_adopt<'a>(
@@ -137,10 +142,10 @@ pub fn missing_volume_blocker(desired: &Desired, live: &Live) -> Option<Blocked>
     Some(Blocked::because(
         Code::AdoptCluster,
         format!("{} has no volume yet, so its data would be deleted with its pod", pod.name),
-        format!(
+        message!(
             "finish the adoption first. If that is not possible, run `etcdctl snapshot save` with `kubectl \
-             exec`, copy the file out of the pod, and check the copy. Only then delete pod {}",
-            pod.name
+             exec`, copy the file out of the pod, and check the copy. Only then delete pod {pod}",
+            pod = pod.name
         ),
     ))
 }
@@ -160,25 +165,30 @@ pub fn lost_quorum_without_pvcs_blocker(
     let saved = run.and_then(|run| run.snapshot.as_ref());
     let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
         (Some(known), _) => {
-            format!("save a snapshot of {} with {}", known.name, member_snapshot_command(&known.name))
+            message!(
+                "save a snapshot of {member} with {save}",
+                member = known.name,
+                save = Command::save_member_snapshot(&known.name)
+            )
         }
         (None, Some(saved)) => {
-            format!("find the snapshot that the adoption saved as {}", backquoted(&saved.path))
+            message!("find the snapshot that the adoption saved as `{path}`", path = saved.path)
         }
-        (None, None) => "find the newest snapshot".to_owned(),
+        (None, None) => "find the newest snapshot".into(),
     };
+    let delete = Command::kubectl(["--namespace", &desired.stack.namespace, "delete", "statefulset"]);
+    let delete = delete.args([&set.key.name, "--cascade=foreground"]);
     Some(Blocked::because(
         Code::AdoptCluster,
         "the cluster has no quorum, and its members have no volumes yet",
-        format!(
-            "without a volume, a member loses its data when its pod is deleted. If fewer than {} members \
-             still have their original pods, restore the cluster from a snapshot: (1) {snapshot}; (2) run \
-             `kubectl --namespace {} delete statefulset {} --cascade=foreground`, which permanently \
-             deletes the data in the remaining pods; (3) apply with `--restore SNAPSHOT`, which needs a \
-             stack file with volumes",
-            quorum(desired.stack.members.into()),
-            desired.stack.namespace,
-            set.key.name
+        message!(
+            "without a volume, a member loses its data when its pod is deleted. If fewer than {quorum} \
+             members still have their original pods, restore the cluster from a snapshot: (1) {snapshot}; \
+             (2) run {delete}, which permanently deletes the data in the remaining pods; (3) apply with \
+             `--restore SNAPSHOT`, which needs a stack file with volumes",
+            quorum = quorum(desired.stack.members.into()),
+            snapshot,
+            delete
         ),
     ))
 }
@@ -187,16 +197,15 @@ pub fn lost_quorum_without_pvcs_blocker(
 /// adopted yet.
 pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
     let key = desired.names.stateful_set();
+    let scale = Command::kubectl(["--namespace", &desired.stack.namespace, "scale", "statefulset"]);
+    let scale = scale.args([&key.name, "--replicas"]).arg(replicas);
     Blocked::because(
         Code::AdoptCluster,
         format!(
             "`{key}` no longer runs every member. This tool cannot scale the StatefulSet up until it \
              is adopted"
         ),
-        format!(
-            "start the missing members, then plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
-            desired.stack.namespace, key.name
-        ),
+        message!("start the missing members, then plan again: {scale}", scale),
     )
 }
 
@@ -207,7 +216,7 @@ pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
     let found = given.observed.live.as_started(found);
     let old = &found.body["spec"]["template"]["spec"];
     let limits = running_options::dropped_access_limits(given.desired, &found).into_iter();
-    let containers = other_containers(old).map(|name| format!("container {}", backquoted(name)));
+    let containers = other_containers(old).map(|name| format!("container `{name}`"));
     let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!losses.is_empty()).then(|| {
         WarningCode::AdoptionDropsPodSettings

@@ -245,9 +245,8 @@ impl Drift {
 
     fn check_access(&mut self, applied: &Desired, observed: &Observed) {
         let found = access::changes(applied, observed, &Intent::default(), access::Cluster::Existing);
-        self.access.extend(
-            found.shown.into_iter().filter(|change| change.verb.is_some() && !change.is_precaution()),
-        );
+        let changed = found.shown.into_iter().filter(|change| change.verb.is_some());
+        self.access.extend(changed.filter(|change| !found.precautions.contains(&change.of)));
         self.access.extend(found.appeared);
         self.unread.extend(found.unread.iter().map(ToString::to_string));
     }

@@ -10,8 +10,8 @@ use crate::{
     plan::{Action, Blocked, Code, Contested, Draft, Fact, model::given::Given},
     value::{
         field::{self, Owned, Owner, Path},
+        message::Message,
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Conflict, Intended, Live},
 };
@@ -100,7 +100,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
     let value = |object: Option<&Object>| Some(describe_value(&part(object)?, field));
-    let set_by = found.map_or_else(|| sanitize_untrusted(manager), |(owner, _)| owner.describe());
+    let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.describe());
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
@@ -108,9 +108,9 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         // step changes it.
         ("you want", value(wanted).filter(|wanted| Some(wanted) != value(live).as_ref())),
         ("now", value(live)),
-        ("set by", Some(set_by)),
-        ("meaning", describe_effect_on_members(key.kind, field).map(str::to_owned)),
-        ("take it", Some(take.to_take_flag())),
+        ("set by", Some(set_by.into())),
+        ("meaning", describe_effect_on_members(key.kind, field).map(Message::from)),
+        ("take it", Some(take.to_take_flag().into())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let shown = |object| if may_hold_secret(field) { None } else { part(object) };
@@ -125,11 +125,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         time: found.and_then(|(owner, _)| owner.time.clone()),
         meaning: describe_effect_on_members(key.kind, field).map(str::to_owned),
     };
-    let reason = format!(
-        "{} of `{key}` was set by {}, and the plan would change it",
-        backquoted(field),
-        sanitize_untrusted(manager)
-    );
+    let reason = format!("`{field}` of `{key}` was set by {manager}, and the plan would change it");
     let blocked = Blocked::because(Code::Conflict, reason, conflict_help(&take)).with_facts(facts);
     Blocked { contested: Some(Box::new(contested)), ..blocked }
 }
@@ -154,12 +150,8 @@ fn may_hold_secret(field: &str) -> bool {
     field.contains(".env[")
 }
 
-fn describe_value(value: &Value, field: &str) -> String {
-    if may_hold_secret(field) {
-        NOT_SHOWN.to_owned()
-    } else {
-        words(value).lines().map(sanitize_untrusted).collect::<Vec<_>>().join("\n")
-    }
+fn describe_value(value: &Value, field: &str) -> Message {
+    if may_hold_secret(field) { NOT_SHOWN.into() } else { words(value).into() }
 }
 
 /// Explains how a field that someone else set affects the members.

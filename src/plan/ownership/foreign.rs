@@ -23,9 +23,10 @@ use crate::{
     plan::{Blocked, Code, Fact, questions},
     value::{
         canonical::sha256,
+        command::Command,
         field::{self, OURS, Owned, Owner, Path},
+        message::message,
         object::{self, Kind, NOT_SHOWN, Object, ObjectKey},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Live,
 };
@@ -215,7 +216,7 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
     let owned = foreign_field.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);
     let facts = [
-        ("now", Some(sanitize_untrusted(&now))),
+        ("now", Some(now.clone())),
         ("set by", Some(field::who(manager, None, time.as_deref()))),
         ("meaning", danger.clone()),
         ("remove", removable.then(|| owned.to_take_flag())),
@@ -231,20 +232,17 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
         }
     };
     let help = if now.contains(NOT_SHOWN) && key.kind != Kind::Secret {
-        format!("{help}. To see the whole field, run {}", command_to_show(key))
+        message!("{help}. To see the whole field, run {show}", help, show = command_to_show(key))
     } else {
-        help
+        help.into()
     };
-    let reason = format!(
-        "{} of `{key}` was set by {}, not by this stack",
-        backquoted(field),
-        sanitize_untrusted(manager)
-    );
+    let reason = format!("`{field}` of `{key}` was set by {manager}, not by this stack");
     Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))
 }
 
-/// Returns the backquoted command that prints an object without any redaction.
-fn command_to_show(key: &ObjectKey) -> String {
-    let namespace = key.namespace.as_ref().map(|name| format!(" --namespace {name}")).unwrap_or_default();
-    format!("`kubectl{namespace} get {} {} --output yaml`", key.kind.to_string().to_lowercase(), key.name)
+/// Returns the command that prints an object without any redaction.
+fn command_to_show(key: &ObjectKey) -> Command {
+    let namespace = key.namespace.iter().flat_map(|name| ["--namespace", name]);
+    let kind = key.kind.to_string().to_lowercase();
+    Command::kubectl(namespace).args(["get", &kind, &key.name, "--output", "yaml"])
 }

@@ -4,8 +4,8 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, Command, Warning, WarningCode, model::object_owner::others},
     value::{
+        message::message,
         object::{Kind, Object, ObjectKey},
-        shell::backquoted,
     },
     world::observed::{Inventory, Journal, Live, Lookup},
 };
@@ -70,18 +70,14 @@ pub fn copied_journal_blocker(desired: &Desired, live: &Live) -> Option<Blocked>
     let more = if more == 0 { String::new() } else { format!(" and {more} more from there") };
     Some(Blocked::because(
         Code::ForeignJournal,
-        format!(
-            "`{}` was copied from namespace {}: it lists `{first}`{more}",
-            names.journal(),
-            backquoted(from)
-        ),
-        format!(
-            "to change the original stack in {}, use its stack file. If the members' volumes were \
-             copied to this namespace too, {} starts a cluster here with their data. Otherwise delete \
+        format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
+        message!(
+            "to change the original stack in `{from}`, use its stack file. If the members' volumes were \
+             copied to this namespace too, {recover} starts a cluster here with their data. Otherwise delete \
              this journal with kubectl. Without a journal, this tool finds the stack's objects by their \
              labels",
-            backquoted(from),
-            Command::recover()
+            from,
+            recover = Command::recover()
         ),
     ))
 }

@@ -14,8 +14,8 @@ use serde::Serialize;
 
 use super::Remedy;
 use crate::{
-    plan::Blocked,
-    value::shell::{FILE, PROGRAM, quoted},
+    plan::Help,
+    value::message::{Message, message},
 };
 
 /// What a rule advises.
@@ -35,79 +35,105 @@ pub struct LastResort {
     /// The harmless step, which is printed after `Next:`.
     pub try_first: Remedy,
     /// What must be true, in words that follow "only if".
-    pub condition: String,
+    pub condition: Message,
     /// What to do if the condition is true.
     pub step: Remedy,
 }
 
+impl LastResort {
+    /// Returns the texts of both steps, and the condition.
+    pub fn messages_mut(&mut self) -> impl Iterator<Item = &mut Message> {
+        let LastResort { try_first, condition, step } = self;
+        try_first.messages_mut().chain([condition]).chain(step.messages_mut())
+    }
+}
+
 impl From<Remedy> for Advice {
-    /// Wraps a remedy. If the remedy quotes a `Blocked` help text that has a last resort, the last resort is extracted.
     fn from(remedy: Remedy) -> Self {
-        if let Remedy::ByHand { what } = &remedy
-            && let Some([help, condition, step]) = Blocked::split_last_resort(what)
-        {
-            return Advice::with_manual_last_resort(
-                help.to_owned(),
-                condition,
-                Remedy::ByHand { what: step.to_owned() },
-            );
-        }
         Advice { remedy, last_resort: None }
+    }
+}
+
+impl From<Help> for Advice {
+    fn from(Help { advice, last_resort }: Help) -> Self {
+        match last_resort {
+            None => Remedy::ByHand { what: advice }.into(),
+            Some(last_resort) => {
+                let step = Remedy::ByHand { what: last_resort.step };
+                Advice::with_manual_last_resort(advice, last_resort.condition, step)
+            }
+        }
     }
 }
 
 impl Advice {
     /// Creates advice with `step` as its last resort. The `remedy` field holds the conditional `step`.
-    pub(super) fn conditional(try_first: String, condition: &str, step: Remedy) -> Self {
+    pub(super) fn conditional(try_first: Message, condition: impl Into<Message>, step: Remedy) -> Self {
+        let condition = condition.into();
         let mut remedy = step.clone();
         if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
-            *purpose = format!("only if {condition}: {purpose}. Otherwise {try_first}");
+            *purpose = message!(
+                "only if {condition}: {purpose}. Otherwise {try_first}",
+                condition,
+                purpose,
+                try_first
+            );
         }
         Advice { remedy, ..Advice::with_manual_last_resort(try_first, condition, step) }
     }
 
     /// Creates advice with `step` as its last resort. The `remedy` field is a [`Remedy::ByHand`] that describes both
     /// steps.
-    pub(super) fn with_manual_last_resort(try_first: String, condition: &str, step: Remedy) -> Self {
-        let what = format!("{try_first}. Only if {condition}, {}", as_sentence(&step));
-        let last_resort = LastResort {
-            try_first: Remedy::ByHand { what: try_first },
-            condition: condition.to_owned(),
-            step,
-        };
+    pub(super) fn with_manual_last_resort(
+        try_first: Message,
+        condition: impl Into<Message>,
+        step: Remedy,
+    ) -> Self {
+        let condition = condition.into();
+        let what = message!(
+            "{try_first}. Only if {condition}, {step}",
+            try_first,
+            condition,
+            step = as_sentence(&step)
+        );
+        let last_resort = LastResort { try_first: Remedy::ByHand { what: try_first }, condition, step };
         Advice { remedy: Remedy::ByHand { what }, last_resort: Some(last_resort) }
     }
 
-    /// Flattens the advice into a single remedy. `Advice::from` can extract the last resort again.
+    /// Flattens the advice into a single remedy, for a place that has no room for a separate last resort.
     pub(super) fn into_remedy(self) -> Remedy {
         let Some(LastResort { try_first, condition, step }) = self.last_resort else { return self.remedy };
-        Remedy::ByHand {
-            what: Blocked::with_last_resort(&as_sentence(&try_first), &condition, &as_sentence(&step)),
+        let help = Help::with_last_resort(as_sentence(&try_first), condition, as_sentence(&step));
+        Remedy::ByHand { what: help.message() }
+    }
+
+    /// Turns the last resort's step, if there is one, into written instructions.
+    pub(super) fn with_last_resort_as_sentence(mut self) -> Self {
+        if let Some(LastResort { step, .. }) = &mut self.last_resort {
+            *step = Remedy::ByHand { what: as_sentence(step) };
         }
+        self
     }
 
     /// Makes this advice conditional. If it already has a last resort, that step then requires both the old and the new
     /// condition.
-    pub(super) fn only_if(self, condition: &str, try_first: String) -> Self {
+    pub(super) fn only_if(self, condition: &str, try_first: Message) -> Self {
         match self.last_resort {
             None => Advice::conditional(try_first, condition, self.remedy),
             Some(inner) => Advice::with_manual_last_resort(
-                format!("{}. Also {try_first}", as_sentence(&inner.try_first)),
-                &format!("{}, and {condition}", inner.condition),
+                message!("{inner}. Also {try_first}", inner = as_sentence(&inner.try_first), try_first),
+                message!("{inner}, and {condition}", inner = inner.condition, condition),
                 inner.step,
             ),
         }
     }
 }
 
-fn as_sentence(step: &Remedy) -> String {
+fn as_sentence(step: &Remedy) -> Message {
     match step {
-        Remedy::Apply { flags, purpose } => {
-            format!("run `{PROGRAM} apply {FILE} {}`, which {purpose}", flags.join(" "))
-        }
-        Remedy::Kubectl { arguments, purpose } => {
-            let words: Vec<String> = arguments.iter().map(|word| quoted(word)).collect();
-            format!("run `kubectl {}`, which {purpose}", words.join(" "))
+        Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } => {
+            let command = step.command().map(Message::from).unwrap_or_default();
+            message!("run {command}, which {purpose}", command, purpose)
         }
         Remedy::Save { purpose, .. } | Remedy::Edit { purpose, .. } => purpose.clone(),
         Remedy::ByHand { what } | Remedy::NoCopy { what } | Remedy::Choose { what, .. } => what.clone(),

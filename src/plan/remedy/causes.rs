@@ -12,15 +12,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Advice, PlannedAdvice, Remedy, edits, new_pods::suggest_recreating_pods};
 use crate::{
     plan::{
-        Blocked, Command, Intent, Plan, Step,
+        Blocked, Intent, Plan, Step,
         members::{cluster_health, member_state::current_revision, procedures::Space},
         model::given::Given,
         ownership::field_owner::REPLICAS,
     },
     value::{
+        command::Command,
         crash_log::Hindrance,
         field::Owned,
         member::{Alarm, Role},
+        message::{Message, message},
         quantity::Quantity,
     },
     world::{
@@ -54,7 +56,7 @@ pub fn only_if_volumes_stay_unreachable(stranded: &[&Known<'_>], advice: Advice)
     let names = Vec::from_iter(stranded.iter().map(|known| known.name.as_str())).join(" and of ");
     advice.only_if(
         &format!("no node will ever reach the volume of {names} again"),
-        format!("bring back a node that can reach the volume of {names}"),
+        format!("bring back a node that can reach the volume of {names}").into(),
     )
 }
 
@@ -71,19 +73,19 @@ pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
     let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
     let look =
         format!("find out what is on PVC {}: it is not the member's original PVC", claims.join(" and "));
-    Some(Advice::conditional(look, "that PVC is empty, for example because it was recreated", step))
+    Some(Advice::conditional(look.into(), "that PVC is empty, for example because it was recreated", step))
 }
 
 /// Advises `kubectl delete` for these objects in the stack's namespace. Returns `None` if `names` is empty.
-pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
+pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: impl Into<Message>) -> Option<Remedy> {
     let command = ["-n", &given.desired.names.namespace, "delete", kind];
-    kubectl_remedy(&command, names, purpose.to_owned())
+    kubectl_remedy(&command, names, purpose)
 }
 
 /// Advises a `kubectl` command with these names as its last arguments. Returns `None` if `names` is empty.
-pub fn kubectl_remedy(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
+pub fn kubectl_remedy(command: &[&str], names: &[&str], purpose: impl Into<Message>) -> Option<Remedy> {
     let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
-    (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
+    (!names.is_empty()).then(|| Remedy::Kubectl { arguments, purpose: purpose.into() })
 }
 
 /// Returns the members whose PVC is terminating and will disappear with their pod.
@@ -101,11 +103,14 @@ pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
     if affected_voters.count() < given.roster.voters() {
         return None;
     }
-    let save = "every PVC is being deleted, so the data will be lost as soon as the pods are deleted. Stop the \
-         clients, and run `etcdctl-stack backup FILE --no-drill`";
+    let save = message!(
+        "every PVC is being deleted, so the data will be lost as soon as the pods are deleted. Stop the \
+         clients, and run {backup}",
+        backup = Command::tool("backup").arg("--no-drill")
+    );
     let step =
         delete(given, "pod", &pods, "deletes the data. `status` then shows how to restore the backup")?;
-    Some(Advice::with_manual_last_resort(save.to_owned(), "that backup has succeeded", step))
+    Some(Advice::with_manual_last_resort(save, "that backup has succeeded", step))
 }
 
 /// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop those pods.
@@ -139,7 +144,7 @@ pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) 
             given,
             "pod",
             &[name],
-            &format!(
+            format!(
                 "restarts {name} to abort the snapshot that it is sending. Alternatively, {reader}. Then \
                  run `status` again"
             ),
@@ -149,7 +154,8 @@ pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) 
         what: format!(
             "{name} cannot free space while it sends a snapshot. Wait for the transfer to finish, or \
              {reader}. Then run `status` again"
-        ),
+        )
+        .into(),
     })
 }
 
@@ -164,12 +170,12 @@ pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advi
          member ID that is not in this cluster. `--move-in` raises this kind of alarm on purpose, to \
          block writes to the old cluster. If the move has finished, destroy this old cluster, and do not \
          disarm the alarm. If the move is unfinished, finish or abandon it";
-    let disarm = "run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
-    let step = Remedy::ByHand { what: disarm.to_owned() };
+    let disarm = Command::tool("connect").syntax("-- etcdctl alarm disarm");
+    let step = Remedy::ByHand { what: message!("run {disarm}, or restore an earlier snapshot", disarm) };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
     has_inherited_alarm.then(|| {
         Advice::with_manual_last_resort(
-            look.to_owned(),
+            look.into(),
             "you trust the data and no other cluster is serving a copy of it",
             step,
         )
@@ -199,7 +205,9 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
         let how = Hindrance::VolumeUnwritable.explanation_text();
         let offer = suggest_recreating_pods(given);
-        return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") }.into());
+        return Some(
+            Remedy::ByHand { what: message!("let {name} write: {how}{offer}", name, how, offer) }.into(),
+        );
     }
     // A member that keeps running out of memory may be serving between two kills.
     let killed_repeatedly = restarts::repeated(&observed.live, given.now)
@@ -239,7 +247,7 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         why.push("the database is full".to_owned());
     }
     let set = set.into_iter().map(|(key, amount)| (key.to_owned(), amount.to_string())).collect();
-    let edit = (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ") })?;
+    let edit = (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ").into() })?;
     Some(match try_first {
         Some(try_first) => Advice::conditional(try_first, "values that you need fill the database", edit),
         None => edit.into(),
@@ -248,7 +256,7 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 
 /// Advises finding out whether `--maintain` would free space in a full database. Returns `None` if `--maintain` is
 /// blocked.
-fn advise_checking_usage(given: Given<'_>) -> Option<String> {
+fn advise_checking_usage(given: Given<'_>) -> Option<Message> {
     let intent = Intent { replace: members_to_replace(given), maintain: true, ..Intent::default() };
     let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(given, intent);
     let replaced = Vec::from_iter(intent.replace.iter().map(String::as_str)).join(", ");
@@ -257,7 +265,9 @@ fn advise_checking_usage(given: Given<'_>) -> Option<String> {
     } else {
         format!(". It also deletes the data of {replaced}, and copies it again from the other members")
     };
-    plan.is_applicable().then(|| space::advise_checking_usage(&Command::apply(intent)) + &rebuilds)
+    plan.is_applicable().then(|| {
+        message!("{check}{rebuilds}", check = space::advise_checking_usage(Command::apply(intent)), rebuilds)
+    })
 }
 
 /// Returns the size of the largest database file and the space that its keys need, in bytes. Returns `None` without

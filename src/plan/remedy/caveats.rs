@@ -1,7 +1,7 @@
 //! Tells the user what to check before following a remedy.
 //!
 //! Each function returns a caveat: a sentence that begins with ". " so that it can follow another, or an empty
-//! string if there is nothing to check.
+//! text if there is nothing to check.
 //!
 //! For example, the PVC of `orders-0` was deleted, the cluster has no quorum, and a restore is advised. This tool
 //! does not read volumes that have no PVC, so the advice adds that a Released volume may still have the data.
@@ -9,6 +9,10 @@
 use crate::{
     desired::Desired,
     plan::{Intent, Plan, data::served, model::given::Given, needed},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::{
         observed::{KnownSnapshot, Live},
         roster::{Known, pvc_names_of},
@@ -18,9 +22,9 @@ use crate::{
 /// Warns about volumes that we have not read and that might still hold the data. A bound PVC is reported if no member
 /// has started on it. Otherwise, the caveat is about the Released volume of a deleted PVC. Empty if the cluster has a
 /// quorum or keeps its data in pods.
-pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
+pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
     if desired.names.data_in_pods || roster.has_quorum() {
-        return String::new();
+        return Message::default();
     }
     // If a member has started on a PVC, etcd's exit message tells us what the PVC contains.
     let is_unread = |known: &&Known<'_>| {
@@ -30,15 +34,19 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     };
     let claims = pvc_names_of(roster.members().filter(is_unread)).join(", ");
     if !claims.is_empty() {
-        return format!(
+        return message!(
             ". This tool has not read {claims}. A PVC that was bound to an existing volume may hold newer \
-             data"
+             data",
+            claims
         );
     }
-    let is_any_gone = roster.members().any(|known| !known.may_hold_data());
-    let released =
-        ". A volume that `kubectl get pv` lists as Released may still have the data of a deleted PVC";
-    if is_any_gone { released.to_owned() } else { String::new() }
+    if roster.members().all(|known| known.may_hold_data()) {
+        return Message::default();
+    }
+    message!(
+        ". A volume that {list} lists as Released may still have the data of a deleted PVC",
+        list = Command::kubectl(["get", "pv"])
+    )
 }
 
 /// Warns if the snapshot is not from the recorded cluster. Snapshots are looked up by stack name and namespace,
@@ -77,9 +85,9 @@ pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
 }
 
 /// Says which writes the plan discards, if it needs `--allow-rollback`.
-pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> String {
+pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> Message {
     served::describe_discarded_writes(plan, desired, live)
-        .map(|writes| format!(". It {writes}"))
+        .map(|writes| message!(". It {writes}", writes))
         .unwrap_or_default()
 }
 

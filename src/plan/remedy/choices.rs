@@ -7,28 +7,35 @@
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
 //! unrelated cluster with the same names, no backup has every write, and a user has to choose.
 
-use super::{Advice, PlannedAdvice, Remedy, caveats, describe_blocker, edits};
+use super::{Advice, PlannedAdvice, Remedy, blocker_help, caveats, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
         data::{nothing_to_start, restore::previous, served, way_back},
         model::given::Given,
     },
-    value::member::Contents,
+    value::{
+        member::Contents,
+        message::{Message, message},
+    },
     world::{observed::KnownSnapshot, rules::way_back::describe_writes_in},
 };
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
 /// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
-pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
+pub fn restore_backup(given: Given<'_>) -> Option<Advice> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let first = judge.choices.first()?;
     let volumes = caveats::unread_volumes(given);
     let Some(why) = judge.why_user_must_choose() else {
-        return Some(advise_restoring_snapshot(given, first, &volumes));
+        return Some(advise_restoring_snapshot(given, first, volumes).with_last_resort_as_sentence());
     };
-    let choices = judge.choices.iter().map(|backup| advise_restoring_snapshot(given, backup, "")).collect();
-    Some(Remedy::Choose { what: why + &volumes, choices })
+    let choices = judge
+        .choices
+        .iter()
+        .map(|backup| advise_restoring_snapshot(given, backup, "").into_remedy())
+        .collect();
+    Some(Remedy::Choose { what: message!("{why}{volumes}", why, volumes), choices }.into())
 }
 
 /// Offers the choice between the configured data directory and the directory that last served clients. A plain `apply`
@@ -51,8 +58,8 @@ pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
         "`data-folder` in `{}` selects a data directory that may not have the latest writes",
         given.desired.names.bootstrap()
     );
-    let choices: Vec<Remedy> = back.into_iter().chain(onward).collect();
-    (!choices.is_empty()).then_some(Remedy::Choose { what, choices })
+    let choices: Vec<Remedy> = back.into_iter().chain(onward).map(Advice::into_remedy).collect();
+    (!choices.is_empty()).then(|| Remedy::Choose { what: what.into(), choices })
 }
 
 const RESTORE_PREVIOUS_PURPOSE: &str = "switches the members back to their previous data directory";
@@ -64,33 +71,41 @@ fn advise_unless_blocked(
     plain_plan: &Plan,
     mut intent: Intent,
     purpose: &str,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     intent.take.extend(edits::blocking_fields(plain_plan));
     let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
     let planned = PlannedAdvice::plan_with_needed_flags(given, intent);
-    planned.plan.is_applicable().then(|| planned.into_single_remedy(&format!("{purpose}{undoes}")))
+    planned
+        .plan
+        .is_applicable()
+        .then(|| planned.into_advice(format!("{purpose}{undoes}")).with_last_resort_as_sentence())
 }
 
 /// Advises returning to the previous data if no cluster can start from the members' configured data directory.
-pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let reason = nothing_to_start::check_startable_data(given)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
     let back = previous::switch_back_intent(given.desired, &given.observed.live);
     back.and_then(|intent| advise_unless_blocked(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
-        .or_else(|| Some(Remedy::ByHand { what: describe_blocker(&reason) }))
+        .or_else(|| Some(blocker_help(&reason).into()))
 }
 
 /// Advises `planned`, which continues with the members' data.
 ///
 /// The advice becomes a choice if a backup might have writes that the members lack, or if the backups could not be
 /// read. The backups with possible extra writes are listed first, and `planned` last.
-pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
+pub(super) fn advise_with_backup_choices(
+    given: Given<'_>,
+    planned: PlannedAdvice,
+    purpose: impl Into<Message>,
+) -> Advice {
+    let purpose = purpose.into();
     let beyond = way_back::backups_ahead_of_members(given);
     let unread = given.observed.live.snapshots.unread.as_ref();
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
     }
-    let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
+    let unread = unread.map(|why| message!(", as {why}", why)).unwrap_or_default();
     let backups = beyond.iter().map(|backup| {
         advise_restoring_snapshot(
             given,
@@ -98,14 +113,20 @@ pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvic
             ". The restored cluster will not have any writes that exist only on the \
              members",
         )
+        .into_remedy()
     });
     Remedy::Choose {
-        what: format!(
-            "a backup may have writes that the members lack{unread}{}",
-            caveats::unread_volumes(given)
+        what: message!(
+            "a backup may have writes that the members lack{unread}{volumes}",
+            unread,
+            volumes = caveats::unread_volumes(given)
         ),
         choices: backups
-            .chain([planned.into_single_remedy(&format!("{purpose}{}", missing_writes_caveat(given)))])
+            .chain([planned.into_single_remedy(message!(
+                "{purpose}{caveat}",
+                purpose,
+                caveat = missing_writes_caveat(given)
+            ))])
             .collect(),
     }
     .into()
@@ -127,14 +148,16 @@ pub fn missing_writes_caveat(given: Given<'_>) -> String {
 }
 
 /// Advises restoring `backup`. `caveat` is appended to the description.
-fn advise_restoring_snapshot(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
+fn advise_restoring_snapshot(given: Given<'_>, backup: &KnownSnapshot, caveat: impl Into<Message>) -> Advice {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
     let planned =
         PlannedAdvice::plan_with_needed_flags(given, Intent { restore: Some(restore), ..Intent::default() });
     let what = way_back::judge(given.desired, &given.observed.live).describe(backup);
-    planned.into_single_remedy(&format!(
-        "goes back to {what}{}{caveat}",
-        caveats::other_cluster_caveat(given, backup)
+    planned.into_advice(message!(
+        "goes back to {what}{other_cluster}{caveat}",
+        what,
+        other_cluster = caveats::other_cluster_caveat(given, backup),
+        caveat = caveat.into()
     ))
 }

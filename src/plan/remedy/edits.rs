@@ -6,27 +6,26 @@
 //! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
 //! client reaches them. The advice is an `apply` with a `--take` for that field.
 
-use super::{PlannedAdvice, Remedy, describe_blocker};
+use super::{Advice, PlannedAdvice, blocker_help};
 use crate::{
     plan::{Blocked, Code, Foreign, Intent, Plan, check::scheduling, model::given::Given},
     value::{
         field::Owned,
         object::{Kind, Object},
         quantity::Quantity,
-        shell::sanitize_untrusted,
     },
     world::{observed::Trouble, roster::Known, rules::starting::StartFailure},
 };
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
-pub fn restore_peer_url(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn restore_peer_url(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_moved_member = roster.members().any(|known| roster.entry_with_changed_peer_url(known).is_some());
     if !has_moved_member || !roster.has_quorum() {
         return None;
     }
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::ForeignMember))?;
-    Some(Remedy::ByHand { what: describe_blocker(reason) })
+    Some(blocker_help(reason).into())
 }
 
 /// The fields that control how a Service routes to the members.
@@ -35,7 +34,7 @@ const ROUTING_FIELDS: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishN
 const BLOCKS_CLIENTS: &str = "keep clients from the members";
 
 /// Advises taking back foreign fields if any of them affects a Service's routing.
-pub fn revert_service_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_service_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let routes = |owned: &Owned| {
         owned.kind == Kind::Service && ROUTING_FIELDS.iter().any(|field| owned.field.starts_with(field))
     };
@@ -50,7 +49,7 @@ const SERVING_FIELDS: [&str; 8] =
 ///
 /// If a member is down, every field is a suspect. If all members are serving, the field must match the symptom. A
 /// Service's spec is always a suspect, because broken routing may have no symptom that we can see.
-pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if !given.roster.has_quorum() || given.roster.members().any(|known| known.evidence().is_some()) {
         return advise_taking_fields(given, plain_plan, |_| true, "be the cause");
     }
@@ -70,7 +69,7 @@ pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
 }
 
 /// Advises undoing an edit that lowered the members' memory limit, if a member has run out of memory.
-pub fn revert_lowered_memory_limit(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_lowered_memory_limit(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let mut pods = given.roster.members().filter_map(|known| known.pod);
     if !pods.any(|pod| {
         pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
@@ -90,12 +89,12 @@ fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
 }
 
 /// Advises undoing any edit of the pod template. Used when the API server refuses a member's pod.
-pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     advise_taking_fields(given, plain_plan, is_in_pod_template, "keep the pod from starting")
 }
 
 /// Advises removing the foreign fields that keep a member's pod from being scheduled, whenever they were added.
-pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let is_unschedulable = |known: &&Known<'_>| {
         known.pod.and_then(|pod| StartFailure::of(pod, &[])) == Some(StartFailure::Unschedulable)
     };
@@ -105,13 +104,13 @@ pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Rem
     let purpose = format!(
         "removes what {} has added to the pod template, because no node can run {} with it. Stop that program \
          first, or it may repeat the change",
-        sanitize_untrusted(&fields.first()?.manager),
+        fields.first()?.manager,
         known.name
     );
     let take = blocking_fields(plain_plan).into_iter().chain(fields).collect();
     Some(
         PlannedAdvice::plan_with_needed_flags(given, Intent { take, ..Intent::default() })
-            .into_single_remedy(&purpose),
+            .into_advice(purpose),
     )
 }
 
@@ -149,12 +148,12 @@ fn advise_taking_fields(
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     let (planned, purpose) = plan_taking_fields(given, plain_plan, is_suspect, effect)?;
     // The API server can reject our field in combination with an added field, such as a second handler on a probe. We
     // report the rejected plan anyway, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
-    (planned.plan.is_applicable() || is_refused).then(|| planned.into_single_remedy(&purpose))
+    (planned.plan.is_applicable() || is_refused).then(|| planned.into_advice(purpose))
 }
 
 /// Plans the `apply` of `advise_taking_fields`, and describes its purpose. The plan may be blocked.
@@ -168,9 +167,8 @@ pub(super) fn plan_taking_fields(
     take.extend(added_since_last_apply(given, plain_plan).into_iter().filter(&is_suspect));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
-        "undoes what {} has changed in {kind}/{name}, because that change may {effect}. Stop that program \
-         first, or it may repeat the change",
-        sanitize_untrusted(manager)
+        "undoes what {manager} has changed in {kind}/{name}, because that change may {effect}. Stop that \
+         program first, or it may repeat the change"
     );
     let planned = PlannedAdvice::plan_with_needed_flags(
         given,

@@ -6,7 +6,11 @@
 
 use super::Remedy;
 use crate::{
-    plan::{Action, Command, Intent, Plan, members::member_state::current_revision, model::given::Given},
+    plan::{Action, Plan, members::member_state::current_revision, model::given::Given},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::roster::Known,
 };
 
@@ -21,24 +25,26 @@ pub fn fix_cause(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if !only_waits || !has_current_template || !plain_plan.is_applicable() {
         return None;
     }
-    let what = format!("{}. Then run {}", describe_fix(first)?, Command::apply(Intent::default()));
+    let what =
+        message!("{fix}. Then run {apply}", fix = describe_fix(first)?, apply = Command::plain_apply());
     Some(Remedy::ByHand { what })
 }
 
 /// Returns `None` if no cause is known, because the member may still be starting.
-fn describe_fix(first: &Known<'_>) -> Option<String> {
+fn describe_fix(first: &Known<'_>) -> Option<Message> {
     let name = &first.name;
     if let Some(cause) = first.certain_cause() {
-        return Some(cause.suggest_fix(name));
+        return Some(cause.suggest_fix(name).into());
     }
     let trouble = first.trouble()?;
     Some(if trouble.is_of_image() {
-        format!("let the nodes pull the image of {name}, or correct `[image]`")
+        message!("let the nodes pull the image of {name}, or correct `[image]`", name)
     } else if trouble.reason == "Unschedulable" {
-        format!(
-            "provide a node and a volume for {name}, or correct `[placement]`, `[resources]` or `[storage]`"
+        message!(
+            "provide a node and a volume for {name}, or correct `[placement]`, `[resources]` or `[storage]`",
+            name
         )
     } else {
-        format!("fix what keeps {name} from starting: {}", trouble.describe())
+        message!("fix what keeps {name} from starting: {trouble}", name, trouble = trouble.describe())
     })
 }

@@ -7,10 +7,14 @@
 //! stops etcd in that pod. Once the pod is stopped, the advice is to give `orders-0` its own volume back, or else
 //! to retain the foreign volume and run `--replace orders-0`.
 
-use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker};
+use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, last_copy::RETAIN_PATCH};
 use crate::{
-    plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
-    value::object::CONTAINER,
+    plan::{Code, Intent, Restore, data::way_back, model::given::Given},
+    value::{
+        command::Command,
+        message::{Message, message},
+        object::CONTAINER,
+    },
     world::{observed::Mixup, roster::Known},
 };
 
@@ -32,10 +36,11 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
         let pods = member_names(&mixed_up);
         let namespace = &given.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
-        let what = format!(
-            "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`",
-            pods.join(" and "),
-            pods.join(" "),
+        let what = message!(
+            "give {members} {whose} own volume back, and only then run {delete}",
+            members = pods.join(" and "),
+            whose,
+            delete = Command::kubectl(["-n", namespace, "delete", "pod"]).args(&pods),
         );
         let step = Remedy::ByHand { what: describe_fallback(given, &mixed_up, fallback, &what_it_does) };
         Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
@@ -82,7 +87,8 @@ fn advise_stopping_mixed_up_pods(
              the Service and keeps its data{}. Then run `status` again",
             pods.join(" and "),
             if is_needed { downtime } else { "" }
-        ),
+        )
+        .into(),
     })
 }
 
@@ -119,16 +125,18 @@ fn describe_fallback(
     mixed_up: &[&Known<'_>],
     fallback: PlannedAdvice,
     what: &str,
-) -> String {
+) -> Message {
     let PlannedAdvice { intent, plan, .. } = fallback;
     let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
-    let volumes = replaced.iter().filter_map(|known| known.claim?.volume.clone());
-    let keep = volumes.reduce(|list, volume| format!("{list} {volume}")).map(|volumes| {
-        format!(r#"keep what is on the volume with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
-    });
-    let keep = keep.unwrap_or_default();
+    let volumes: Vec<&str> = replaced.iter().filter_map(|known| known.claim?.volume.as_deref()).collect();
+    let keep = if volumes.is_empty() {
+        Message::default()
+    } else {
+        let retain = Command::kubectl(["patch", "pv"]).args(volumes).args(["-p", RETAIN_PATCH]);
+        message!("keep what is on the volume with {retain}. Then ", retain)
+    };
     if plan.is_applicable() {
-        return format!("{keep}{} {what}", Command::apply(intent));
+        return message!("{keep}{apply} {what}", keep, apply = Command::apply(intent), what);
     }
     // Only a member that etcd lists can be replaced.
     if given.roster.has_quorum()
@@ -138,8 +146,13 @@ fn describe_fallback(
         let namespace = &given.desired.names.namespace;
         let claim = &claim.name;
         let pod = &known.name;
-        return format!(
-            "{keep}`kubectl -n {namespace} delete pvc/{claim} pod/{pod}` deletes the PVC of {pod}, which is no longer a member"
+        let delete =
+            Command::kubectl(["-n", namespace, "delete", &format!("pvc/{claim}"), &format!("pod/{pod}")]);
+        return message!(
+            "{keep}{delete} deletes the PVC of {pod}, which is no longer a member",
+            keep,
+            delete,
+            pod
         );
     }
     // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
@@ -148,5 +161,5 @@ fn describe_fallback(
     other_reason
         .map(describe_blocker)
         .or_else(backup)
-        .unwrap_or_else(|| format!("use {}", Command::restore_with_placeholder()))
+        .unwrap_or_else(|| message!("use {restore}", restore = Command::restore_with_placeholder()))
 }

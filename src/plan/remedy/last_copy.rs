@@ -7,16 +7,19 @@
 //! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
 //! reclaim policy to `Retain` first.
 
-use super::{Advice, PlannedAdvice, Remedy, choices, describe_blocker};
+use super::{Advice, PlannedAdvice, Remedy, blocker_help, choices, describe_blocker};
 use crate::{
     plan::{
         Code, Intent, Restore,
         data::{lost_in_pods, restore},
         model::given::Given,
     },
-    value::{member::quorum, quantity::Quantity},
+    value::{member::quorum, message::message, quantity::Quantity},
     world::{observed::Claim, roster::Known},
 };
+
+/// The patch that keeps a PersistentVolume when its PVC is deleted.
+pub(super) const RETAIN_PATCH: &str = r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#;
 
 /// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the three cases in
 /// the module comment applies.
@@ -41,7 +44,7 @@ fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     if volumes.is_empty() {
         return None;
     }
-    let keep = ["-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#];
+    let keep = ["-p", RETAIN_PATCH];
     Some(Remedy::Kubectl {
         arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),
         purpose: format!(
@@ -50,7 +53,8 @@ fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
              finalizer, then see \"A finalizer holds a pod or a PVC\" in docs/runbooks.md",
             held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
             held[0].finalizers.join("`, `"),
-        ),
+        )
+        .into(),
     })
 }
 
@@ -67,30 +71,32 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
         Intent { restore: Some(Restore::Survivors), ..Intent::default() },
     );
     if let Some(unsaved) = lost_in_pods::check_unsaved_data(given) {
-        return Some(Remedy::ByHand { what: describe_blocker(&unsaved) }.into());
+        return Some(blocker_help(&unsaved).into());
     }
     let refusal = recover.plan.blocked.first().cloned();
-    let remedy = match given.roster.most_up_to_date_voter() {
-        None => choices::restore_backup(given).or(Some(Remedy::ByHand { what: reason.help? })),
+    match given.roster.most_up_to_date_voter() {
+        None => choices::restore_backup(given).or(Some(reason.help?.into())),
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
             choices::restore_backup(given)
         }
-        Some(Known { name, .. }) if let Some(refusal) = refusal => Some(Remedy::Save {
-            member: name.clone(),
-            purpose: format!(
-                "saves the data that is left. `--recover` is blocked: {}",
-                describe_blocker(&refusal)
-            ),
-        }),
+        Some(Known { name, .. }) if let Some(refusal) = refusal => Some(
+            Remedy::Save {
+                member: name.clone(),
+                purpose: message!(
+                    "saves the data that is left. `--recover` is blocked: {blocker}",
+                    blocker = describe_blocker(&refusal)
+                ),
+            }
+            .into(),
+        ),
         Some(Known { name, .. }) => {
             let purpose = format!(
                 "saves the data of {name} before it is lost with the pod, and starts a new cluster with \
                  the saved keys"
             );
-            return Some(choices::advise_with_backup_choices(given, recover, &purpose));
+            Some(choices::advise_with_backup_choices(given, recover, purpose))
         }
-    };
-    remedy.map(Advice::from)
+    }
 }
 
 /// Advises a larger `storage.size` if the quorum was lost to full volumes that cannot be expanded. A recovery can
@@ -113,7 +119,8 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
             "the volumes of {} are full and cannot grow. First try to free space on them. If you cannot, \
              make this change so that `--recover` can move the data to larger volumes",
             full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
-        ),
+        )
+        .into(),
     })
 }
 

@@ -5,8 +5,14 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Remedy, describe_blocker};
-use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
+use super::{Advice, Remedy, blocker_help};
+use crate::{
+    plan::{Plan, data::restore::stalled, needed},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
+};
 
 /// Advises the first of these that applies. `holder` is the holder of the lock, if any.
 ///
@@ -16,22 +22,29 @@ use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 /// 4. Run a plain `apply`. If its plan deletes data or objects, the advice is to read that plan first.
 pub fn fallback_remedy(
     plain_plan: &Plan,
-    rollback_caveat: &str,
+    rollback_caveat: &Message,
     holder: Option<&str>,
     now: Timestamp,
-) -> Remedy {
-    let again = format!(
-        "run `etcdctl-stack status FILE` again at {}",
-        stalled::format_time_of_day(now + SignedDuration::from_secs(45))
+) -> Advice {
+    let again = message!(
+        "run {status} again at {time}",
+        status = Command::tool("status"),
+        time = stalled::format_time_of_day(now + SignedDuration::from_secs(45))
     );
     let needed = needed(plain_plan);
     let what = match (holder, plain_plan.blocked.iter().find(|reason| reason.help.is_some())) {
-        (Some(holder), _) => format!("let the run of {holder} finish, and {again}"),
-        (_, Some(reason)) => format!("{}. Then {again}", describe_blocker(reason)),
+        (Some(holder), _) => message!("let the run of {holder} finish, and {again}", holder, again),
+        (_, Some(reason)) => {
+            let mut help = blocker_help(reason);
+            let final_step = help.last_resort.as_mut().map_or(&mut help.advice, |resort| &mut resort.step);
+            final_step.push(message!(". Then {again}", again));
+            return help.into();
+        }
         _ if plain_plan.is_empty() || !plain_plan.is_applicable() => {
-            format!(
+            message!(
                 "{again}: members may still be starting or catching up. If nothing has changed by then, \
-                 fix what is shown above"
+                 fix what is shown above",
+                again
             )
         }
         _ if needed.data_loss.is_empty() && needed.delete.is_empty() => {
@@ -40,10 +53,13 @@ pub fn fallback_remedy(
             } else {
                 ""
             };
-            let purpose = format!(
-                "{effect}shows how the cluster differs from the stack file, and asks before changing anything{rollback_caveat}"
+            let purpose = message!(
+                "{effect}shows how the cluster differs from the stack file, and asks before changing \
+                 anything{rollback_caveat}",
+                effect,
+                rollback_caveat
             );
-            return Remedy::Apply { flags: needed.flags(), purpose };
+            return Remedy::Apply { flags: needed.flags(), purpose }.into();
         }
         _ => {
             let deletes = !needed.data_loss.is_empty() || !needed.deleted_objects().is_empty();
@@ -51,9 +67,13 @@ pub fn fallback_remedy(
                 Some(safeguard) if !deletes => safeguard.effect(),
                 _ => "deletes data or objects",
             };
-            let apply = Command::apply(Intent::default());
-            format!("{apply} makes the cluster match the stack file, but read its plan first: it {effect}")
+            let apply = Command::plain_apply();
+            message!(
+                "{apply} makes the cluster match the stack file, but read its plan first: it {effect}",
+                apply,
+                effect
+            )
         }
     };
-    Remedy::ByHand { what }
+    Remedy::ByHand { what }.into()
 }

@@ -1,11 +1,18 @@
 //! Suggests recreating the pods of unresponsive members once their fault is fixed.
 
-use crate::{plan::model::given::Given, world::roster::Known};
+use crate::{
+    plan::model::given::Given,
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
+    world::roster::Known,
+};
 
 /// Returns a sentence that suggests deleting the pods of unresponsive members whose data would survive, or an empty
-/// string if there are none. A hung or unscheduled pod does not pick up a fix, and a crash-looping pod takes
+/// message if there are none. A hung or unscheduled pod does not pick up a fix, and a crash-looping pod takes
 /// minutes to do so.
-pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> String {
+pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> Message {
     let is_unresponsive = |known: &&Known<'_>| {
         let is_there = known.pod.is_some_and(|pod| !pod.ready && !pod.terminating)
             && known.not_ready_node_if_unresponsive().is_none();
@@ -13,11 +20,8 @@ pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> Stri
     };
     let pods: Vec<&str> = roster.members().filter(is_unresponsive).map(|known| known.name.as_str()).collect();
     if pods.is_empty() || desired.names.data_in_pods {
-        return String::new();
+        return Message::default();
     }
-    format!(
-        ". To try again with new pods and the same data: `kubectl -n {} delete pod {}`",
-        desired.names.namespace,
-        pods.join(" ")
-    )
+    let delete = Command::kubectl(["-n", &desired.names.namespace, "delete", "pod"]).args(pods);
+    message!(". To try again with new pods and the same data: {delete}", delete)
 }

@@ -15,8 +15,11 @@ use super::{
     new_pods::suggest_recreating_pods,
 };
 use crate::{
-    plan::{Command, model::given::Given},
-    value::shell::sanitize_untrusted,
+    plan::model::given::Given,
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::{
         observed::{Node, Trouble},
         roster::Known,
@@ -42,7 +45,7 @@ pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advi
         .count();
     let may_serve = roster.relies_on_unresponsive_voters() || 2 * silent_voters > roster.voters();
     let delete_nodes =
-        kubectl_remedy(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere".to_owned());
+        kubectl_remedy(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere");
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
@@ -54,7 +57,11 @@ pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advi
         )
     } else if nodes.is_empty() || roster.has_answers() && !may_serve {
         let start = format!("start {node_list} again, or wait until it is back");
-        return Some(Advice::conditional(start, &format!("{node_list} will never come back"), delete_nodes?));
+        return Some(Advice::conditional(
+            start.into(),
+            format!("{node_list} will never come back"),
+            delete_nodes?,
+        ));
     } else if roster.has_quorum() {
         format!(
             "bring the kubelet on {node_list} back. Do not delete any node. The cluster still has a \
@@ -64,12 +71,12 @@ pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advi
         let start =
             format!("bring {node_list} back. If only a kubelet has failed, etcd may still be serving");
         return Some(Advice::with_manual_last_resort(
-            start,
+            start.into(),
             "the machine is switched off for good",
             delete_nodes?,
         ));
     };
-    Some(Remedy::ByHand { what }.into())
+    Some(Remedy::ByHand { what: what.into() }.into())
 }
 
 /// Advises how to get a stranded member's pod back onto the node that has its volume. This applies if the node is
@@ -95,7 +102,7 @@ fn advise_rescheduling_on_volume_node(
     if !trouble.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
-    let replace = Remedy::ByHand { what: format!("run {}", Command::replace(name)) };
+    let replace = Remedy::ByHand { what: message!("run {replace}", replace = Command::replace(name)) };
     if let Some(node) = node
         && trouble.is_anti_affinity_conflict()
         && let Some(other) =
@@ -108,7 +115,7 @@ fn advise_rescheduling_on_volume_node(
                 node.name,
                 other = other.name
             );
-            return Some(Remedy::ByHand { what }.into());
+            return Some(Remedy::ByHand { what: what.into() }.into());
         }
         let add = format!(
             "add a node for {name}. Anti-affinity keeps it from sharing a node with {}, but that member \
@@ -116,23 +123,26 @@ fn advise_rescheduling_on_volume_node(
             other.name, node.name
         );
         return Some(Advice::with_manual_last_resort(
-            add,
+            add.into(),
             "a node is available but cannot access that volume",
             replace,
         ));
     }
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
-    let what = format!(
-        "get the pod of {name} onto {place} with its volume{}: {}",
-        scheduling_hint(node, trouble),
-        sanitize_untrusted(trouble.essence())
+    let what = message!(
+        "get the pod of {name} onto {place} with its volume{hint}: {trouble}",
+        name,
+        place,
+        hint = scheduling_hint(node, trouble),
+        trouble = trouble.essence()
     );
     let step = match node {
         // A Ready node still exists. A cordoned node may be about to be removed, but we only offer to discard its
         // data if the cluster has a quorum.
         Some(Node { ready: true, schedulable, .. }) if *schedulable || !roster.has_quorum() => {
             // After the obstacle is gone, the scheduler can take five minutes to try the same pod again.
-            return Some(Remedy::ByHand { what: what + &suggest_recreating_pods(given) }.into());
+            let what = message!("{what}{retry}", what, retry = suggest_recreating_pods(given));
+            return Some(Remedy::ByHand { what }.into());
         }
         _ if roster.has_quorum() => replace,
         _ => delete(
@@ -146,20 +156,21 @@ fn advise_rescheduling_on_volume_node(
 }
 
 /// Says what would make the node accept the pod, as a clause that begins with a comma. Empty if that is not known.
-fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
+fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> Message {
     let message = trouble.essence();
     match node {
-        Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
-        None if message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
-        Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
+        Some(Node { schedulable: false, name, .. }) => {
+            message!(", with {uncordon}", uncordon = Command::kubectl(["uncordon", name]))
+        }
+        None if message.contains("were unschedulable") => message!(", for example with `kubectl uncordon`"),
+        Some(Node { ready: false, .. }) => ", by bringing it back".into(),
         _ if trouble.is_anti_affinity_conflict() => {
-            ", by moving away the pods that cause the anti-affinity conflict, unless they are members"
-                .to_owned()
+            ", by moving away the pods that cause the anti-affinity conflict, unless they are members".into()
         }
         _ if message.contains("Insufficient") || message.contains("Too many pods") => {
-            ", by freeing resources on the node or setting a higher `placement.priority_class`".to_owned()
+            ", by freeing resources on the node or setting a higher `placement.priority_class`".into()
         }
-        _ => String::new(),
+        _ => Message::default(),
     }
 }
 

@@ -13,11 +13,14 @@ use super::{
     causes, choices, edits, fallback_remedy, first_member, identity, last_copy, nodes, path, restarting,
     surroundings, template, unexplained,
 };
-use crate::plan::{
-    Action, Code, Intent, Plan,
-    data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
-    model::given::Given,
-    trust::revocation,
+use crate::{
+    plan::{
+        Action, Code, Intent, Plan,
+        data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
+        model::given::Given,
+        trust::revocation,
+    },
+    value::message::{Message, message},
 };
 
 /// A function that takes the plain plan and returns advice, or `None` if the rule does not apply.
@@ -31,12 +34,12 @@ enum Rule {
 /// Each comment explains why the rule must come before those below it.
 const RULES: &[Rule] = &[
     // The migration's source is read-only or stopped, and all other plans are blocked until the migration finishes.
-    Plain(advise_on_unfinished_move),
+    Conditional(advise_on_unfinished_move),
     // Members that are pointed at the wrong data directory would appear to belong to another cluster, and would serve
     // different data after a restart.
     Plain(advise_correcting_data_directory),
     // A member that finds its data directory empty would appear to have lost its data.
-    Plain(choices::return_to_previous_data),
+    Conditional(choices::return_to_previous_data),
     // The `apply` that a later rule advises would let clients into a cluster that is still missing keys.
     Plain(advise_restoring_missing_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
@@ -46,14 +49,14 @@ const RULES: &[Rule] = &[
     // The advice to remove a finalizer would delete the last copy of the data.
     Conditional(|given, _| unless_restoring(given, || last_copy::preserve_data(given))),
     // The later rules need a cluster, and the plain plan would create an empty one.
-    Plain(advise_restoring_vanished_stack),
+    Conditional(advise_restoring_vanished_stack),
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
     Conditional(path::fix_service_routing),
     // Members that refuse every client or cannot start without the list would look like any other outage.
     Conditional(|given, _| advise_rebuilding_revocation_list(given)),
     // A certificate trust mismatch prevents this tool from diagnosing anything else.
-    Plain(surroundings::fix_trust_mismatch),
+    Conditional(surroundings::fix_trust_mismatch),
     // No restarted or replaced member could connect with an expired peer certificate.
     Plain(|given, _| surroundings::renew_external_peer_certificate(given)),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
@@ -62,13 +65,13 @@ const RULES: &[Rule] = &[
     Conditional(|given, _| advise_adopting_restored_stack(given)),
     // A finalizer, or an API server that refuses the pod, would block a replacement member too.
     Conditional(|given, _| surroundings::remove_blocking_finalizer(given)),
-    Plain(surroundings::fix_refused_pod),
+    Conditional(surroundings::fix_refused_pod),
     // The rules below would ask for a working StorageClass, although the stack file already names another class.
     Plain(advise_recreating_unbound_pvc),
     // The rules below would blame the nodes or the volume for a pod that fails because of its template. A foreign field
     // comes first, because reverting the stack file would keep that field.
-    Plain(edits::revert_placement_edits),
-    Plain(template::revert_if_member_cannot_start),
+    Conditional(edits::revert_placement_edits),
+    Conditional(template::revert_if_member_cannot_start),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
     Conditional(|given, _| nodes::advise_on_unschedulable_pods(given)),
     // An alarm for an unlisted member prevents the member removal that `advise_repair` would advise.
@@ -76,9 +79,9 @@ const RULES: &[Rule] = &[
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
     Plain(|given, _| causes::abort_stalled_snapshot(given)),
     // `advise_repair` would mistake a changed peer URL for a member that was removed.
-    Plain(edits::restore_peer_url),
+    Conditional(edits::restore_peer_url),
     // If someone has lowered a limit by hand, the next rule would blame the stack file.
-    Plain(edits::revert_lowered_memory_limit),
+    Conditional(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Conditional(causes::raise_limits),
     // The later rules need a recorded cluster.
@@ -93,9 +96,9 @@ const RULES: &[Rule] = &[
     // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
     Conditional(advise_repair),
     // An edited NetworkPolicy or pod template looks like a network partition.
-    Plain(edits::revert_suspect_edits),
+    Conditional(edits::revert_suspect_edits),
     // The next rule matches the same fault, but cannot name the pod template fields that caused it.
-    Plain(template::revert_if_dialing_fails),
+    Conditional(template::revert_if_dialing_fails),
     // The next rule would blame the network between the nodes.
     Plain(|given, _| path::recreate_pod_without_routes(given)),
     // A confirmed peer connection failure is more specific than the advice for unexplained faults.
@@ -119,13 +122,16 @@ fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> 
     if given.intended.restore.is_none() { advice() } else { None }
 }
 
-fn advise_on_unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
-    Some(Remedy::ByHand { what: Unfinished::of(given.desired, given.observed)?.finish_or_abandon_advice() })
+fn advise_on_unfinished_move(given: Given<'_>, _: &Plan) -> Option<Advice> {
+    Some(Unfinished::of(given.desired, given.observed)?.finish_or_abandon_advice().into())
 }
 
 fn advise_correcting_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
-    Some(Remedy::Kubectl { arguments: patch, purpose: format!("corrects the ConfigMap, because {reason}") })
+    Some(Remedy::Kubectl {
+        arguments: patch,
+        purpose: message!("corrects the ConfigMap, because {reason}", reason),
+    })
 }
 
 fn advise_rebuilding_revocation_list(given: Given<'_>) -> Option<Advice> {
@@ -143,8 +149,8 @@ fn advise_recreating_unbound_pvc(given: Given<'_>, plain_plan: &Plan) -> Option<
     if !recreates_pvc || !plain_plan.is_applicable() {
         return None;
     }
-    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".to_owned();
-    Some(match fallback_remedy(plain_plan, "", None, given.now) {
+    let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".into();
+    Some(match fallback_remedy(plain_plan, &Message::default(), None, given.now).remedy {
         Remedy::Apply { flags, .. } => Remedy::Apply { flags, purpose },
         read_plan_first => read_plan_first,
     })
@@ -152,9 +158,10 @@ fn advise_recreating_unbound_pvc(given: Given<'_>, plain_plan: &Plan) -> Option<
 
 fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
-    let what = format!(
+    let what = message!(
         "{command} puts back any keys that are still missing from the new cluster, and then lets \
-             clients connect"
+             clients connect",
+        command
     );
     plain_plan.is_applicable().then_some(Remedy::ByHand { what })
 }
@@ -168,7 +175,7 @@ fn advise_on_mixed_up_volumes(given: Given<'_>, plain_plan: &Plan) -> Option<Adv
     if is_at_rest || blocks { identity::advise_on_mixups(given) } else { None }
 }
 
-fn advise_restoring_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn advise_restoring_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Advice> {
     unless_restoring(given, || {
         vanished::snapshot(given.desired, &given.observed.live)?;
         choices::restore_backup(given)

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     plan::{Plan, applications::probes, model::given::Given},
-    value::object::Kind,
+    value::{message::message, object::Kind},
     world::{
         roster::{Endpoint, Known, Mismatch},
         rules::{causes::Cause, links, stopping::Obstacle},
@@ -42,10 +42,13 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
     edits::revert_service_edits(given, plain_plan)
-        .or_else(
-            || if mismatches.is_empty() || apply_helps { None } else { services::restore_selection(given) },
-        )
-        .map(Advice::from)
+        .or_else(|| {
+            if mismatches.is_empty() || apply_helps {
+                None
+            } else {
+                services::restore_selection(given).map(Advice::from)
+            }
+        })
         .or_else(|| mismatches.into_iter().find_map(undo))
 }
 
@@ -59,15 +62,11 @@ fn advise_removing_stray_endpoint(
     if !endpoint.is_from_service_selector() {
         let purpose = "stops routing clients to the addresses in that EndpointSlice";
         let slice = endpoint.slice?["metadata"]["name"].as_str()?;
-        let step = kubectl_remedy(
-            &["-n", &names.namespace, "delete", "endpointslice"],
-            &[slice],
-            purpose.to_owned(),
-        )?;
+        let step = kubectl_remedy(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose)?;
         let ask = format!(
             "find out who has added EndpointSlice {slice}, and stop any controller that maintains it"
         );
-        return Some(Advice::conditional(ask, "that EndpointSlice was added by mistake", step));
+        return Some(Advice::conditional(ask.into(), "that EndpointSlice was added by mistake", step));
     }
     // Leave a pod alone if it lacks this stack's labels. It is only selected because someone edited the Service, and it
     // could be another stack's member.
@@ -77,12 +76,8 @@ fn advise_removing_stray_endpoint(
     let label = names.inherited.labels.keys().next().map_or(crate::desired::STACK_LABEL, String::as_str);
     let purpose = "stops routing new connections to that pod. Existing connections stay open until the \
          pod stops. Data that clients wrote to that pod is not in this cluster";
-    kubectl_remedy(
-        &["-n", &names.namespace, "label", "pod", pod],
-        &[&format!("{label}-")],
-        purpose.to_owned(),
-    )
-    .map(Advice::from)
+    kubectl_remedy(&["-n", &names.namespace, "label", "pod", pod], &[&format!("{label}-")], purpose)
+        .map(Advice::from)
 }
 
 /// Advises a new pod for a member whose own pod has lost its routes, because a new pod gets a new network. Returns
@@ -99,11 +94,13 @@ pub fn recreate_pod_without_routes(given @ Given { desired, roster, .. }: Given<
         .members()
         .find(|known| known.cause_from_evidence() == Some(&Cause::NoRoute) && survives_new_pod(known))?;
     let name = known.name.as_str();
-    let purpose = format!(
-        "gives {name} a new pod with a new network, and keeps its data. If the new pod has the same fault, {}",
-        Cause::NoRoute.suggest_fix(name)
+    let purpose = message!(
+        "gives {name} a new pod with a new network, and keeps its data. If the new pod has the same fault, \
+         {fix}",
+        name,
+        fix = Cause::NoRoute.suggest_fix(name)
     );
-    delete(given, "pod", &[name], &purpose)
+    delete(given, "pod", &[name], purpose)
 }
 
 /// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
@@ -111,7 +108,13 @@ pub fn fix_peer_connection(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let cut = links::confirmed_failures(roster.reading?).into_iter().next()?;
     let mut ends = cut.ends.clone();
     ends.sort();
-    Some(Remedy::ByHand { what: format!("reconnect {}: {}", ends.join(" and "), Obstacle::Cut(cut).help()) })
+    Some(Remedy::ByHand {
+        what: message!(
+            "reconnect {members}: {help}",
+            members = ends.join(" and "),
+            help = Obstacle::Cut(cut).help()
+        ),
+    })
 }
 
 /// Advises on healthy members that are unreachable because of the pod network or the EndpointSlice controller.
@@ -121,20 +124,21 @@ pub fn advise_on_external_network_fault(given: Given<'_>, plain_plan: &Plan) -> 
     let is_outdated =
         |mismatch: &Mismatch<'_>| matches!(mismatch, Mismatch::Stranger(_) | Mismatch::LeftOut(..));
     let what = if let Some(unreached) = roster.unreached_by_guard(&observed.live, now).first() {
-        format!(
-            "allow traffic from other pods to {} at {}: check firewalls, NetworkPolicies and the routes to its node{}",
-            unreached.member,
-            unreached.address,
-            probes::command(desired)
-                .map(|command| format!(". `{command}` tests the connection from a new pod"))
+        message!(
+            "allow traffic from other pods to {member} at {address}: check firewalls, NetworkPolicies and \
+             the routes to its node{probe}",
+            member = unreached.member,
+            address = unreached.address,
+            probe = probes::command(desired)
+                .map(|command| message!(". {command} tests the connection from a new pod", command))
                 .unwrap_or_default()
         )
     } else if roster.endpoint_mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
         "check kube-controller-manager, which should keep the EndpointSlices in sync with the Ready pods"
-            .to_owned()
+            .into()
     } else {
         return None;
     };
-    let what = format!("{what}. Restarting or replacing a member will not fix this");
+    let what = message!("{what}. Restarting or replacing a member will not fix this", what);
     plain_plan.is_empty().then_some(Remedy::ByHand { what })
 }

@@ -14,7 +14,7 @@ use crate::{
         model::{change::differences, given::Given},
         needed,
     },
-    value::{member::quorum, object::CONTAINER, quantity::join_with_and},
+    value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
     world::{
         observed::{LastExit, Live, ProbeKind, Trouble},
         roster::Known,
@@ -145,7 +145,8 @@ fn advise_apply_in_any_phase(
         flags: [intent.flags(), allowances.flags()].concat(),
         purpose: format!(
             "{purpose}{caveat}. If the command stops because a member is down at that moment, run it again"
-        ),
+        )
+        .into(),
     })
 }
 
@@ -159,14 +160,16 @@ pub fn investigate_restarts(desired: &Desired, restarts: &[Restart<'_>]) -> Opti
         Some(probe) => format!("why the {} probe of {names} fails", probe.kind.name()),
         None => format!("what stops etcd on {names}"),
     };
-    let kubectl = format!("kubectl -n {}", desired.names.namespace);
-    let name = &pod.name;
-    let mut what = format!(
-        "find out {question}. `{kubectl} describe pod {name}` shows the pod's probes and Events, and \
-         `{kubectl} logs {name} -c {CONTAINER} --previous` shows etcd's log before it exited"
+    let kubectl = Command::kubectl(["-n", &desired.names.namespace]);
+    let mut what = message!(
+        "find out {question}. {describe} shows the pod's probes and Events, and {logs} shows etcd's log \
+         before it exited",
+        question,
+        describe = kubectl.clone().args(["describe", "pod", &pod.name]),
+        logs = kubectl.args(["logs", &pod.name, "-c", CONTAINER, "--previous"]),
     );
     if probe.is_some_and(|probe| probe.kind == ProbeKind::Liveness) {
-        what += ". If etcd is only slow to respond, raise `probes.liveness_threshold` and apply";
+        what.push(". If etcd is only slow to respond, raise `probes.liveness_threshold` and apply");
     }
     Some(Remedy::ByHand { what })
 }

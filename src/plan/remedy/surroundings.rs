@@ -6,10 +6,10 @@
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
-use super::{Advice, Remedy, describe_blocker, edits};
+use super::{Advice, Remedy, blocker_help, edits};
 use crate::{
     plan::{Code, Plan, model::given::Given, trust::fit},
-    value::{member::quorum, object::ObjectKey, quantity::join_with_and},
+    value::{member::quorum, message::message, object::ObjectKey, quantity::join_with_and},
     world::rules::certificates::Misfit,
 };
 
@@ -19,15 +19,16 @@ use crate::{
 pub fn fix_trust_mismatch(
     Given { desired, observed, roster, .. }: Given<'_>,
     plain_plan: &Plan,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     if roster.reading.is_some() {
         return None;
     }
-    let provided = fit::find_trust_mismatch(desired, observed)
-        .map(|misfit| format!("{misfit}, so this tool cannot connect: {}", Misfit::HELP));
-    let own =
-        || plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced)).map(describe_blocker);
-    Some(Remedy::ByHand { what: provided.or_else(own)? })
+    if let Some(misfit) = fit::find_trust_mismatch(desired, observed) {
+        let what = message!("{misfit}, so this tool cannot connect: {help}", misfit, help = Misfit::HELP);
+        return Some(Remedy::ByHand { what }.into());
+    }
+    let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced))?;
+    Some(blocker_help(reason).into())
 }
 
 /// Returns the advice of `renew_external_certificates`, but only if the peer certificate is among the expired ones.
@@ -70,7 +71,7 @@ pub fn renew_external_certificates(given @ Given { desired, roster, .. }: Given<
             serving.join(" or ")
         );
     }
-    Some(Remedy::ByHand { what })
+    Some(Remedy::ByHand { what: what.into() })
 }
 
 /// Advises removing a finalizer that holds an unresponsive member's pod or a removed member's PVC.
@@ -78,9 +79,10 @@ pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Op
     let hold = roster.members().find_map(|known| known.finalizers_to_remove(roster.has_quorum()))?;
     let step = Remedy::Kubectl {
         arguments: hold.removal_arguments(&desired.names.namespace),
-        purpose: "removes the finalizer".to_owned(),
+        purpose: "removes the finalizer".into(),
     };
-    let check = format!("check whether the controller that owns the finalizer is temporarily down: {hold}");
+    let check =
+        message!("check whether the controller that owns the finalizer is temporarily down: {hold}", hold);
     Some(Advice::conditional(check, "that controller will never remove the finalizer", step))
 }
 
@@ -92,12 +94,13 @@ pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Op
 pub fn fix_refused_pod(
     given @ Given { desired, roster, .. }: Given<'_>,
     plain_plan: &Plan,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_pod_rejected())?.name;
-    let what = format!(
+    let what = message!(
         "fix the error that makes the API server reject the pod of {name}. The StatefulSet controller \
-             keeps retrying, with exponential backoff"
+         keeps retrying, with exponential backoff",
+        name
     );
-    edits::revert_template_edits(given, plain_plan).or((!is_changed).then_some(Remedy::ByHand { what }))
+    edits::revert_template_edits(given, plain_plan).or((!is_changed).then(|| Remedy::ByHand { what }.into()))
 }

@@ -5,7 +5,7 @@
 //! template and work. The advice names the field that differs, and says to revert it. Once the stack file is
 //! reverted, the advice is the `apply` that restarts `orders-2`.
 
-use super::{PlannedAdvice, Remedy};
+use super::{Advice, PlannedAdvice, Remedy};
 use crate::{
     plan::{
         Intent, Plan,
@@ -13,7 +13,7 @@ use crate::{
         model::{change::differences, given::Given},
         stops,
     },
-    value::shell::backquoted,
+    value::message::message,
     world::{
         observed::{Observed, Revision},
         roster::{Known, Roster},
@@ -23,18 +23,17 @@ use crate::{
 
 /// Advises reverting the edit if a member has been down since a run changed its pod template. Once the stack file has
 /// another template, the advice is to apply it. Returns `None` if the revert has been applied and did not help.
-pub fn revert_if_member_cannot_start(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_if_member_cannot_start(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let failed = FailedStart::find(given.desired, &given.observed.live, given.roster)?;
     if failed.is_addressed_by(plain_plan) {
         let purpose = format!("restarts {} with the pod template of the stack file", failed.names());
-        return Some(
-            PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_single_remedy(&purpose),
-        );
+        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_advice(purpose));
     }
     if failed.is_file_reverted() {
         return None;
     }
-    Some(Remedy::ByHand { what: format!("{}. {}", failed.describe_fix(), failed.describe()) })
+    let what = message!("{fix}. {problem}", fix = failed.describe_fix(), problem = failed.describe());
+    Some(Remedy::ByHand { what }.into())
 }
 
 /// Advises reverting a pod template that prevents members from dialing their peers.
@@ -44,7 +43,7 @@ pub fn revert_if_member_cannot_start(given: Given<'_>, plain_plan: &Plan) -> Opt
 pub fn revert_if_dialing_fails(
     given @ Given { desired, roster, .. }: Given<'_>,
     plain_plan: &Plan,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     let cuts = links::confirmed_failures(roster.reading?);
     let cannot_dial = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
     let (names, fields) = template_difference(given.observed, roster, cannot_dial)?;
@@ -53,17 +52,13 @@ pub fn revert_if_dialing_fails(
         |known: &Known<'_>| cannot_dial(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
-        return Some(
-            PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_single_remedy(&purpose),
-        );
+        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_advice(purpose));
     }
-    Some(Remedy::ByHand {
-        what: format!(
-            "compare the pod of {names} with the healthy pods: it differs in {fields}. If you find no \
-             other cause for the problem above, change the stack file to match the healthy pods, and run \
-             `status` again"
-        ),
-    })
+    let what = format!(
+        "compare the pod of {names} with the healthy pods: it differs in {fields}. If you find no other \
+         cause for the problem above, change the stack file to match the healthy pods, and run `status` again"
+    );
+    Some(Remedy::ByHand { what: what.into() }.into())
 }
 
 /// Describes how the unhealthy voters' pod template differs from that of the healthy voters.
@@ -99,7 +94,7 @@ fn template_difference(
             .find(|revision| group.iter().all(|known| has(known, revision)))
     };
     let fields = differences(&template(&healthy)?.template, &template(&unhealthy)?.template);
-    let fields = fields.into_iter().take(5).map(|field| backquoted(&field.path));
+    let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));
     let names: Vec<&str> = unhealthy.iter().map(|known| known.name.as_str()).collect();
     Some((names.join(" and "), fields.reduce(|list, path| format!("{list}, {path}"))?))
 }

@@ -18,7 +18,13 @@ use super::{
 };
 use crate::{
     plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
-    value::{field, object::Kind, quantity::join_with_and},
+    value::{
+        command::Command,
+        field,
+        message::{Message, message},
+        object::Kind,
+        quantity::join_with_and,
+    },
     world::{observed::Pod, roster::Known, rules::causes::Cause},
 };
 
@@ -55,9 +61,10 @@ pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if let Some(known) =
         explained.filter(|known| known.cause_from_evidence().is_some_and(Cause::is_network_failure))
     {
-        let what = format!(
-            "{}. Then run `etcdctl-stack status FILE` again",
-            known.cause_from_evidence()?.suggest_fix(&known.name)
+        let what = message!(
+            "{fix}. Then run {status} again",
+            fix = known.cause_from_evidence()?.suggest_fix(&known.name),
+            status = Command::tool("status")
         );
         return Some(offer_recovery_without_quorum(given, Remedy::ByHand { what }));
     }
@@ -126,7 +133,8 @@ fn advice_with_quorum(
                     "restarts {} without deleting any data. If that does not help, {GENERIC_FIX}{}",
                     pods.join(" and "),
                     runtime.unwrap_or_default()
-                ),
+                )
+                .into(),
             }
             .into(),
         );
@@ -135,8 +143,8 @@ fn advice_with_quorum(
     let is_elsewhere = known.pod.is_some_and(Pod::is_running) && cure.is_some()
         || down().any(|member| member.has_recoverable_os_error());
     let may_help = is_down(known) && !is_elsewhere;
-    let mut what = cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", known.name));
-    what += &suggest_recreating_pods(given);
+    let mut what = Message::from(cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", known.name)));
+    what.push(suggest_recreating_pods(given));
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
     let planned = PlannedAdvice::plan_with_needed_flags(
         given,
@@ -153,8 +161,8 @@ fn advice_with_quorum(
     }
     Some(Advice::with_manual_last_resort(
         what,
-        &replacement_condition(known),
-        planned.into_single_remedy(&purpose),
+        replacement_condition(known),
+        planned.into_single_remedy(purpose),
     ))
 }
 
@@ -176,18 +184,22 @@ fn replacement_condition(known: &Known<'_>) -> String {
 /// Returns `None` if a member may be serving, or if the pods do not show when the outage began.
 fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
     let from = stalled::recoverable_from(given.roster)?;
-    let fix = match (&cure, recent_repair_time(given)) {
+    let mut fix = match (&cure, recent_repair_time(given)) {
         (None, Some(at)) => {
-            format!(
-                "wait, because the change at {} may not have reached the pods yet",
-                stalled::format_time_of_day(at)
+            message!(
+                "wait, because the change at {time} may not have reached the pods yet",
+                time = stalled::format_time_of_day(at)
             )
         }
-        _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(GENERIC_FIX)),
+        _ => message!(
+            "{fix}. The cluster then recovers by itself",
+            fix = cure.as_deref().unwrap_or(GENERIC_FIX)
+        ),
     };
+    fix.push(suggest_recreating_pods(given));
     // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
     let combine = if cure.is_none() { Advice::conditional } else { Advice::with_manual_last_resort };
-    Some(advise_with_recovery_as_last_resort(given, from, fix + &suggest_recreating_pods(given), combine))
+    Some(advise_with_recovery_as_last_resort(given, from, fix, combine))
 }
 
 /// Returns the time of the latest attempt at a repair: an apply, or a write to one of the stack's Secrets. The attempt
@@ -212,8 +224,8 @@ fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<
 fn advise_with_recovery_as_last_resort(
     given: Given<'_>,
     from: Timestamp,
-    fix: String,
-    combine: fn(String, &str, Remedy) -> Advice,
+    fix: Message,
+    combine: fn(Message, &'static str, Remedy) -> Advice,
 ) -> Advice {
     let plan_at = |now| {
         PlannedAdvice::plan_with_needed_flags(
@@ -228,14 +240,15 @@ fn advise_with_recovery_as_last_resort(
             "starts a new cluster from the newest database that the members have{}",
             choices::missing_writes_caveat(given)
         );
-        return combine(fix, UNFIXABLE, recovery.into_single_remedy(&purpose));
+        return combine(fix, UNFIXABLE, recovery.into_single_remedy(purpose));
     }
     let from = from.max(repaired_by.unwrap_or(from));
     let plan = if from > given.now { plan_at(from).plan } else { recovery.plan };
     if plan.is_applicable() {
-        let what = format!(
-            "{fix}. If there is still no quorum at {}, `status` offers a recovery from the members' data",
-            stalled::format_time_of_day(from)
+        let what = message!(
+            "{fix}. If there is still no quorum at {time}, `status` offers a recovery from the members' data",
+            fix,
+            time = stalled::format_time_of_day(from)
         );
         return Remedy::ByHand { what }.into();
     }
@@ -248,9 +261,9 @@ fn advise_with_recovery_as_last_resort(
 }
 
 /// Adds the offer of a recovery to a `Remedy::ByHand`, unless the cluster has a quorum or a member might be serving.
-/// The remedy is left unchanged if it is of another kind or already has a last resort.
-pub fn offer_recovery_without_quorum(given: Given<'_>, remedy: Remedy) -> Advice {
-    match (Advice::from(remedy), stalled::recoverable_from(given.roster)) {
+/// The advice is left unchanged if its remedy is of another kind, or if it already has a last resort.
+pub fn offer_recovery_without_quorum(given: Given<'_>, advice: impl Into<Advice>) -> Advice {
+    match (advice.into(), stalled::recoverable_from(given.roster)) {
         (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))
             if !given.roster.has_quorum() =>
         {

@@ -13,7 +13,11 @@ use crate::{
         Action, Draft, Plan, Warning, WarningCode,
         failed_start::{KEEP_SIZE, describe_fix, down_for_other_reasons, read_record, stack_hash},
     },
-    value::{canonical::sha256, point::format_utc_seconds},
+    value::{
+        canonical::sha256,
+        message::{Message, message},
+        point::format_utc_seconds,
+    },
     world::{
         observed::{
             Live, Observed,
@@ -141,18 +145,18 @@ pub(in crate::plan) fn repeated_failure_warning(
 }
 
 /// Says what to do with an edit that was rolled back.
-pub(crate) fn describe_next_step(desired: &Desired, live: &Live, record: &TemplateRecord) -> String {
+pub(crate) fn describe_next_step(desired: &Desired, live: &Live, record: &TemplateRecord) -> Message {
     let helm = record.trial.as_ref().and_then(|trial| trial.helm.as_ref());
     let keep = record.trial.as_ref().is_some_and(|trial| trial.grows_volumes).then_some(KEEP_SIZE);
     match (helm, keep) {
-        (None, None) => "correct or revert the edit in the stack file, and apply that file".to_owned(),
+        (None, None) => "correct or revert the edit in the stack file, and apply that file".into(),
         _ => describe_fix(desired, live, helm, keep),
     }
 }
 
 /// Returns the advice of `status` after a rollback. Returns `None` if the last run was not rolled back, or if the stack
 /// file has a corrected pod template, which the user only has to apply.
-pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live) -> Option<Message> {
     let record = read_record(desired, live);
     let failure = record.failure.as_ref()?;
     let journal = live.journal.found()?;
@@ -163,7 +167,8 @@ pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live)
     let step = describe_next_step(desired, live, &record);
     // The journal only records a rollback at its end.
     if run.finished_at.is_none() && failure.rollback == rollback_digest(&run.digest) {
-        let advice = format!("{step}. The last run began a rollback, {cause}, but did not finish it");
+        let advice =
+            message!("{step}. The last run began a rollback, {cause}, but did not finish it", step, cause);
         return (has_edit && failure.at >= run.started_at).then_some(advice);
     }
     let digest = journal.before_repairs().map_or(&run.digest, |user_run| &user_run.digest);
@@ -178,9 +183,9 @@ pub(crate) fn advice_after_rollback(plan: &Plan, desired: &Desired, live: &Live)
     // With `--namespace`, the file comes from the journal, so it looks reverted even if the user's file is not.
     let has_grown = record.trial.as_ref().is_some_and(|trial| trial.grows_volumes);
     let step = if is_reverted && failure.helm.is_none() && !has_grown {
-        "apply the stack file once its edit is corrected or reverted"
+        "apply the stack file once its edit is corrected or reverted".into()
     } else {
-        &step
+        step
     };
-    Some(format!("{step}. The last run was rolled back, {cause}"))
+    Some(message!("{step}. The last run was rolled back, {cause}", step, cause))
 }

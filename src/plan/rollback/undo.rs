@@ -15,10 +15,11 @@ use crate::{
     plan::{Action, Fill, Plan, failed_start::stack_hash, settle},
     stack::{changed_keys, with_volumes_of},
     value::{
+        command::Command,
         field::Path,
+        message::{Message, message},
         object::{Kind, Named, Object, ObjectKey, items},
         quantity::Quantity,
-        shell::{quoted, sanitize_untrusted},
     },
     world::{
         observed::{
@@ -93,17 +94,18 @@ pub(crate) struct Undo {
 impl Undo {
     /// Describes the running Jobs that a CronJob has started since the run began. `live` is the restored CronJob. A Job
     /// keeps its pod template, so it may be as unable to start as the member was.
-    pub fn describe_jobs_started_since(&self, live: &Object) -> Vec<String> {
+    pub fn describe_jobs_started_since(&self, live: &Object) -> Vec<Message> {
         let is_new = |job: &&Value| !items(&self.old.body["status"]["active"]).any(|old| old == *job);
         let names =
             items(&live.body["status"]["active"]).filter(is_new).filter_map(|job| job["name"].as_str());
         let describe = |name: &str| {
-            let name = quoted(&sanitize_untrusted(name));
-            format!(
-                "the Job {name} started during this run, and {} starts no other until it ends. If its pod cannot \
-                 start, run `kubectl -n {} delete job {name}`",
-                Named::from(&live.key),
-                live.key.namespace.as_deref().unwrap_or_default()
+            let namespace = live.key.namespace.as_deref().unwrap_or_default();
+            message!(
+                "the Job {name} started during this run, and {cron_job} starts no other until it ends. If \
+                 its pod cannot start, run {delete}",
+                name,
+                cron_job = Named::from(&live.key),
+                delete = Command::kubectl(["-n", namespace, "delete", "job", name]),
             )
         };
         names.map(describe).collect()

@@ -45,21 +45,13 @@ pub struct AccessChange {
     pub detail: Vec<String>,
 }
 
-impl AccessChange {
-    /// Whether a user is only recreated because auth was disabled, although nothing is known to differ.
-    pub(crate) fn is_precaution(&self) -> bool {
-        matches!(self.detail.as_slice(), [only] if only.ends_with(DISTRUSTED))
-    }
-}
-
-/// Ends the entry of [`AccessChange::detail`] for a user that is recreated before auth is enabled.
-const DISTRUSTED: &str = ", because any client can set a password while auth is disabled";
 /// Precedes the name of a user's role in [`AccessChange::detail`]. Saved plans store this text, so do not reword it.
 const ROLE_LABEL: &str = "role ";
 /// Precedes `ROLE_LABEL` if an existing user gains the role. Saved plans store this text too.
 const GAINED: &str = "+ ";
 
-/// Returns true if this entry of [`AccessChange::detail`] grants a user the `root` role.
+/// Returns true if this entry of [`AccessChange::detail`] grants a user the `root` role. It has to
+/// read the wording, because that is all that a saved plan stores.
 pub fn gives_root(part: &str) -> bool {
     part.trim_start_matches(GAINED).strip_prefix(ROLE_LABEL) == Some(ROOT)
 }
@@ -91,6 +83,8 @@ impl fmt::Display for Subject {
 pub struct Changes {
     /// The changes to display in the plan.
     pub shown: Vec<AccessChange>,
+    /// The users that are only recreated because auth was disabled, although nothing is known to differ.
+    pub precautions: BTreeSet<Subject>,
     /// Steps that grant access, change passwords, and enable or disable auth. They precede all restarts, so the
     /// revocations are included here too if the plan enables auth or must close watches.
     pub gives: Vec<Step>,

@@ -3,7 +3,7 @@
 use crate::{
     desired::Desired,
     plan::{Action, Cost, Draft, RestartReason, Warning, WarningCode},
-    value::{access::Change, shell::backquoted},
+    value::access::Change,
     world::observed::{Intended, Members, Observed, journal::Source},
 };
 
@@ -29,7 +29,7 @@ pub fn client_restart_warning(
     let others =
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
     let names =
-        ours.chain(others).map(|name| backquoted(name)).reduce(|list, name| format!("{list} or {name}"));
+        ours.chain(others).map(|name| format!("`{name}`")).reduce(|list, name| format!("{list} or {name}"));
     let source = intended.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);

@@ -9,7 +9,7 @@ use crate::{
     plan::{Blocked, Warning, WarningCode, model::given::Given},
     value::{
         access::{Auth, ROOT},
-        shell::{backquoted, sanitize_untrusted},
+        message::message,
     },
     world::observed::journal::Source,
 };
@@ -29,10 +29,11 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Bl
             warnings.extend(lost_access_warnings(desired, incoming, "snapshot"));
             warnings.extend(access::blockers_after_restore(desired, live, incoming).into_iter().map(
                 |blocker| {
-                    let help = blocker.help.unwrap_or_default();
-                    WarningCode::UserSetupWillFail.warning(format!(
-                        "the run will stop before it configures the etcd users, because {}: {help}",
-                        blocker.reason
+                    let help = blocker.help_message();
+                    WarningCode::UserSetupWillFail.warning(message!(
+                        "the run will stop before it configures the etcd users, because {reason}: {help}",
+                        reason = blocker.reason,
+                        help
                     ))
                 },
             ));
@@ -42,8 +43,8 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Bl
             warnings.extend(unknown(desired, &without_users).map(|name| {
                 WarningCode::SnapshotUsersUnchecked.warning(format!(
                     "the snapshot has auth enabled, but this tool has not read its list of users. If the \
-                     user {} is missing from that list, etcd will refuse that user's certificate: {LIST_IT}",
-                    backquoted(name)
+                     user `{name}` is missing from that list, etcd will refuse that user's certificate: \
+                     {LIST_IT}"
                 ))
             }));
         }
@@ -69,9 +70,8 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
     let mut all: Vec<Warning> = unknown(desired, incoming)
         .map(|name| {
             WarningCode::CertificateUserMissing.warning(format!(
-                "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
-                 certificate: {LIST_IT}",
-                backquoted(name)
+                "the {origin} has auth enabled, but no user `{name}`, so etcd will refuse that user's \
+                 certificate: {LIST_IT}"
             ))
         })
         .collect();
@@ -83,9 +83,8 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         }
         all.extend(existing.roles.difference(&user.roles).map(|role| {
             WarningCode::UserLosesRole.warning(format!(
-                "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
-                backquoted(name),
-                backquoted(role)
+                "the user `{name}` loses its role `{role}`: to keep the role, add it to the user in \
+                 `auth.users`"
             ))
         }));
     }
@@ -95,10 +94,8 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
             .filter(|(keys, access)| permissions.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
             WarningCode::RoleLosesPermission.warning(format!(
-                "the role {} loses its permission `{access} {}`: to keep the permission, add it to the \
-                 role in `auth.roles`",
-                backquoted(name),
-                sanitize_untrusted(&keys.to_string())
+                "the role `{name}` loses its permission `{access} {keys}`: to keep the permission, add it to \
+                 the role in `auth.roles`"
             ))
         }));
     }

@@ -17,6 +17,8 @@ use crate::{
     value::{
         access::ROOT,
         binding::{Binding, Binds, Bound, COPY_OF, secret_copy_key_from_annotation},
+        command::Command,
+        message::{Message, message},
         object::{Kind, Named, ObjectKey},
     },
     world::observed::{Live, Lookup, Unread},
@@ -62,17 +64,19 @@ fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
 }
 
 /// Returns each binding Secret that was written earlier, with a description of its problem if it has one.
-pub fn written_secret_states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)> {
+pub fn written_secret_states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<Message>)> {
     let state = |binding: Binding| {
         let stale = |bound: Bound| {
             (!bound.is_current).then(|| {
-                format!(
-                    "`{}` was edited, deleted or not updated: run `etcdctl-stack apply FILE` to rewrite it",
-                    binding.object.key
+                message!(
+                    "`{key}` was edited, deleted or not updated: run {apply} to rewrite it",
+                    key = binding.object.key,
+                    apply = Command::plain_apply()
                 )
             })
         };
-        (binding.object.key.clone(), require_writable(&binding, live).map_or_else(Some, stale))
+        let problem = require_writable(&binding, live).map_or_else(|why| Some(why.into()), stale);
+        (binding.object.key.clone(), problem)
     };
     let all = desired.bindings().into_iter().map(|(_, binding)| binding);
     all.filter(|binding| was_written(binding, live) && live.bound.contains_key(&binding.object.key))
@@ -125,9 +129,10 @@ pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
         let bound = match found {
             Ok(bound) => bound,
             Err(why) if was_written(&binding, live) || is_urgent => {
-                plan.warnings.push(WarningCode::BindingNotUpdated.warning(format!(
-                    "{why}. It stays as it is: {}",
-                    unwritable_secret_help(desired, live, &binding)
+                plan.warnings.push(WarningCode::BindingNotUpdated.warning(message!(
+                    "{why}. It stays as it is: {help}",
+                    why,
+                    help = unwritable_secret_help(desired, live, &binding)
                 )));
                 continue;
             }
@@ -212,9 +217,9 @@ pub fn add_to_destroy(plan: &mut Draft, desired: &Desired, live: &Live) {
     for name in desired.stack.tls.users.iter().filter_map(|user| user.generated.as_ref()) {
         if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
             let namespace = &desired.names.namespace;
-            plan.warnings.push(WarningCode::GeneratedPasswordKept.warning(format!(
-                "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
-                 delete secret {name}`"
+            plan.warnings.push(WarningCode::GeneratedPasswordKept.warning(message!(
+                "a generated password is kept in its Secret. To delete it, run {delete}",
+                delete = Command::kubectl(["-n", namespace, "delete", "secret", name])
             )));
         }
     }
@@ -353,23 +358,29 @@ fn premature_ca_retirement(
 }
 
 /// Returns advice, including kubectl commands, for a binding that cannot be written.
-fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> String {
+fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> Message {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let namespace = namespace.as_deref().unwrap_or_default();
     let stack = binding.object.annotation(COPY_OF).unwrap_or_default();
-    let kubectl = format!("kubectl -n {namespace}");
+    let kubectl = Command::kubectl(["-n", namespace]);
     match live.bound.get(&binding.object.key) {
-        Some(Ok(bound)) if bound.is_taken => format!(
+        Some(Ok(bound)) if bound.is_taken => message!(
             "choose another `secret`, or let this stack overwrite the existing Secret's keys by running \
-             `{kubectl} annotate secret {name} --overwrite {COPY_OF}={stack}`"
+             {annotate}",
+            annotate =
+                kubectl.args(["annotate", "secret", name, "--overwrite", &format!("{COPY_OF}={stack}")])
         ),
         Some(Ok(Bound { refusal: Some(why), .. })) if why.contains("not found") => {
-            format!("create its namespace with `kubectl create namespace {namespace}`")
+            message!(
+                "create its namespace with {create}",
+                create = Command::kubectl(["create", "namespace", namespace])
+            )
         }
-        _ => format!(
-            "the owner of that namespace can grant access to just this Secret with `{kubectl} create \
-             secret generic {name}`, {}, where USER is the user who runs this tool",
-            rbac_commands(desired, binding, " --user=USER")
+        _ => message!(
+            "the owner of that namespace can grant access to just this Secret with {create}, {grant}, where \
+             USER is the user who runs this tool",
+            create = kubectl.args(["create", "secret", "generic", name]),
+            grant = rbac_commands(desired, binding, &["--user=USER"])
         ),
     }
 }
@@ -380,27 +391,29 @@ fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.targets_secret_copy() && is_new).then(|| {
-        WarningCode::GuardNeedsBindingPermission.warning(format!(
-            "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
-            binding.object.key,
-            rbac_commands(desired, binding, "")
+        WarningCode::GuardNeedsBindingPermission.warning(message!(
+            "the guard needs permission to renew `{key}`: if you have not granted it yet, run {grant}",
+            key = binding.object.key,
+            grant = rbac_commands(desired, binding, &[])
         ))
     })
 }
 
 /// Returns the commands that allow the guard to renew this Secret, or `None` if it is not in another namespace.
-pub fn guard_rbac_commands(desired: &Desired, key: &ObjectKey) -> Option<String> {
+pub fn guard_rbac_commands(desired: &Desired, key: &ObjectKey) -> Option<Message> {
     let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
-    binding.targets_secret_copy().then(|| rbac_commands(desired, &binding, ""))
+    binding.targets_secret_copy().then(|| rbac_commands(desired, &binding, &[]))
 }
 
-fn rbac_commands(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {
+fn rbac_commands(Desired { names, .. }: &Desired, binding: &Binding, other_subjects: &[&str]) -> Message {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
-    let create = format!("kubectl -n {} create", namespace.as_deref().unwrap_or_default());
-    format!(
-        "`{create} role {name} --verb=get,patch --resource=secrets --resource-name={name}` and \
-         `{create} rolebinding {name} --role={name} --serviceaccount={}:{}{others}`",
-        names.namespace,
-        names.guard(Kind::ServiceAccount).name
-    )
+    let namespace = namespace.as_deref().unwrap_or_default();
+    let create = |kind: &str| Command::kubectl(["-n", namespace, "create", kind, name]);
+    let role =
+        create("role").syntax("--verb=get,patch --resource=secrets").arg(format!("--resource-name={name}"));
+    let role_binding = create("rolebinding")
+        .arg(format!("--role={name}"))
+        .arg(format!("--serviceaccount={}:{}", names.namespace, names.guard(Kind::ServiceAccount).name))
+        .args(other_subjects);
+    message!("{role} and {role_binding}", role, role_binding)
 }

@@ -23,7 +23,6 @@ use crate::{
         binding,
         certificate::{Authority, Facts, Request, Side, Usage},
         object::ObjectKey,
-        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Live, Lookup},
 };
@@ -285,7 +284,7 @@ pub fn describe_unrelated_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let others: Vec<String> = keys
         .filter(|name| !is_our_secret_key(name))
         .filter(|name| !is_mounted || !binding::KEYS.contains(&name.as_str()))
-        .map(|name| backquoted(name))
+        .map(|name| format!("`{name}`"))
         .collect();
     (!others.is_empty()).then(|| others.join(", "))
 }
@@ -310,14 +309,12 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
     let mut parts = Vec::new();
     if wanted.subject != has.subject {
         parts.push(match (wanted.subject.as_str(), has.subject.as_str()) {
-            ("", old) => format!("drops the common name {}", backquoted(old)),
-            (new, "") => format!("adds the common name {}", backquoted(new)),
-            (new, old) => format!("subject {} instead of {}", backquoted(new), backquoted(old)),
+            ("", old) => format!("drops the common name `{old}`"),
+            (new, "") => format!("adds the common name `{new}`"),
+            (new, old) => format!("subject `{new}` instead of `{old}`"),
         });
     }
-    let list = |names: Vec<&String>| {
-        names.into_iter().map(|name| sanitize_untrusted(name)).collect::<Vec<_>>().join(", ")
-    };
+    let list = |names: Vec<&String>| Vec::from_iter(names.into_iter().map(String::as_str)).join(", ");
     let added = list(want.difference(&have).collect());
     let removed = list(have.difference(&want).collect());
     if !added.is_empty() {
@@ -392,7 +389,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
         }
         IssueReason::Names(text) => format!(", because its names change: {text}"),
         IssueReason::Authority => ", because its CA is renewed".to_owned(),
-        IssueReason::Rotation(name) => format!(", because {} replaces its CA", backquoted(name)),
+        IssueReason::Rotation(name) => format!(", because `{name}` replaces its CA"),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
     let subject = &request.subject;
@@ -406,7 +403,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
             IssueReason::Expiring(left) => format!(", because the current one {}", end(*left)),
             IssueReason::Authority => ", because it has changed".to_owned(),
             IssueReason::Rotation(name) => {
-                format!(", so that {} can replace the current one", backquoted(name))
+                format!(", so that `{name}` can replace the current one")
             }
             _ => why,
         };
@@ -414,14 +411,14 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
     }
     match (request.usage, reason) {
         (Usage::Authority, IssueReason::Expiring(_) | IssueReason::NotYet(_)) => {
-            format!("renew CA {} {lifetime}, with the same key{why}", backquoted(subject))
+            format!("renew CA `{subject}` {lifetime}, with the same key{why}")
         }
         (Usage::Authority, IssueReason::Rotation(name)) => {
-            format!("create CA {} {lifetime}, to replace the current one", backquoted(name))
+            format!("create CA `{name}` {lifetime}, to replace the current one")
         }
         _ if subject.is_empty() => {
             format!("issue a certificate without a common name, {names}, {lifetime}{why}")
         }
-        _ => format!("issue certificate {}, {names}, {lifetime}{why}", backquoted(subject)),
+        _ => format!("issue certificate `{subject}`, {names}, {lifetime}{why}"),
     }
 }

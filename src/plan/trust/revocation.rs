@@ -20,7 +20,6 @@ use crate::{
         object::Object,
         quantity::count,
         revocation::ClientCertificate,
-        shell::backquoted,
     },
     world::observed::{Live, Lookup, SecretFacts},
 };
@@ -159,5 +158,5 @@ fn is_list_in_use(desired: &Desired, live: &Live) -> bool {
 
 fn describe_clients<'a>(certificates: impl IntoIterator<Item = &'a ClientCertificate>) -> String {
     let names: BTreeSet<&str> = certificates.into_iter().map(ClientCertificate::client).collect();
-    names.into_iter().map(backquoted).collect::<Vec<_>>().join(", ")
+    names.into_iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
 }

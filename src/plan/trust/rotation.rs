@@ -25,8 +25,8 @@ use crate::{
     },
     value::{
         certificate::{Authority, Facts, Request, Side},
+        message::message,
         object::ObjectKey,
-        shell::backquoted,
     },
     world::observed::{Intended, Live},
 };
@@ -186,11 +186,11 @@ pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &I
 pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
-    Some(WarningCode::OldCaStillTrusted.warning(format!(
-        "clients may still need the CA {}: restart {}, and then run {}",
-        backquoted(&old.subject),
-        describe_clients(desired),
-        Command::apply(Intent { retire: true, ..Intent::default() })
+    Some(WarningCode::OldCaStillTrusted.warning(message!(
+        "clients may still need the CA `{ca}`: restart {clients}, and then run {retire}",
+        ca = old.subject,
+        clients = describe_clients(desired),
+        retire = Command::apply(Intent { retire: true, ..Intent::default() })
     )))
 }
 

@@ -11,7 +11,12 @@ use crate::{
     },
     report::{path::Checked, status::PendingState},
     stack::Network,
-    value::{link::Link, quantity::join_with_and},
+    value::{
+        command::Command,
+        link::Link,
+        message::{Message, message},
+        quantity::join_with_and,
+    },
     world::rules::policies::is_client_blocked,
 };
 
@@ -20,14 +25,18 @@ const RECENT_EXIT_WINDOW: SignedDuration = SignedDuration::from_secs(60);
 
 /// Returns the advice for a probe that has passed every stage. It only points to the application if nothing in the
 /// stack is known to make requests fail.
-pub(super) fn describe_step_after_passing(Probing { status, .. }: Probing<'_>, probed: &Probed) -> String {
-    let run_status = "run `etcdctl-stack status FILE` for advice";
+pub(super) fn describe_step_after_passing(Probing { status, .. }: Probing<'_>, probed: &Probed) -> Message {
+    let run_status = message!("run {status} for advice", status = Command::tool("status"));
     if !status.alarms.is_empty() {
-        return format!("{run_status} on the alarm. The probe only reads, so it passed although writes fail");
+        return message!(
+            "{run_status} on the alarm. The probe only reads, so it passed although writes fail",
+            run_status
+        );
     }
     if !status.restarting.is_empty() {
-        return format!(
-            "{run_status} on the restarts. The probe passed, but it only tests the present moment"
+        return message!(
+            "{run_status} on the restarts. The probe passed, but it only tests the present moment",
+            run_status
         );
     }
     let check_notes = if probed.notes.is_empty() { "" } else { "check the notes above, and then " };
@@ -35,7 +44,7 @@ pub(super) fn describe_step_after_passing(Probing { status, .. }: Probing<'_>, p
         "if an application still fails, {check_notes}read its log. The probe tested one moment only, so repeat it \
          if the failures come and go. It did not test the application's own settings, requests or access to the \
          mounted Secret"
-    )
+    ).into()
 }
 
 /// Runs the remedy rules of `status` with the failed probe as extra evidence. Returns their advice only if it
@@ -67,11 +76,16 @@ pub(super) fn describe_next_step(
     probed: &Probed,
     outcomes: &[(&str, AttemptOutcome)],
     now: Timestamp,
-) -> String {
+) -> Message {
+    let run_status = message!("run {status}", status = Command::tool("status"));
     let mut own_faults =
         status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
     if let Some(fault) = own_faults.next() {
-        return format!("run `etcdctl-stack status FILE` for advice on this problem: {}", fault.problem);
+        return message!(
+            "{run_status} for advice on this problem: {problem}",
+            run_status,
+            problem = fault.problem
+        );
     }
     let namespace = sender.namespace;
     let port = desired.names.ports.client;
@@ -92,49 +106,73 @@ pub(super) fn describe_next_step(
     let label_hint =
         "If a policy admits pods by their labels, give the probe the application's labels with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
-        _ if is_stale => "run `etcdctl-stack apply FILE` to update the application's Secret".to_owned(),
-        Some(Link::Tls | Link::Login) if has_pending_changes => {
-            "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks before changing anything".to_owned()
+        _ if is_stale => {
+            message!("run {apply} to update the application's Secret", apply = Command::plain_apply())
         }
-        Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => format!(
-            "run `etcdctl-stack status FILE`, because {restarted} restarted during the probe or just before it"
+        Some(Link::Tls | Link::Login) if has_pending_changes => message!(
+            "run {apply}, which shows how the cluster differs from the stack file, and asks before changing \
+             anything",
+            apply = Command::plain_apply(),
+        ),
+        Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => message!(
+            "{run_status}, because {restarted} restarted during the probe or just before it",
+            run_status,
+            restarted,
         ),
         Some(Link::Connection | Link::Quorum) if !status.restarting.is_empty() => {
-            "run `etcdctl-stack status FILE` for advice on the restarts".to_owned()
+            message!("{run_status} for advice on the restarts", run_status)
         }
-        Some(Link::Name) => format!(
-            "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy blocks port 53. \
-             {label_hint}"
+        Some(Link::Name) => message!(
+            "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy \
+             blocks port 53. {label_hint}",
+            namespace,
+            label_hint,
         ),
-        Some(Link::Connection) if only_service_fails => {
+        Some(Link::Connection) if only_service_fails => message!(
             "check kube-proxy, or its replacement, on the pod's node: the pod can reach the members \
-             directly, but not through the Service".to_owned()
-        }
-        Some(Link::Connection) if is_namespace_excluded(probing) => format!(
-            "add {} to `network.allow_clients` and apply. That setting currently blocks the namespace \
+             directly, but not through the Service"
+        ),
+        Some(Link::Connection) if is_namespace_excluded(probing) => message!(
+            "add {entry} to `network.allow_clients` and apply. That setting currently blocks the namespace \
              `{namespace}`",
-            Network::allow_namespace_entry(namespace)
+            entry = Network::allow_namespace_entry(namespace),
+            namespace,
         ),
-        Some(Link::Connection) if let Some(finding) = describe_if_only_own_node_answers(probing, outcomes) => format!(
-            "check the network between the nodes: firewalls for port {port}, routes and the MTU. {finding}"
-        ),
-        Some(Link::Connection) if is_closed => format!(
+        Some(Link::Connection)
+            if let Some(finding) = describe_if_only_own_node_answers(probing, outcomes) =>
+        {
+            message!(
+                "check the network between the nodes: firewalls for port {port}, routes and the MTU. \
+                 {finding}",
+                port,
+                finding,
+            )
+        }
+        Some(Link::Connection) if is_closed => message!(
             "find out what accepts connections from {namespace} and then closes them. The likely cause is a \
              proxy, such as a service mesh sidecar that enforces a policy. Using the wrong URL scheme (http \
-             or https) causes the same error"
+             or https) causes the same error",
+            namespace,
         ),
-        Some(Link::Connection) => format!(
+        Some(Link::Connection) => message!(
             "allow traffic on port {port} from pods in {namespace} to the members: check NetworkPolicies in \
-             both namespaces, firewalls, routes and the MTU. {label_hint}"
+             both namespaces, firewalls, routes and the MTU. {label_hint}",
+            port,
+            namespace,
+            label_hint,
         ),
-        Some(Link::Tls) => "replace the certificate named in the error, or add its CA to the CA bundle of \
-             the client or member that rejects it".to_owned(),
-        Some(Link::Login) => {
-            "run `etcdctl-stack plan FILE` to check whether the etcd user, password and roles match the \
-             stack file".to_owned()
+        Some(Link::Tls) => message!(
+            "replace the certificate named in the error, or add its CA to the CA bundle of the client or \
+             member that rejects it"
+        ),
+        Some(Link::Login) => message!(
+            "run {plan} to check whether the etcd user, password and roles match the stack file",
+            plan = Command::tool("plan"),
+        ),
+        Some(Link::Member) => {
+            message!("check DNS and the Service: requests are reaching the wrong etcd cluster or member")
         }
-        Some(Link::Member) => "check DNS and the Service: requests are reaching the wrong etcd cluster or member".to_owned(),
-        _ => "run `etcdctl-stack status FILE`".to_owned(),
+        _ => run_status,
     };
     let are_healthy =
         status.members.iter().all(|member| member.healthy == Some(true)) && status.has_quorum == Some(true);
@@ -144,7 +182,7 @@ pub(super) fn describe_next_step(
         } else {
             ""
         };
-    format!("{what}. Then run this again{members}")
+    message!("{what}. Then run this again{members}", what, members)
 }
 
 /// Returns a sentence if the probe reached every member on its own node, and could connect to none on other nodes.

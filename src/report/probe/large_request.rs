@@ -29,7 +29,7 @@ pub(super) fn add_result(probing: Probing<'_>, probed: &mut Probed, now: Timesta
                  packets are probably dropped. Then run this again",
                 probing.sender.namespace
             );
-            probed.next = Some(Remedy::ByHand { what });
+            probed.next = Some(Remedy::ByHand { what: what.into() });
         }
         AttemptOutcome::Failed(_, error)
         | AttemptOutcome::Unsent(error)
@@ -37,7 +37,7 @@ pub(super) fn add_result(probing: Probing<'_>, probed: &mut Probed, now: Timesta
             probed.notes.push(format!(
                 "large requests were not tested, because one more request to the Service has failed: {error}. The \
                  other requests passed, so this fault may come and go"
-            ));
+            ).into());
         }
     }
 }

@@ -12,7 +12,12 @@ use super::{Attempt, Probing};
 use crate::{
     plan::applications,
     report::{defragmentations, restarts},
-    value::{key::Key, vitals::Vitals},
+    value::{
+        command::Command,
+        key::Key,
+        message::{Message, message},
+        vitals::Vitals,
+    },
     world::observed::{Members, Observed},
 };
 
@@ -30,7 +35,7 @@ const OLD_TOKEN_ERROR: &str = "auth: revision in header is old";
 pub(super) fn stack_notes(
     Probing { desired, observed, status, .. }: Probing<'_>,
     now: Timestamp,
-) -> Vec<String> {
+) -> Vec<Message> {
     let live = &observed.live;
     let mut notes = status.describe_alarms();
     notes.extend(restarts::warnings(live, now));
@@ -38,7 +43,7 @@ pub(super) fn stack_notes(
     notes.extend(defragmentations::note(desired, observed, now));
     notes.extend(applications::disabled_gateway_note(desired, live));
     notes.extend(applications::missing_client_auth_note(desired, live));
-    notes
+    notes.into_iter().map(Message::from).collect()
 }
 
 /// Describes the slowest request that succeeded, if it was slow or had to look up its name again.
@@ -139,10 +144,12 @@ fn typical_cause(code: &str) -> &'static str {
 }
 
 /// Returns a note that etcd has no keys under these prefixes, or `None` if the list is empty.
-pub fn empty_prefixes_note(prefixes: &[Key]) -> Option<String> {
+pub fn empty_prefixes_note(prefixes: &[Key]) -> Option<Message> {
     let places =
         prefixes.iter().map(Key::under_prefix_phrase).reduce(|list, place| format!("{list} or{place}"))?;
-    Some(format!(
-        "etcd has no keys{places}. If it should have some, `etcdctl-stack changes FILE --deleted` shows what was deleted"
+    Some(message!(
+        "etcd has no keys{places}. If it should have some, {changes} shows what was deleted",
+        places,
+        changes = Command::tool("changes").arg("--deleted"),
     ))
 }

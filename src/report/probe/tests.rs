@@ -85,9 +85,13 @@ fn verdict_symbols(probed: &Probed) -> String {
     probed.path.iter().map(mark).collect()
 }
 
-fn advice(probed: &Probed) -> &str {
+fn advice(probed: &Probed) -> String {
     let Some(Remedy::ByHand { what }) = &probed.next else { panic!("no advice") };
-    what
+    what.text()
+}
+
+fn all_notes(probed: &Probed) -> String {
+    Message::join(&probed.notes, "\n").text()
 }
 
 #[test]
@@ -134,7 +138,7 @@ fn passing_probe_reports_what_it_could_not_check() {
     assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
     let unread = diagnose_with_policies(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
     assert!(unread.has_passed());
-    assert!(unread.notes[0].ends_with("may not apply to the application: not allowed"));
+    assert!(unread.notes[0].text().ends_with("may not apply to the application: not allowed"));
 }
 
 #[test]
@@ -184,7 +188,7 @@ fn probe_reports_that_allow_clients_excludes_its_namespace() {
     assert!(advice(&probed).contains("= \"shop\" } to `network.allow_clients`"), "{}", advice(&probed));
     let refusal =
         with_probe_in_shop(&plan_quickstart_with(&network_table_admitting("bank", "")), reason_to_skip_probe);
-    assert_eq!(refusal.unwrap(), "`network.allow_clients` keeps the namespace `shop` out");
+    assert_eq!(refusal.unwrap().text(), "`network.allow_clients` keeps the namespace `shop` out");
 }
 
 #[test]
@@ -216,7 +220,9 @@ fn assert_probe_accepts(planned: &Planned, command: &str) {
 fn probe_command_is_suggested_only_if_the_probe_would_accept_it() {
     let advised = |more: String| {
         let planned = plan_quickstart_with(&more);
-        probes::command(&planned.desired).inspect(|command| assert_probe_accepts(&planned, command))
+        probes::command(&planned.desired)
+            .map(|command| command.line())
+            .inspect(|command| assert_probe_accepts(&planned, command))
     };
     let from_shop = "etcdctl-stack probe FILE --from shop";
     assert_eq!(advised(network_table_admitting("shop", "")), None);
@@ -287,7 +293,7 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
     let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
     assert!(probed.has_passed());
     assert!(
-        matches!(&probed.notes[..], [note] if note.starts_with("TLS with pod shop/app")),
+        matches!(&probed.notes[..], [note] if note.text().starts_with("TLS with pod shop/app")),
         "{:?}",
         probed.notes
     );
@@ -308,7 +314,7 @@ fn probe_does_not_call_a_recently_restarted_member_healthy() {
         let mut planned = plan_quickstart_with("");
         let Lookup::Found(pods) = &mut planned.observed.live.pods else { panic!("no pods") };
         pods[1].exited_at = Some(NOW - jiff::SignedDuration::from_secs(seconds));
-        advice(&diagnose_for_stack(&planned, &[DROPPED; 4])).to_owned()
+        advice(&diagnose_for_stack(&planned, &[DROPPED; 4]))
     };
     let soon = advice_after(20);
     assert!(soon.contains("quickstart-1 restarted") && !soon.contains("healthy"), "{soon}");
@@ -345,7 +351,11 @@ fn passing_probe_points_to_an_alarm_instead_of_the_application() {
     let Members::Read(reading) = &mut planned.observed.members else { panic!("no members") };
     reading.alarms.push(Alarm { member_id: reading.membership.members[0].id, name: "NOSPACE".into() });
     let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
-    assert!(probed.has_passed() && probed.notes[0].starts_with("NOSPACE alarm on"), "{:?}", probed.notes);
+    assert!(
+        probed.has_passed() && probed.notes[0].text().starts_with("NOSPACE alarm on"),
+        "{:?}",
+        probed.notes
+    );
     assert!(advice(&probed).contains("status FILE` for advice on the alarm"));
 }
 
@@ -356,7 +366,7 @@ fn passing_probe_points_to_repeated_kills_instead_of_the_application() {
     pods[1].exited_at = Some(NOW);
     pods[1].last_exit = Some(LastExit { count: 3, started_at: Some(NOW), code: 137, ..LastExit::default() });
     let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
-    assert!(probed.has_passed() && probed.notes[0].starts_with("quickstart-1 keeps restarting"));
+    assert!(probed.has_passed() && probed.notes[0].text().starts_with("quickstart-1 keeps restarting"));
     assert!(advice(&probed).contains("status FILE` for advice on the restarts"));
 }
 
@@ -367,7 +377,6 @@ fn probe_says_so_if_only_the_member_on_its_own_node_answers() {
             let node = probing.observed.live.pod(member).unwrap().node.as_deref();
             let attempts = attempts_from_logs(probing.observed, &logs);
             advice(&diagnose_attempts(Probing { node, ..probing }, &attempts, &Lookup::Absent, NOW))
-                .to_owned()
         })
     };
     let only_one = [DROPPED, DROPPED, ANSWER, DROPPED];
@@ -389,7 +398,7 @@ fn slow_or_repeated_lookup_is_a_note_on_a_probe_that_passes() {
         let probed = diagnose_logs(&[ANSWER, &timed, ANSWER, ANSWER]);
         assert!(probed.has_passed() && advice(&probed).contains("one moment only"));
         assert_eq!(probed.notes.len(), usize::from(note.is_some()));
-        assert!(probed.notes.concat().contains(note.unwrap_or_default()), "{:?}", probed.notes);
+        assert!(all_notes(&probed).contains(note.unwrap_or_default()), "{:?}", probed.notes);
     }
 }
 
@@ -414,5 +423,5 @@ fn large_request_fails_the_connection_only_if_it_alone_times_out() {
     assert_eq!(verdict_symbols(&diagnose(unanswered, unanswered)), "+++x??");
     assert!(diagnose(ANSWER, ANSWER).has_passed());
     let unconnected = diagnose(ANSWER, DROPPED);
-    assert!(unconnected.has_passed() && unconnected.notes.concat().contains("may come and go"));
+    assert!(unconnected.has_passed() && all_notes(&unconnected).contains("may come and go"));
 }

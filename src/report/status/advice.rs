@@ -6,6 +6,10 @@ use super::{Next, State};
 use crate::{
     desired::Desired,
     plan::{self, Advice, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::{observed::Observed, roster::Roster, rules::restarts},
 };
 
@@ -43,7 +47,7 @@ pub fn remedy(
     if !is_down && !restarting.is_empty() && next != Some(Next::ApplyAgain) {
         // The stack file may already have the fix, such as a higher memory limit.
         if plan::may_stop_restarts(desired, &observed.live, plan, &restarting) {
-            return Some(plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now).into());
+            return Some(plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now));
         }
         return plan::investigate_restarts(desired, &restarting).map(Advice::from);
     }
@@ -56,8 +60,8 @@ pub fn remedy(
     unreached
         .or(rolled_back.map(|what| Remedy::ByHand { what }))
         .or_else(|| resume_advice_with_allowances(plan, &rollback_caveat, next))
-        .or_else(|| needs_advice.then(|| plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now)))
         .map(Advice::from)
+        .or_else(|| needs_advice.then(|| plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now)))
 }
 
 /// The state of the stack's latest run.
@@ -92,21 +96,26 @@ pub fn basic_next_step(plan: &Plan, state: State, run: RunState) -> Option<Next>
 }
 
 /// Returns the command that resumes an unfinished run, if that command needs `--allow` flags.
-fn resume_advice_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
+fn resume_advice_with_allowances(
+    plan: &Plan,
+    rollback_caveat: &Message,
+    next: Option<Next>,
+) -> Option<Remedy> {
     let flags = plan::needed(plan).flags();
-    let purpose = format!("resumes the run that did not finish{rollback_caveat}");
+    let purpose = message!("resumes the run that did not finish{rollback_caveat}", rollback_caveat);
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
 /// Advises retrying or probing from inside the cluster, if the only known failure is that this tool cannot connect.
 fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).seems_healthy_but_unreachable().then(|| Remedy::ByHand {
-        what: format!(
-            "run `etcdctl-stack status FILE` again{}. This tool cannot connect, but the cluster may still be \
-             serving clients, so do not restart or replace any member",
-            probes::command(desired)
-                .map(|command| format!(", or test from inside the cluster with `{command}`"))
-                .unwrap_or_default()
+        what: message!(
+            "run {status} again{or_probe}. This tool cannot connect, but the cluster may still be serving \
+             clients, so do not restart or replace any member",
+            status = Command::tool("status"),
+            or_probe = probes::command(desired)
+                .map(|command| message!(", or test from inside the cluster with {command}", command))
+                .unwrap_or_default(),
         ),
     })
 }

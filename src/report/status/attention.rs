@@ -5,8 +5,13 @@ use std::collections::BTreeMap;
 use super::{ClusterStatus, MemberStatus};
 use crate::{
     desired::Names,
-    plan::Command,
-    value::{member::Role, quantity::count, version::Version},
+    value::{
+        command::Command,
+        member::Role,
+        message::{Message, message},
+        quantity::count,
+        version::Version,
+    },
     world::rules::{
         memory,
         space::{self, MAINTAIN_DELETES, NEARLY_FULL_PERCENT},
@@ -25,17 +30,11 @@ const EXTERNAL_RENEW_ADVICE: &str =
     "renew it with the program that issued it. This tool does not write that Secret";
 
 /// Returns the conditions that need attention, most urgent first.
-pub fn collect_warnings(status: &ClusterStatus, names: &Names) -> Vec<String> {
+pub fn collect_warnings(status: &ClusterStatus, names: &Names) -> Vec<Message> {
     let members = &status.members;
-    let space = Vec::from_iter(database_space_warning(members));
-    [
-        oom_warnings(members),
-        shared_node_warnings(status),
-        space,
-        certificate_expiry_warnings(status, names),
-        version_warnings(members),
-    ]
-    .concat()
+    let urgent = oom_warnings(members).into_iter().chain(shared_node_warnings(status)).map(Message::from);
+    let later = certificate_expiry_warnings(status, names).into_iter().chain(version_warnings(members));
+    urgent.chain(database_space_warning(members)).chain(later.map(Message::from)).collect()
 }
 
 /// Reports OOM-killed members even if they have recovered, because the kill is likely to recur.
@@ -95,7 +94,7 @@ fn is_defragmenting_enough(member: &MemberStatus) -> Option<bool> {
     Some(space::is_defragmenting_enough(member.db_size_in_use?.unsigned_abs(), member.quota?))
 }
 
-fn database_space_warning(members: &[MemberStatus]) -> Option<String> {
+fn database_space_warning(members: &[MemberStatus]) -> Option<Message> {
     let fullest = members.iter().filter_map(percent_of_quota).max().unwrap_or(0);
     let free = members.iter().filter_map(|member| Some((member.db_size?, member.db_size_in_use?)));
     let is_fragmented =
@@ -103,16 +102,25 @@ fn database_space_warning(members: &[MemberStatus]) -> Option<String> {
     let maintain = Command::maintain();
     if fullest < NEARLY_FULL_PERCENT {
         return is_fragmented.then(|| {
-            format!(
-                "more than half of the database is free space: {maintain} reclaims it, and {MAINTAIN_DELETES}"
+            message!(
+                "more than half of the database is free space: {maintain} reclaims it, and {deletes}",
+                maintain,
+                deletes = MAINTAIN_DELETES,
             )
         });
     }
     let full = format!("the database takes up {fullest}% of its quota");
     Some(if members.iter().filter_map(is_defragmenting_enough).min() == Some(true) {
-        format!("{full}: {DEFRAGMENT_ADVICE}. Alternatively, {}", space::advise_maintenance(&maintain))
+        let alternative = space::advise_maintenance(maintain);
+        message!(
+            "{full}: {advice}. Alternatively, {alternative}",
+            full,
+            advice = DEFRAGMENT_ADVICE,
+            alternative
+        )
     } else {
-        format!("{full}: {}. Otherwise, raise `etcd.quota`", space::advise_checking_usage(&maintain))
+        let advice = space::advise_checking_usage(maintain);
+        message!("{full}: {advice}. Otherwise, raise `etcd.quota`", full, advice)
     })
 }
 

@@ -3,7 +3,11 @@
 use crate::{
     desired::Desired,
     plan::arriving_users,
-    value::{quantity::Quantity, shell::backquoted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        quantity::Quantity,
+    },
     world::{
         observed::Live,
         roster::{Known, Roster},
@@ -12,26 +16,28 @@ use crate::{
 
 /// Reports a pod whose CPU or memory limit is lower than the request in its pod template. An in-place resize or an
 /// admission controller can cause that. Only the first such pod is reported for each resource.
-pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
-    let warning = |known: &Known<'_>, resource: &str| {
-        let set = live.object(&desired.names.stateful_set())?;
-        let pod = known.pod.filter(|pod| pod.revision.as_deref() == set.update_revision())?;
-        let wanted: Quantity = set.etcd()?["resources"]["requests"][resource].as_str()?.parse().ok()?;
-        let limit = pod
-            .counted
-            .get(&format!("limits.{resource}"))
-            .filter(|limit| limit.is_positive() && **limit < wanted)?;
-        // Check the requests too, because the low limit may belong to a sidecar rather than to etcd.
-        (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
-            format!(
-                "{} is limited to {limit} of {resource}, less than the {wanted} that the pod template \
-                 requests. The pod was resized after it was created. Run {} to restore the configured \
+pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Message> {
+    let warning =
+        |known: &Known<'_>, resource: &str| {
+            let set = live.object(&desired.names.stateful_set())?;
+            let pod = known.pod.filter(|pod| pod.revision.as_deref() == set.update_revision())?;
+            let wanted: Quantity = set.etcd()?["resources"]["requests"][resource].as_str()?.parse().ok()?;
+            let limit = pod
+                .counted
+                .get(&format!("limits.{resource}"))
+                .filter(|limit| limit.is_positive() && **limit < wanted)?;
+            // Check the requests too, because the low limit may belong to a sidecar rather than to etcd.
+            (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
+            message!(
+                "{name} is limited to {limit} of {resource}, less than the {wanted} that the pod template \
+                 requests. The pod was resized after it was created. Run {restart} to restore the configured \
                  resources",
-                known.name,
-                crate::plan::Command::restart()
+                name = known.name,
+ limit, resource, wanted,
+                restart = Command::restart()
             )
         })
-    };
+        };
     ["cpu", "memory"]
         .into_iter()
         .filter_map(|resource| roster.members().find_map(|known| warning(known, resource)))
@@ -43,8 +49,8 @@ pub fn unknown_user_warnings(desired: &Desired, roster: &Roster<'_>) -> Vec<Stri
     let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
     let refused = |name: &str| {
         format!(
-            "auth is enabled and etcd has no user {}, so clients with that user's certificate are rejected: {}",
-            backquoted(name),
+            "auth is enabled and etcd has no user `{name}`, so clients with that user's certificate are \
+             rejected: {}",
             arriving_users::LIST_IT
         )
     };

@@ -22,18 +22,18 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
             Some(size) => status.attention.push(format!(
                 "{name} is sending a snapshot and cannot reuse free space until the transfer finishes. Its \
                  database size is {size}"
-            )),
-            None => status.notes.push(format!("{name} is sending a snapshot")),
+            ).into()),
+            None => status.notes.push(format!("{name} is sending a snapshot").into()),
         }
     }
     if status.state == State::Unhealthy {
-        status.notes.extend(
+        status.add_notes(
             grown
                 .into_iter()
                 .map(|(name, sizes)| format!("the database of {name} has {}", compare_sizes(sizes))),
         );
         let files = roster.outliers(500, |known| Some(roster.vitals(known)?.open_files)).into_iter();
-        status.notes.extend(files.map(|(name, (own, usual))| {
+        status.add_notes(files.map(|(name, (own, usual))| {
             format!("{name} has {own} open files and connections, compared with {usual} on another member")
         }));
     }

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::ClusterStatus;
 use crate::{
-    value::shell::backquoted,
+    value::message::message,
     world::{
         observed::Jobs,
         rules::{causes::NEW_POD_GRACE_PERIOD, claims::disk_waits::find_disk_event},
@@ -17,9 +17,11 @@ pub fn add(status: &mut ClusterStatus, jobs: &Jobs, now: Timestamp) {
         let has_waited = pod.created().is_some_and(|at| now.duration_since(at) >= NEW_POD_GRACE_PERIOD);
         let event = jobs.start_events.get(&pod.key.name).and_then(|events| find_disk_event(events));
         if let Some(event) = event.filter(|_| has_waited) {
-            status
-                .attention
-                .push(format!("pod {} is waiting for a volume: {event}", backquoted(&pod.key.name)));
+            status.attention.push(message!(
+                "pod `{name}` is waiting for a volume: {event}",
+                name = pod.key.name,
+                event
+            ));
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Reports PVCs whose volumes have not grown to the size that they request.
 
 use super::ClusterStatus;
-use crate::{desired::Desired, world::roster::Roster};
+use crate::{desired::Desired, value::message::message, world::roster::Roster};
 
 /// A PVC keeps its request after `storage.size` is reverted. The volume is then large enough, so a note will do.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
@@ -9,7 +9,10 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
     for claim in staying.filter_map(|known| known.claim) {
         let is_too_small = claim.capacity < Some(desired.stack.storage.size);
         let list = if is_too_small { &mut status.attention } else { &mut status.notes };
-        let fix = claim.suggest_expansion_fix().map(|fix| format!(". To grow it, {fix}")).unwrap_or_default();
-        list.extend(claim.describe_pending_expansion().map(|problem| problem + &fix));
+        let fix =
+            claim.suggest_expansion_fix().map(|fix| message!(". To grow it, {fix}", fix)).unwrap_or_default();
+        list.extend(
+            claim.describe_pending_expansion().map(|problem| message!("{problem}{fix}", problem, fix)),
+        );
     }
 }

@@ -11,6 +11,7 @@ use crate::{
     desired::Desired,
     plan::{self, Code, Plan, helm},
     report::{defragmentations, restarts},
+    value::message::message,
     world::{observed::Observed, roster::Roster},
 };
 
@@ -26,26 +27,29 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
     if let Some(newest) = &status.snapshot {
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
         status.problems.push(if super::health::unexplained_pvcs(desired, observed).is_empty() {
-            format!("the cluster does not exist, but it has snapshots. The newest snapshot has {newest}")
+            message!(
+                "the cluster does not exist, but it has snapshots. The newest snapshot has {newest}",
+                newest
+            )
         } else {
-            format!("its newest snapshot has {newest}")
+            message!("its newest snapshot has {newest}", newest)
         });
     }
     if let Some(moving) = plan::move_in::Unfinished::of(desired, observed) {
         let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
-        list.push(moving.describe());
+        list.push(moving.describe().into());
     }
-    status.attention.extend(plan::served::restore_status_warning(desired, observed));
+    status.add_attention(plan::served::restore_status_warning(desired, observed));
     let release_warnings =
         helm::last_release(live).into_iter().flat_map(|release| helm::release_warnings(&release));
-    status.notes.extend(release_warnings.map(|warning| warning.message));
-    status.notes.extend(live.snapshots.unread.clone());
-    status.notes.extend(plan::way_back::judge(desired, live).describe_unrestorable_timelines());
+    status.add_notes(release_warnings.map(|warning| warning.message));
+    status.add_notes(live.snapshots.unread.clone());
+    status.add_notes(plan::way_back::judge(desired, live).describe_unrestorable_timelines());
     if status.state != State::Unhealthy {
         // A running or hibernating cluster looks fine even while its PVCs are being deleted.
         let lost =
             plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
-        status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
+        status.add_attention(lost.map(|blocked| blocked.reason.clone()));
     }
 }
 
@@ -53,23 +57,23 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
 fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
-    status.attention.extend(plan::describe_unfinished_adoption(desired, live));
-    status.attention.extend(restarts::warnings(live, now));
-    status.notes.extend(restarts::notes(live, now));
-    status.attention.extend(attention::collect_warnings(status, &desired.names));
+    status.add_attention(plan::describe_unfinished_adoption(desired, live));
+    status.add_attention(restarts::warnings(live, now));
+    status.add_notes(restarts::notes(live, now));
+    status.add_attention(attention::collect_warnings(status, &desired.names));
     let evictions = plan::eviction::check(desired, observed);
-    status.notes.extend(evictions.describe_unchecked());
-    status.attention.extend(evictions.obstacles);
-    status.attention.extend(clients::unknown_user_warnings(desired, &roster));
-    status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
-    status.attention.extend(disks::disk_warnings(desired, &roster));
-    status.attention.extend(plan::revocation::describe_missing_list(desired, live));
-    status.notes.extend(plan::revocation::describe_unrecorded_revoked_clients(desired, live, now));
-    status.notes.extend(rejected::notes(desired, live));
-    status.notes.extend(defragmentations::note(desired, observed, now));
-    status.notes.extend(zones::note(live, &roster));
-    status.notes.extend(plan::applications::notes(desired, live).into_iter().map(|warning| warning.message));
-    status.notes.extend(plan::applications::disabled_gateway_note(desired, live));
+    status.add_notes(evictions.describe_unchecked());
+    status.add_attention(evictions.obstacles);
+    status.add_attention(clients::unknown_user_warnings(desired, &roster));
+    status.add_attention(clients::resized_pod_warnings(desired, live, &roster));
+    status.add_attention(disks::disk_warnings(desired, &roster));
+    status.add_attention(plan::revocation::describe_missing_list(desired, live));
+    status.add_notes(plan::revocation::describe_unrecorded_revoked_clients(desired, live, now));
+    status.add_notes(rejected::notes(desired, live));
+    status.add_notes(defragmentations::note(desired, observed, now));
+    status.add_notes(zones::note(live, &roster));
+    status.add_notes(plan::applications::notes(desired, live).into_iter().map(|warning| warning.message));
+    status.add_notes(plan::applications::disabled_gateway_note(desired, live));
     // Before a cluster is recorded, `apply` replaces the first member's PVC without `--replace`.
     let is_bootstrapping = live
         .journal
@@ -77,7 +81,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
         .is_some_and(|journal| journal.founding.is_some() && journal.cluster_id.is_none());
     let staying =
         roster.members().filter(|known| !is_bootstrapping && known.ordinal < desired.stack.members.into());
-    status.notes.extend(plan::old_class::describe_old_class_pvcs(
+    status.add_notes(plan::old_class::describe_old_class_pvcs(
         desired,
         staying.filter_map(|known| Some((known.ordinal, known.claim?))),
     ));
@@ -102,23 +106,21 @@ fn add_auxiliary_findings(
             None => "unreadable",
         };
         if is_current != Some(true) {
-            status.attention.extend(trouble);
+            status.add_attention(trouble);
         }
         status.application_secrets.insert(key, state);
     }
     let streamer = streamer::state(desired, live, now);
     status.continuous_backup = streamer.is_ready;
-    status.attention.extend(streamer.trouble);
-    status.notes.extend(streamer::gap_note(desired, live, now));
-    status.attention.extend(
+    status.add_attention(streamer.trouble);
+    status.add_notes(streamer::gap_note(desired, live, now));
+    status.add_attention(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)
-            .map(plan::backup_test::describe_recorded),
+            .map(|failed| plan::backup_test::describe(&desired.names, failed)),
     );
-    status
-        .attention
-        .extend(plan::guard_notices(desired, live, now).into_iter().map(|warning| warning.message));
+    status.add_attention(plan::guard_notices(desired, live, now).into_iter().map(|warning| warning.message));
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
-    status.notes.extend(monitoring::notes(&desired.names, live));
+    status.add_notes(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
         schedule::add(status, desired, live, &live.jobs, now);
     }

@@ -4,6 +4,7 @@ use super::ClusterStatus;
 use crate::{
     desired::Desired,
     plan::guard::describe_obstacle,
+    value::{command::Command, message::message},
     world::observed::{Live, Lookup, guard::Unreached},
 };
 
@@ -23,15 +24,15 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[
                 let text = describe_obstacle(desired, obstacle);
                 match obstacle.is_of_access {
                     true => status.attention.push(text),
-                    false => status.notes.push(format!("the guard is blocked: {text}")),
+                    false => status.notes.push(message!("the guard is blocked: {text}", text)),
                 }
             }
         }
-        Lookup::Failed(why) => status.notes.push(format!(
-            "cannot check whether the guard is blocked ({why}): run `kubectl -n {} events --for \
-             statefulset/{}` to see the guard's events",
-            names.namespace,
-            names.stateful_set().name
+        Lookup::Failed(why) => status.notes.push(message!(
+            "cannot check whether the guard is blocked ({why}): run {events} to see the guard's events",
+            why,
+            events = Command::kubectl(["-n", &names.namespace, "events", "--for"])
+                .arg(format!("statefulset/{}", names.stateful_set().name)),
         )),
         Lookup::Absent => {}
     }

@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     plan::{self, Plan, recorded_cluster},
     report::short_name,
-    value::{member::quorum, shell::sanitize_untrusted},
+    value::member::quorum,
     world::{
         observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
         roster::{Known, Roster},
@@ -104,7 +104,7 @@ pub fn cluster_wide_problems(
                 } else {
                     ""
                 };
-                format!("it was destroyed by {}{apply_hint}", sanitize_untrusted(short_name(&run.who)))
+                format!("it was destroyed by {}{apply_hint}", short_name(&run.who))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }

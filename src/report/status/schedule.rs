@@ -10,12 +10,13 @@ use jiff::{SignedDuration, Timestamp};
 use super::{ClusterStatus, disk_waits, job_pod::JobPod};
 use crate::{
     desired::{Desired, install},
-    plan::{Command, Intent, Remedy},
+    plan::{Intent, Remedy},
     stack::Stack,
     value::{
-        backup_trouble::{BackupTrouble, FULL_PVC_ADVICE, describe_unadopted},
+        backup_trouble::{BackupTrouble, describe_unadopted, full_pvc_advice},
+        command::Command,
+        message::{Message, message},
         object::{Object, items},
-        shell::{quoted, sanitize_untrusted},
     },
     world::{
         observed::{Jobs, Live},
@@ -53,10 +54,10 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jo
         let runs = Runs { task, cron_job, jobs, now };
         status.attention.extend(runs.describe_problem());
         let Some(stuck) = runs.stuck_pod() else { continue };
-        let cure = format!("`kubectl -n {} delete job {}`", names.namespace, quoted(stuck.job));
+        let cure = Command::kubectl(["-n", &names.namespace, "delete", "job", stuck.job]);
         status.attention.push(describe_stuck_job(task, stuck, &cure, stack));
         if status.remedy.is_none() && status.next.is_none() {
-            let what = format!("run {cure}, so that the next {} can start", task.what);
+            let what = message!("run {cure}, so that the next {what} can start", cure, what = task.what);
             status.remedy = Some(Remedy::ByHand { what });
         }
     }
@@ -83,12 +84,19 @@ struct Runs<'a> {
 /// The details of a problem, and the object that `kubectl describe` shows more for.
 struct Evidence {
     detail: String,
-    object: String,
+    /// The arguments that select the object.
+    object: Vec<String>,
+}
+
+impl Evidence {
+    fn new(detail: String, object: &[&str]) -> Self {
+        Evidence { detail, object: object.iter().map(ToString::to_string).collect() }
+    }
 }
 
 impl<'a> Runs<'a> {
     /// Reports a CronJob that is suspended or overdue, or whose last job failed or hangs.
-    fn describe_problem(self) -> Option<String> {
+    fn describe_problem(self) -> Option<Message> {
         let Runs { task: Task { what, .. }, cron_job, now, .. } = self;
         let spec = &cron_job.body["spec"];
         let succeeded = self.last_success();
@@ -99,9 +107,9 @@ impl<'a> Runs<'a> {
         let since = succeeded.or_else(|| cron_job.created());
         let gap = max_time_between_jobs(spec["schedule"].as_str().unwrap_or_default());
         let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + MAX_JOB_DURATION);
-        let without_detail = |object: &str| Evidence { detail: String::new(), object: object.to_owned() };
-        let all_pods = || without_detail("pods -l app.kubernetes.io/name=etcdctl");
-        let the_cron_job = without_detail(&format!("cronjob {}", cron_job.key.name));
+        let without_detail = |object: &[&str]| Evidence::new(String::new(), object);
+        let all_pods = || without_detail(&["pods", "-l", "app.kubernetes.io/name=etcdctl"]);
+        let the_cron_job = without_detail(&["cronjob", &cron_job.key.name]);
         let failed = format!("the last scheduled {what} failed");
         let (problem, Evidence { detail, object }) = match pending_since {
             _ if spec["suspend"] == true => (format!("the scheduled {what} is suspended"), the_cron_job),
@@ -120,7 +128,8 @@ impl<'a> Runs<'a> {
         });
         let namespace = cron_job.key.namespace.as_deref().unwrap_or_default();
         let see = if detail.is_empty() { ": see".to_owned() } else { format!(". {detail}. See") };
-        Some(format!("{problem}, and {last}{see} `kubectl -n {namespace} describe {object}`"))
+        let describe = Command::kubectl(["-n", namespace, "describe"]).args(object);
+        Some(message!("{problem}, and {last}{see} {describe}", problem, last, see, describe))
     }
 
     /// Returns when the work last succeeded. The CronJob does not count a Job that a sidecar keeps from ending.
@@ -134,10 +143,9 @@ impl<'a> Runs<'a> {
         let failed_jobs = self.jobs.failed.iter().filter(|job| job.cron_job == self.cron_job.key.name);
         let without_pods = failed_jobs.filter(|job| self.pods().all(|pod| pod.job != job.name));
         match without_pods.max_by_key(|job| job.at) {
-            Some(job) if Some(job.at) > pod.and_then(JobPod::failed_at).max(succeeded) => Some(Evidence {
-                detail: describe_reason(&job.name, &job.message),
-                object: format!("job {}", quoted(&job.name)),
-            }),
+            Some(job) if Some(job.at) > pod.and_then(JobPod::failed_at).max(succeeded) => {
+                Some(Evidence::new(describe_reason(&job.name, &job.message), &["job", &job.name]))
+            }
             _ => pod.map(evidence_of_pod),
         }
     }
@@ -166,7 +174,7 @@ fn evidence_of_pod(pod: JobPod<'_>) -> Evidence {
     // A `BackupTrouble` takes the place of the container's error message, and is reported separately.
     let reason = if has_reported_trouble(pod.pod) { None } else { pod.reason() };
     let detail = reason.map(|reason| describe_reason(pod.job, &reason) + &permission_hint(pod.pod, &reason));
-    Evidence { detail: detail.unwrap_or_default(), object: format!("pod {}", quoted(&pod.pod.key.name)) }
+    Evidence::new(detail.unwrap_or_default(), &["pod", &pod.pod.key.name])
 }
 
 fn has_reported_trouble(pod: &Object) -> bool {
@@ -174,10 +182,12 @@ fn has_reported_trouble(pod: &Object) -> bool {
 }
 
 fn describe_reason(job: &str, reason: &str) -> String {
-    sanitize_untrusted(&format!("Job {job}: {}", reason.trim_end_matches('.')))
+    format!("Job {job}: {}", reason.trim_end_matches('.'))
 }
 
 /// Returns a further sentence if a pod may not write to the backup PVC. Some volumes, such as NFS, ignore `fsGroup`.
+///
+/// `reason` is the termination message that the pod's image stored, so only its wording shows the cause.
 fn permission_hint(pod: &Object, reason: &str) -> String {
     match pod.body["spec"]["securityContext"]["runAsUser"].as_i64() {
         Some(user) if reason.contains("pvc://") && reason.contains("Permission denied") => {
@@ -187,7 +197,7 @@ fn permission_hint(pod: &Object, reason: &str) -> String {
     }
 }
 
-fn describe_stuck_job(Task { what, .. }: Task, pod: JobPod<'_>, cure: &str, stack: &Stack) -> String {
+fn describe_stuck_job(Task { what, .. }: Task, pod: JobPod<'_>, cure: &Command, stack: &Stack) -> Message {
     let outcome = if pod.succeeded_at().is_some() {
         format!("has finished its {what}")
     } else {
@@ -198,11 +208,16 @@ fn describe_stuck_job(Task { what, .. }: Task, pod: JobPod<'_>, cure: &str, stac
     } else {
         "exclude these pods from injection. They already opt out, because `pod.sidecars_in_jobs` is off"
     };
-    format!(
-        "Job {} {outcome}, but cannot end while a container that this stack did not add keeps running: {}. No other \
-         {what} starts until you run {cure}. To keep that from happening again, {prevention}",
-        sanitize_untrusted(pod.job),
-        sanitize_untrusted(&pod.running_sidecars().join(", "))
+    message!(
+        "Job {job} {outcome}, but cannot end while a container that this stack did not add keeps running: \
+         {sidecars}. No other {what} starts until you run {cure}. To keep that from happening again, \
+         {prevention}",
+        job = pod.job,
+        outcome,
+        sidecars = pod.running_sidecars().join(", "),
+        what,
+        cure,
+        prevention,
     )
 }
 
@@ -212,7 +227,7 @@ fn describe_backup_trouble(
     trouble: &BackupTrouble,
     stack: &Stack,
     cron_job: Option<&Object>,
-) -> Option<String> {
+) -> Option<Message> {
     let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
     match trouble {
         BackupTrouble::PvcFull(kept_forever) => {
@@ -221,23 +236,28 @@ fn describe_backup_trouble(
                 Some(_) => kept_forever.to_string(),
                 None => ". Without `backup.keep`, every snapshot is kept forever".to_owned(),
             };
-            Some(format!("the last scheduled backup found PVC `{pvc}` full: {FULL_PVC_ADVICE}{kept}"))
+            Some(message!(
+                "the last scheduled backup found PVC `{pvc}` full: {advice}{kept}",
+                pvc,
+                advice = full_pvc_advice(),
+                kept
+            ))
         }
         BackupTrouble::NotPruned(_) if schedule.keep.is_none() && schedule.continuous.is_none() => None,
-        BackupTrouble::NotPruned(why) => Some(format!(
-            "the last scheduled backup was stored, but could not delete expired backups: {}",
-            sanitize_untrusted(why)
+        BackupTrouble::NotPruned(why) => Some(message!(
+            "the last scheduled backup was stored, but could not delete expired backups: {why}",
+            why
         )),
         BackupTrouble::Unadopted { service_ip } => {
             // The value is redacted for as long as the backup tool owns it.
             let recorded = install::service_ip_in(&cron_job?.body)?.parse::<IpAddr>();
             let is_updated = recorded.is_ok_and(|recorded| recorded != *service_ip);
             (!is_updated).then(|| {
-                format!(
-                    "the last scheduled backup was stored, but deleted no old backups, because {}. Run {} to adopt \
-                     the stack",
-                    describe_unadopted(*service_ip),
-                    Command::apply(Intent { adopt_restored: true, ..Intent::default() })
+                message!(
+                    "the last scheduled backup was stored, but deleted no old backups, because {why}. Run \
+                     {adopt} to adopt the stack",
+                    why = describe_unadopted(*service_ip),
+                    adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() }),
                 )
             })
         }
@@ -276,7 +296,7 @@ mod tests {
         let body = json!({ "metadata": { "creationTimestamp": YESTERDAY }, "spec": spec, "status": status });
         let job = Object { key: Names::for_tests().backup(), body };
         let runs = Runs { task: BACKUP, cron_job: &job, jobs: &Jobs::default(), now: NOW.parse().unwrap() };
-        runs.describe_problem().unwrap_or_default()
+        runs.describe_problem().unwrap_or_default().text()
     }
 
     /// Returns a CronJob that succeeded yesterday, and whose Job `running` is active.
@@ -303,7 +323,10 @@ mod tests {
     }
 
     fn problem_with(task: Task, jobs: &Jobs) -> Option<String> {
-        Runs { task, cron_job: &busy_cron_job(), jobs, now: NOW.parse().unwrap() }.describe_problem()
+        Runs { task, cron_job: &busy_cron_job(), jobs, now: NOW.parse().unwrap() }
+            .describe_problem()
+            .as_ref()
+            .map(Message::text)
     }
 
     #[test]
@@ -336,7 +359,7 @@ mod tests {
             install::set_service_ip(&mut schedules[0].body, Some(&client_service));
             describe_backup_trouble(&trouble, &stack, schedules.first())
         };
-        assert!(warning_after_applying("10.96.0.7").unwrap().contains("--adopt-restored"));
+        assert!(warning_after_applying("10.96.0.7").unwrap().text().contains("--adopt-restored"));
         assert!(warning_after_applying(NOT_SHOWN).is_some());
         assert_eq!(warning_after_applying("10.96.0.8"), None);
     }

@@ -50,12 +50,12 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let urgent: Vec<String> = frequent_elections_warning(recent).into_iter().chain(memory_warning).collect();
     let uncounted = if urgent.is_empty() { incomplete_log_note(recent, stack) } else { None };
     match disk {
-        Some(DiskFinding { is_urgent: true, line }) => status.attention.push(line),
-        Some(DiskFinding { is_urgent: false, line }) => status.notes.push(line),
+        Some(DiskFinding { is_urgent: true, line }) => status.attention.push(line.into()),
+        Some(DiskFinding { is_urgent: false, line }) => status.notes.push(line.into()),
         None => {}
     }
-    status.notes.extend(link.into_iter().chain(uncounted));
-    status.attention.extend(urgent);
+    status.add_notes(link.into_iter().chain(uncounted));
+    status.add_attention(urgent);
 }
 
 type Measured<'a> = [(&'a MemberStatus, &'a Performance)];

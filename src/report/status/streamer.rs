@@ -6,7 +6,9 @@ use serde_json::Value;
 use crate::{
     desired::Desired,
     value::{
+        command::Command,
         member::Id,
+        message::{Message, message},
         object::{Object, items},
         point::format_utc_seconds,
         quantity::count,
@@ -24,7 +26,7 @@ pub struct StreamerState {
     /// Whether the streamer's pod is Ready. `None` if no streamer should run or its Deployment has no status.
     pub is_ready: Option<bool>,
     /// A problem that has outlasted the startup period.
-    pub trouble: Option<String>,
+    pub trouble: Option<Message>,
 }
 
 /// Reads the streamer's health from its Deployment.
@@ -41,7 +43,8 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
     let is_new =
         deployment.created().is_some_and(|created| now.duration_since(created) < STARTUP_GRACE_PERIOD);
     let namespace = &desired.names.namespace;
-    let name = &deployment.key.name;
+    let resource = format!("deployment/{}", deployment.key.name);
+    let kubectl = |verb: &str| Command::kubectl(["-n", namespace, verb, &resource]);
     let is_scaled_to_zero = |object: &Object| object.body["spec"]["replicas"] == 0;
     let since =
         stopped_at(deployment, available, live).map(|at| format!(" since {}", format_utc_seconds(at)));
@@ -54,19 +57,24 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
         {
             None
         }
-        false if is_scaled_to_zero(deployment) => Some(format!(
-            "the continuous backup has stopped, because deployment/{name} is scaled to 0. No write has been backed up{}. \
-             To start it again, run `kubectl -n {namespace} scale deployment/{name} --replicas=1`",
-            if since.is_empty() { " since then" } else { &since }
+        false if is_scaled_to_zero(deployment) => Some(message!(
+            "the continuous backup has stopped, because {resource} is scaled to 0. No write has been backed \
+             up{since}. To start it again, run {scale}",
+            resource,
+            since = if since.is_empty() { " since then" } else { &since },
+            scale = kubectl("scale").arg("--replicas=1"),
         )),
-        false if !is_new => Some(format!(
-            "the continuous backup has stopped, or is more than {} s behind{since}: run `kubectl -n \
-             {namespace} logs deployment/{name}` to find the cause",
-            BEHIND.as_secs()
+        false if !is_new => Some(message!(
+            "the continuous backup has stopped, or is more than {seconds} s behind{since}: run {logs} to \
+             find the cause",
+            seconds = BEHIND.as_secs(),
+            since,
+            logs = kubectl("logs"),
         )),
-        true if is_update_stuck(&deployment.body["status"], now) => Some(format!(
+        true if is_update_stuck(&deployment.body["status"], now) => Some(message!(
             "the continuous backup still has its earlier settings, because its new pod is not ready: run \
-             `kubectl -n {namespace} logs deployment/{name} --all-pods` to find the cause"
+             {logs} to find the cause",
+            logs = kubectl("logs").arg("--all-pods"),
         )),
         _ => None,
     };
@@ -93,7 +101,7 @@ fn is_current_cluster(cluster: Id, live: &Live) -> bool {
 }
 
 /// Returns a note about the latest gap in the cluster's change log, while that gap is within `backup.continuous`.
-pub fn gap_note(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
+pub fn gap_note(desired: &Desired, live: &Live, now: Timestamp) -> Option<Message> {
     let window = SignedDuration::from_secs(desired.stack.change_log_retention_seconds()?.try_into().ok()?);
     let mut gaps =
         if live.log_gaps.is_empty() { live.snapshots.ancestry.gaps() } else { live.log_gaps.clone() };
@@ -102,10 +110,13 @@ pub fn gap_note(desired: &Desired, live: &Live, now: Timestamp) -> Option<String
     let start = from.map_or("up".to_owned(), |from| format!("from {}", format_utc_seconds(from)));
     let earlier =
         if gaps.is_empty() { String::new() } else { format!(", and {}", count(gaps.len(), "earlier gap")) };
-    Some(format!(
-        "the change log has a gap {start} to {}{earlier}. A time within a gap cannot be restored: see `etcdctl-stack \
-         backups FILE --timelines`",
-        format_utc_seconds(to)
+    Some(message!(
+        "the change log has a gap {start} to {end}{earlier}. A time within a gap cannot be restored: see \
+         {timelines}",
+        start,
+        end = format_utc_seconds(to),
+        earlier,
+        timelines = Command::tool("backups").arg("--timelines"),
     ))
 }
 

@@ -20,8 +20,8 @@ use crate::{
         certificate::Side,
         field,
         link::Link,
+        message::message,
         object::{Kind, items},
-        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{Live, Lookup, Pod, guard::Unreached},
@@ -48,15 +48,16 @@ pub fn check_client_path(
         return Vec::new();
     }
     let how_to_check = match probes::command(desired) {
-        Some(command) => format!("see `{command}`"),
-        None => "a probe must run in a namespace that has a client Secret, and its pod must be allowed by \
+        Some(command) => message!("see {command}", command),
+        None => message!(
+            "a probe must run in a namespace that has a client Secret, and its pod must be allowed by \
              `network.allow_clients`"
-            .to_owned(),
+        ),
     };
     // `unread` describes a failed read that might otherwise have revealed a problem at this stage.
     let needs_probe_with = |unread: Option<String>| {
         let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
-        Verdict::not_checked(format!("{how_to_check}{unread}"))
+        Verdict::not_checked(message!("{how_to_check}{unread}", how_to_check, unread))
     };
     let needs_probe = || needs_probe_with(None);
     let policies = if desired.application_namespaces().is_empty() {
@@ -138,9 +139,8 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
             }
             let manager = &field.by.as_ref()?.manager;
             Some(format!(
-                "{} has changed {} of `{key}`, which clients need to reach the members",
-                sanitize_untrusted(manager),
-                backquoted(&field.path)
+                "{manager} has changed `{}` of `{key}`, which clients need to reach the members",
+                field.path
             ))
         });
     // The stack file may contain an unapplied port change, so also accept the port that the pods use now.

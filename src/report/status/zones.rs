@@ -3,10 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
-    value::shell::backquoted,
-    world::{observed::Live, roster::Roster},
-};
+use crate::world::{observed::Live, roster::Roster};
 
 /// With fewer zones, losing one can cost the quorum however the members are spread.
 const MIN_ZONES: usize = 3;
@@ -24,10 +21,9 @@ pub fn note(live: &Live, roster: &Roster<'_>) -> Option<String> {
     let fewest = members.values().map(Vec::len).min()?;
     (members.len() >= MIN_ZONES && sharing.len() >= fewest + 2).then(|| {
         format!(
-            "{} share the zone {}, although the nodes span {} zones, so they would fail together. To \
-             move a member, see \"Moving to another zone\" in docs/members.md",
+            "{} share the zone `{crowded}`, although the nodes span {} zones, so they would fail together. \
+             To move a member, see \"Moving to another zone\" in docs/members.md",
             sharing.join(" and "),
-            backquoted(crowded),
             members.len()
         )
     })

@@ -119,7 +119,8 @@ fn final_state(Report { outcome, done, left }: Report) -> State {
             State::Failed { step: Some(number), lines: vec![first, left] }
         }
         Outcome::Stopped { number, reason, details, .. } => {
-            let lines = std::iter::once(reason).chain(details).chain([left]).collect();
+            let lines =
+                std::iter::once(reason).chain(details).map(|line| line.text()).chain([left]).collect();
             State::Failed { step: Some(number), lines }
         }
         Outcome::LockLost(reason) => {

@@ -176,7 +176,7 @@ fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
     }
 }
 
-fn report_reserved_option(f: &mut Finder, key: &str, what: &str, instead: &str) {
+fn report_reserved_option(f: &mut Finder, key: &str, what: &str, instead: &'static str) {
     f.key_error("stack::reserved", key, format!("{what} cannot be set here")).label("reserved").help(instead);
 }
 
@@ -208,7 +208,7 @@ fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, 
     let finding = f
         .key_error("stack::unknown_flag", key, format!("etcd {version} has no option `{written_name}`"))
         .label(label);
-    finding.help = help;
+    finding.optional_help(help);
 }
 
 /// Checks a list such as `Name=true,Other=false`. etcd exits on an unknown gate. etcd 3.6 also exits if a

@@ -44,7 +44,7 @@ fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
             let finding = f
                 .error("stack::bad_version", key, format!("`{key}` is not a valid etcd version"))
                 .label(label);
-            finding.help = Version::newest(text).map(|version| format!("write \"{version}\""));
+            finding.optional_help(Version::newest(text).map(|version| format!("write \"{version}\"")));
             None
         }
     }

@@ -29,12 +29,12 @@ mod typed;
 mod values;
 pub(in crate::stack) mod yaml;
 
-use std::borrow::Cow;
-
 pub(crate) use not_values::wrong_file_type_error as not_values;
 use transfer::Transfer;
 use typed::Convert;
 use values::Values;
+
+use crate::value::message::{Message, message};
 
 /// The charts whose values can be imported.
 pub const CHARTS: [&Chart; 4] =
@@ -79,19 +79,22 @@ pub struct UnusableValues {
     /// The name of the faulty file, if the problem is limited to one file.
     pub file: Option<String>,
     /// A description of the problem.
-    pub reason: String,
+    pub reason: Message,
     /// Advice on how to fix the problem.
-    pub help: Cow<'static, str>,
+    pub help: Message,
 }
 
 impl UnusableValues {
-    fn new(reason: String, help: impl Into<Cow<'static, str>>) -> Self {
-        Self { file: None, reason, help: help.into() }
+    fn new(reason: impl Into<Message>, help: impl Into<Message>) -> Self {
+        Self { file: None, reason: reason.into(), help: help.into() }
+    }
+
+    /// Returns the error for a file that cannot be parsed as values.
+    fn unparsable(reason: impl Into<Message>) -> Self {
+        let help = message!("pass a values file for the chart, as you would to `helm install --values`");
+        Self::new(reason, help)
     }
 }
-
-/// The help text for a file that cannot be parsed as values.
-const NOT_VALUES_HELP: &str = "pass a values file for the chart, as you would to `helm install --values`";
 
 /// Paths of values that a stack file cannot express, and the reason to show the user.
 ///
@@ -135,7 +138,7 @@ pub struct FromValues {
     pub text: String,
     /// Notes for the user, such as where the values were found (unless that is obvious) and what was not
     /// read. They also appear in the stack file's opening comment.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
 }
 
 /// Converts the values in several files into a stack file. Later files override earlier ones, as with
@@ -166,9 +169,9 @@ pub fn from_values(
     transfer.set_if_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
     transfer.set_if_missing("cluster.members", 3, "");
     chart.converters.iter().for_each(|carry| carry(&mut transfer));
-    notes.append(&mut transfer.notes);
-    notes.insert(0, place);
-    transfer.draft.head.splice(1..1, notes.iter().cloned());
+    notes.extend(transfer.notes.iter().map(Message::from));
+    notes.insert(0, place.into());
+    transfer.draft.head.splice(1..1, notes.iter().map(Message::text));
     let text = transfer.finish(chart, has_parent);
     let help = "choose other names with --name and --namespace";
     let text = text.map_err(|reason| UnusableValues::new(reason, help))?;
@@ -177,4 +180,29 @@ pub fn from_values(
         notes.remove(0);
     }
     Ok(FromValues { text, notes })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn convert(text: &str) -> Result<FromValues, UnusableValues> {
+        let file = ValuesFile { name: "a\u{202e}.yaml".to_owned(), text: text.to_owned() };
+        let names = StackNames { name: None, namespace: None, default_name: "a".to_owned() };
+        from_values(&bitnami_etcd::CHART, &[file], &ValuesChoice::default(), names)
+    }
+
+    #[test]
+    fn keys_are_escaped_in_an_error_and_our_mentions_stay() {
+        let UnusableValues { reason, help, .. } = convert(r#""x\e[2J\n::error::": 1"#).unwrap_err();
+        assert!(reason.text().contains(r"`x\u{1b}[2J\n::error::`"), "{reason:?}");
+        assert!(help.text().contains("`helm show values`"), "{help:?}");
+    }
+
+    #[test]
+    fn file_name_is_escaped_in_the_notes_and_in_the_comments() {
+        let FromValues { text, notes } = convert("etcd:\n  replicaCount: 3\n").unwrap();
+        assert!(notes[0].text().contains(r"a\u{202e}.yaml"), "{notes:?}");
+        assert!(text.contains(r"a\u{202e}.yaml") && !text.contains('\u{202e}'), "{text}");
+    }
 }

@@ -11,8 +11,9 @@ use serde_json::{Value, json};
 
 use super::{LIMITS_ON_ACCESS, NEVER_SECRET, is_under_mount, option_of_variable, variable_for_option};
 use crate::value::{
+    command::Command,
+    message::{Message, message},
     object::{NOT_SHOWN, Object, etcd_container, items},
-    shell::quoted,
 };
 
 /// Each member's startup options, or the reason why they are unknown, by pod name.
@@ -123,7 +124,7 @@ pub struct Refusal {
     /// A description of the problem.
     pub why: String,
     /// Advice on how to fix the problem.
-    pub help: String,
+    pub help: Message,
 }
 
 /// Returns a `Refusal` for the running members whose options are unknown, since they block adoption. Pods with the same
@@ -147,42 +148,40 @@ fn unknown_options_refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Opti
             why: format!(
                 "{unknown}: {source} may set some options, and the etcd process cannot be inspected because {reason}"
             ),
-            help: format!(
+            help: message!(
                 "to inspect the etcd process, the tool needs the permissions in deploy/adopt.yaml and a \
-                 shell in etcd's process namespace. To add a shell without a restart, run {}",
-                debug_shell_commands(namespace, container, pods)
+                 shell in etcd's process namespace. To add a shell without a restart, run {debug}",
+                debug = debug_shell_commands(namespace, container, pods)
             ),
         }),
         Unseen::Changed { object } => Some(Refusal {
             why: format!(
                 "{unknown}: `{object}`, which holds etcd's configuration file, was changed after etcd started"
             ),
-            help: format!(
+            help: message!(
                 "check that the file still has the `data-dir` and `wal-dir` that the members use. Then restart \
-                 one member at a time, and wait until each is serving clients again: {}",
-                kubectl_for_each_pod(namespace, pods, |pod| format!("delete pod {}", quoted(pod)))
+                 one member at a time, and wait until each is serving clients again: {restart}",
+                restart = kubectl_for_each_pod(namespace, pods, |kubectl, pod| kubectl
+                    .args(["delete", "pod", pod]))
             ),
         }),
     }
 }
 
 /// Returns `kubectl debug` commands that add a container to each pod, with a shell that can see the etcd process.
-pub(crate) fn debug_shell_commands(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> String {
-    let debug = |pod: &str| {
-        format!(
-            "debug {} --target={} --profile=general --image=busybox -- sleep 86400",
-            quoted(pod),
-            quoted(container)
-        )
-    };
-    kubectl_for_each_pod(namespace, pods, debug)
+pub(crate) fn debug_shell_commands(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> Message {
+    kubectl_for_each_pod(namespace, pods, |kubectl, pod| {
+        let debug = kubectl.args(["debug", pod]).arg(format!("--target={container}"));
+        debug.syntax("--profile=general --image=busybox -- sleep 86400")
+    })
 }
 
+/// Lists one command for each pod. `complete` gets a kubectl command that only has the namespace, and the pod's name.
 fn kubectl_for_each_pod(
     namespace: &str,
     pods: &[impl AsRef<str>],
-    command: impl Fn(&str) -> String,
-) -> String {
-    let all = pods.iter().map(|pod| format!("`kubectl --namespace {namespace} {}`", command(pod.as_ref())));
-    all.collect::<Vec<_>>().join(", then ")
+    complete: impl Fn(Command, &str) -> Command,
+) -> Message {
+    let kubectl = Command::kubectl(["--namespace", namespace]);
+    Message::join(pods.iter().map(|pod| complete(kubectl.clone(), pod.as_ref())), ", then ")
 }

@@ -4,7 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExpansionCause, ExpansionFailure, Pod};
 use crate::value::{
-    claim_metadata::ClaimMetadata, member::Id, quantity::Quantity, shell::sanitize_untrusted,
+    claim_metadata::ClaimMetadata,
+    command::Command,
+    member::Id,
+    message::{Message, message},
+    quantity::Quantity,
 };
 
 /// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Claim::of_pod`].
@@ -122,10 +126,7 @@ impl Claim {
                  the driver's resizer is running"
             }
         };
-        let error = self
-            .expansion_failure
-            .as_ref()
-            .map(|failure| format!(" ({})", sanitize_untrusted(&failure.message)));
+        let error = self.expansion_failure.as_ref().map(|failure| format!(" ({})", failure.message));
         Some(format!(
             "PVC `{}` requests {requested} but has {capacity}: {why}{}",
             self.name,
@@ -134,21 +135,23 @@ impl Claim {
     }
 
     /// Says how to get past an expansion that has failed. Returns `None` as long as waiting may still help.
-    pub(crate) fn suggest_expansion_fix(&self) -> Option<String> {
+    pub(crate) fn suggest_expansion_fix(&self) -> Option<Message> {
         let capacity = self.capacity?;
         Some(match self.expansion_cause()? {
-            ExpansionCause::SizeRefused => format!(
-                "set `storage.size` to a size above {capacity} that the driver accepts, and apply, which corrects the \
-                 PVC's request. Kubernetes does not let the request return to {capacity}"
+            ExpansionCause::SizeRefused => message!(
+                "set `storage.size` to a size above {capacity} that the driver accepts, and apply, which \
+                 corrects the PVC's request. Kubernetes does not let the request return to {capacity}",
+                capacity
             ),
-            ExpansionCause::NeedsRemount => {
-                "apply the larger `storage.size` again, which restarts each member whose file system has to grow".to_owned()
-            }
-            ExpansionCause::NeedsDetach | ExpansionCause::FileSystemRefused => {
-                "if the driver's error names a cause that you can fix, such as a snapshot of the volume, fix that. \
-                 Otherwise replace the volume. With the larger `storage.size`, `etcdctl-stack plan FILE` shows how"
-                    .to_owned()
-            }
+            ExpansionCause::NeedsRemount => message!(
+                "apply the larger `storage.size` again, which restarts each member whose file system has to \
+                 grow"
+            ),
+            ExpansionCause::NeedsDetach | ExpansionCause::FileSystemRefused => message!(
+                "if the driver's error names a cause that you can fix, such as a snapshot of the volume, \
+                 fix that. Otherwise replace the volume. With the larger `storage.size`, {plan} shows how",
+                plan = Command::tool("plan")
+            ),
             ExpansionCause::Other => return None,
         })
     }

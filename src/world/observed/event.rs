@@ -5,7 +5,7 @@ use std::fmt;
 use jiff::Timestamp;
 
 use super::Pod;
-use crate::value::{object::ObjectKey, shell::sanitize_untrusted};
+use crate::value::object::ObjectKey;
 
 /// An Event about a pod, its StatefulSet or its PVC.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl fmt::Display for Event {
         if let Some(claim) = &self.claim {
             write!(f, "PVC {claim}: ")?;
         }
-        write!(f, "{}: {}", sanitize_untrusted(&self.reason), sanitize_untrusted(&self.message))
+        write!(f, "{}: {}", self.reason, self.message)
     }
 }
 

@@ -6,7 +6,10 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{Event, Pod};
-use crate::value::member_log::Line;
+use crate::value::{
+    member_log::Line,
+    message::{Message, message},
+};
 
 // Limits on the evidence shown for one member.
 const MAX_EVENTS: usize = 2;
@@ -41,7 +44,7 @@ pub struct Evidence {
     /// When the logs were read, by the API server's clock; `None` if that is not known.
     pub read_at: Option<Timestamp>,
     /// The evidence that could not be read, each with a command that the user can run to read it.
-    pub unread: Vec<String>,
+    pub unread: Vec<Message>,
 }
 
 /// One piece of evidence.
@@ -50,7 +53,7 @@ pub struct Clue {
     /// Where the clue comes from: `event`, `pod`, `log`, a peer's log such as `log of orders-0`, or `not read`.
     pub source: String,
     /// The text to display.
-    pub text: String,
+    pub text: Message,
     /// The key used to recognize the same clue on several members.
     #[serde(skip)]
     kind: String,
@@ -64,14 +67,18 @@ impl Evidence {
 
     /// Returns the clues to display, omitting Events that only repeat the pod's status.
     pub(crate) fn clues(&self, pod: Option<&Pod>) -> Vec<Clue> {
-        let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };
+        let clue = |source: &str, text: String, kind: String| Clue {
+            source: source.to_owned(),
+            text: text.into(),
+            kind,
+        };
         let text_clue =
             |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
         let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_information_to(pod)));
         let events = events.take(MAX_EVENTS).map(|event| {
             let mut clue = text_clue("event", event.to_string());
             if let Some(age) = self.read_at.and_then(|now| event.describe_age(now)) {
-                clue.text += &format!(" ({age})");
+                clue.text.push(format!(" ({age})"));
             }
             clue
         });
@@ -93,7 +100,11 @@ impl Evidence {
         let reports = self.reports.iter().take(MAX_PEER_LOG_LINES);
         let reports = reports
             .map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.deduplication_key()));
-        let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));
+        let unread = self.unread.iter().map(|text| Clue {
+            source: "not read".to_owned(),
+            text: text.clone(),
+            kind: text.text(),
+        });
         let pod = self.pod.iter().map(|text| text_clue("pod", text.clone()));
         events.chain(pod).chain(log_end).chain(log).chain(reports).chain(unread).collect()
     }
@@ -102,11 +113,12 @@ impl Evidence {
 impl Clue {
     /// Formats one line per clue and adds the clue to `shown`. Skips clues that were already shown, for example
     /// for another member.
-    pub(crate) fn format_new_clues(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<String> {
+    pub(crate) fn format_new_clues(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<Message> {
         let new = clues.iter().filter(|clue| shown.insert(clue.kind.clone()));
-        let lines: Vec<String> = new.map(|clue| format!("{}: {}", clue.source, clue.text)).collect();
+        let lines =
+            Vec::from_iter(new.map(|Clue { source, text, .. }| message!("{source}: {text}", source, text)));
         if lines.is_empty() && !clues.is_empty() {
-            vec!["the evidence is the same as above".to_owned()]
+            vec!["the evidence is the same as above".into()]
         } else {
             lines
         }

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 
+pub use crate::value::repair::Proofs;
 use crate::value::repair::Repair;
 
 /// The user name in a guard's identity, before the `@`.
@@ -21,9 +22,6 @@ pub(crate) const CONSECUTIVE_FAILURE_LIMIT: u32 = 2;
 pub fn is_guard(identity: &str) -> bool {
     identity.split_once('@').is_some_and(|(user, _)| user == GUARD_USER)
 }
-
-/// The repairs of one run, each with the evidence that justified it.
-pub type Proofs = BTreeMap<Repair, String>;
 
 /// The state behind the guard's rate limits, and the cluster size that it maintains.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,6 +23,7 @@ use super::{
     audit::Audit,
     guard::{GuardRecord, Proofs},
 };
+pub use crate::value::intent::Ending;
 use crate::value::{
     access::SecretVersion,
     certificate::Side,
@@ -580,17 +581,6 @@ pub struct Adopted {
     pub object: ObjectKey,
     /// The object's UID. A different object with the same name is not adopted.
     pub uid: String,
-}
-
-/// Whether a stack is destroyed or released.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Ending {
-    /// The objects that runs created are deleted, except those that hold data or CAs.
-    Destroy,
-    /// The cluster keeps running unchanged, but is no longer managed.
-    #[serde(rename = "forget")]
-    Release,
 }
 
 /// A member that is to be replaced.

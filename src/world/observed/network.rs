@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{Lookup, Pod};
-use crate::value::{certificate::PROBE_SERVER_NAME, shell::sanitize_untrusted};
+use crate::value::certificate::PROBE_SERVER_NAME;
 
 /// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
 #[derive(Clone, Debug, PartialEq)]
@@ -77,7 +77,7 @@ impl Rejection {
                     .filter(|name| is_host_name(name))
                     .unwrap_or_default()
                     .to_owned(),
-                error: sanitize_untrusted(&redact(error)),
+                error: redact(error),
             })
         };
         // Before etcd 3.5.15, the message was the same for clients and peers.

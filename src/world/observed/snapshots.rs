@@ -4,7 +4,11 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Ancestry, Live, Lookup};
-use crate::value::{member::Id, point::format_utc_seconds, shell::backquoted};
+use crate::value::{
+    member::Id,
+    message::{Message, deserialize_foreign},
+    point::format_utc_seconds,
+};
 
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
@@ -16,8 +20,9 @@ pub struct Snapshots {
     pub found: Vec<KnownSnapshot>,
     /// The locations that were listed, such as a directory or a bucket.
     pub places: Vec<String>,
-    /// The error message, if a location could not be listed.
-    pub unread: Option<String>,
+    /// The error message, if a location could not be listed. In a recording, this is foreign text.
+    #[serde(default, deserialize_with = "deserialize_foreign")]
+    pub unread: Option<Message>,
     /// Whether every way to read the bucket was tried, including a pod.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_thorough: bool,
@@ -56,8 +61,12 @@ impl Snapshots {
         self.is_thorough |= is_thorough;
         self.found.extend(found);
         self.places.extend(places);
-        self.unread =
-            self.unread.take().into_iter().chain(unread).reduce(|first, second| format!("{first}; {second}"));
+        self.unread = self
+            .unread
+            .take()
+            .into_iter()
+            .chain(unread)
+            .reduce(|first, second| Message::join([first, second], "; "));
         self.ancestry.timelines.extend(ancestry.timelines);
         self.ancestry.marks.extend(ancestry.marks);
         self.ancestry.destroyed.extend(ancestry.destroyed);
@@ -67,12 +76,12 @@ impl Snapshots {
     }
 
     /// Returns the message for when no snapshot was found, with the locations searched and any listing error.
-    pub fn describe_none(&self) -> String {
-        let places: Vec<String> = self.places.iter().map(|place| backquoted(place)).collect();
+    pub fn describe_none(&self) -> Message {
+        let places: Vec<String> = self.places.iter().map(|place| format!("`{place}`")).collect();
         let searched =
-            (!places.is_empty()).then(|| format!("there is no snapshot in {}", places.join(" or ")));
-        let parts: Vec<String> = searched.into_iter().chain(self.unread.clone()).collect();
-        if parts.is_empty() { "no snapshot is known".to_owned() } else { parts.join(", and ") }
+            (!places.is_empty()).then(|| format!("there is no snapshot in {}", places.join(" or ")).into());
+        let parts: Vec<Message> = searched.into_iter().chain(self.unread.clone()).collect();
+        if parts.is_empty() { "no snapshot is known".into() } else { Message::join(parts, ", and ") }
     }
 }
 

@@ -2,10 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::value::{
-    crash_log::{self, Hindrance},
-    shell::sanitize_untrusted,
-};
+use crate::value::crash_log::{self, Hindrance};
 
 /// The exit code of a process that got SIGKILL.
 const SIGKILL_EXIT_CODE: i64 = 137;
@@ -87,7 +84,7 @@ impl Trouble {
         if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
             return Some(
                 "the member may have been removed from the cluster, or a failing probe may be restarting \
-                 it: check `kubectl logs --previous` to find the cause",
+                 it: check the log of its previous container to find the cause",
             );
         }
         // The process was killed, so its last log lines may be unrelated to its exit.
@@ -114,7 +111,7 @@ impl Trouble {
             (None, Some(cause)) => format!("{}: {cause}", self.reason),
             (Some(code), None) => format!("{}, exit code {code}", self.reason),
             (None, None) if self.is_of_image() => self.describe_pull_failure(),
-            (None, None) => format!("{}: {}", self.reason, sanitize_untrusted(self.essence())),
+            (None, None) => format!("{}: {}", self.reason, self.essence()),
         }
     }
 
@@ -140,12 +137,7 @@ impl Trouble {
             .iter()
             .find(|official| OFFICIAL_REPOSITORIES.contains(&repository) && **official != repository);
         let other = other.map(|other| format!("; the other official `image.repository` is \"{other}\""));
-        format!(
-            "{} cannot be pulled{}{}",
-            sanitize_untrusted(image),
-            sanitize_untrusted(&reason.unwrap_or_default()),
-            other.unwrap_or_default()
-        )
+        format!("{image} cannot be pulled{}{}", reason.unwrap_or_default(), other.unwrap_or_default())
     }
 }
 

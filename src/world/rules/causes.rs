@@ -16,7 +16,6 @@ use crate::{
         crash_log::{self, Hindrance},
         link::Link,
         member_log::Line,
-        shell::backquoted,
     },
     world::observed::{Evidence, Pod, Trouble},
 };
@@ -64,7 +63,7 @@ impl fmt::Display for Cause {
         f.write_str(match self {
             Cause::VolumeMissing => "its volume's directory or device does not exist on its node",
             Cause::NoProvisioner(Some(name)) => {
-                return write!(f, "the provisioner {} has not created a volume for its PVC", backquoted(name));
+                return write!(f, "the provisioner `{name}` has not created a volume for its PVC");
             }
             Cause::NoProvisioner(None) => "no provisioner has created a volume for its PVC",
             Cause::ProvisioningFailed => "the provisioner has failed to create a volume for its PVC",
@@ -140,7 +139,7 @@ impl Cause {
             Cause::NoProvisioner(provisioner) => format!(
                 "install or start {}, or set `storage.class` to a class that works",
                 provisioner.as_deref().map_or("the StorageClass's provisioner".to_owned(), |name| {
-                    format!("the provisioner {}", backquoted(name))
+                    format!("the provisioner `{name}`")
                 })
             ),
             Cause::ProvisioningFailed => {

@@ -8,7 +8,7 @@ use std::fmt;
 use serde_json::json;
 
 use crate::{
-    value::shell::{backquoted, quoted},
+    value::command::Command,
     world::observed::{Claim, Pod},
 };
 
@@ -54,17 +54,16 @@ impl Hold {
         ["-n", namespace, "patch", self.kind, &self.name, "-p", &patch.to_string()].map(str::to_owned).into()
     }
 
-    /// The kubectl command that removes these finalizers, quoted for a shell.
-    pub fn removal_command(&self, namespace: &str) -> String {
-        let words: Vec<String> = self.removal_arguments(namespace).iter().map(|word| quoted(word)).collect();
-        format!("kubectl {}", words.join(" "))
+    /// Returns the kubectl command that removes these finalizers.
+    pub fn removal_command(&self, namespace: &str) -> Command {
+        Command::kubectl(self.removal_arguments(namespace))
     }
 }
 
 impl fmt::Display for Hold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let what = if self.kind == "pod" { "pod" } else { "PVC" };
-        let names: Vec<String> = self.finalizers.iter().map(|finalizer| backquoted(finalizer)).collect();
+        let names: Vec<String> = self.finalizers.iter().map(|finalizer| format!("`{finalizer}`")).collect();
         let plural = if names.len() == 1 { "" } else { "s" };
         write!(f, "{what} `{}` is held by the finalizer{plural} {}", self.name, names.join(", "))
     }

@@ -225,8 +225,8 @@ fn download_failure(container: &Value) -> Option<Progress> {
 fn tool_launch_error(container: &Value) -> Option<String> {
     if termination_message(container).is_some_and(|message| message.contains(crash_log::EXEC_FORMAT)) {
         return Some(format!(
-            "the pod cannot run: {}. Build {} for the architecture that `kubectl get nodes -L \
-             kubernetes.io/arch` shows",
+            "the pod cannot run: {}. Build {} for the architecture in the nodes' label \
+             `kubernetes.io/arch`",
             crash_log::OTHER_ARCHITECTURE,
             trimmed_text(&container["image"])
         ));

@@ -10,8 +10,9 @@
 use std::collections::BTreeSet;
 
 use crate::value::{
+    command::Command,
     member::Id,
-    shell::{backquoted, quoted},
+    message::{Message, message},
     source::{Answerer, Fence, SourceReading},
     version::{Version, minor_of},
 };
@@ -19,22 +20,14 @@ use crate::value::{
 const NO_SERVICE: &str = "list each member once, by its own address. Do not use a Service: pods can \
     become unready while the move blocks writes, and a Service stops routing to unready pods";
 const REPAIR_HELP: &str = "repair the source first";
-const OTHER_MOVE_HELP: &str = "if the source is being moved into another stack, finish or abandon that \
-    move first. If the other stack no longer exists, check whether it ever accepted writes. If it did not, \
-    it is safe to run `etcdctl alarm disarm` on the source. If it did, the source is out of date: restore \
-    a backup of the other stack instead";
-
-const SPLIT_CLUSTER_HELP: &str = "do not stop any of these clusters, because each may have keys that \
-    exist nowhere else. Save a snapshot of each cluster with `etcdctl snapshot save`. Then move each \
-    cluster into a separate stack, using only that cluster's endpoint";
 
 /// Why a source cluster cannot be moved, and how to fix that.
 pub struct Unfit {
     pub reason: String,
-    pub help: String,
+    pub help: Message,
 }
 
-fn source_problem(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
+fn source_problem(reason: impl Into<String>, help: impl Into<Message>) -> Unfit {
     Unfit { reason: reason.into(), help: help.into() }
 }
 
@@ -47,11 +40,13 @@ pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(source_problem(
             format!(
-                "the source's member {} is a learner, so its data cannot be compared with the restored cluster",
-                backquoted(name)
+                "the source's member `{name}` is a learner, so its data cannot be compared with the restored \
+                 cluster"
             ),
-            format!(
-                "promote it with `etcdctl member promote {id}`, or remove it with `etcdctl member remove {id}`"
+            message!(
+                "promote it with {promote}, or remove it with {remove}",
+                promote = Command::fixed("etcdctl member promote").arg(id),
+                remove = remove_member_command(*id)
             ),
         ));
     }
@@ -89,7 +84,13 @@ pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option
                     "the source has a CORRUPT alarm for {id}, which is not a member. Another `--move-in` \
                      probably raised this alarm to block writes"
                 ),
-                OTHER_MOVE_HELP,
+                message!(
+                    "if the source is being moved into another stack, finish or abandon that move first. If \
+                     the other stack no longer exists, check whether it ever accepted writes. If it did \
+                     not, it is safe to run {disarm} on the source. If it did, the source is out of date: \
+                     restore a backup of the other stack instead",
+                    disarm = Command::fixed("etcdctl alarm disarm")
+                ),
             )
         } else {
             source_problem(
@@ -119,22 +120,27 @@ pub(crate) fn find_endpoint_mismatch(source: &SourceReading, cluster: Id) -> Opt
         let endpoints = Vec::from_iter(source.split.iter().cloned()).join(", ");
         Some(source_problem(
             format!("{endpoints} share a member ID, but are separate clusters with different data"),
-            SPLIT_CLUSTER_HELP,
+            message!(
+                "do not stop any of these clusters, because each may have keys that exist nowhere else. \
+                 Save a snapshot of each cluster with `etcdctl snapshot save`. Then move each cluster into \
+                 a separate stack, using only that cluster's endpoint"
+            ),
         ))
     } else if unreached_members.len() > unresponsive {
         let members = if unreached_members.len() == 1 { "member" } else { "members" };
         let names =
-            Vec::from_iter(unreached_members.iter().map(|(id, name)| format!("{} ({id})", backquoted(name))))
-                .join(", ");
+            Vec::from_iter(unreached_members.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
         Some(source_problem(
             format!("none of the endpoints reaches the source's {members} {names}"),
             missing_endpoint_help(source),
         ))
     } else if source.endpoints.len() != source.members.len() {
         // The extra endpoints may still be separate clusters, whose hashes could not be compared.
-        let help = format!(
-            "run `etcdctl endpoint hashkv` to check that all endpoints have the same data. Then, in \
-             ETCDCTL_ENDPOINTS, {NO_SERVICE}"
+        let help = message!(
+            "run {hashkv} to check that all endpoints have the same data. Then, in ETCDCTL_ENDPOINTS, \
+             {NO_SERVICE}",
+            hashkv = Command::fixed("etcdctl endpoint hashkv"),
+            NO_SERVICE
         );
         Some(source_problem("there are more endpoints than the source has members", help))
     } else {
@@ -144,16 +150,22 @@ pub(crate) fn find_endpoint_mismatch(source: &SourceReading, cluster: Id) -> Opt
 
 /// Returns the advice for an endpoint list that omits a member. Where possible, suggests an `ETCDCTL_ENDPOINTS`
 /// made of the members' advertised URLs. The user's endpoints are not reused, because they might be Services.
-fn missing_endpoint_help(source: &SourceReading) -> String {
+fn missing_endpoint_help(source: &SourceReading) -> Message {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
-        return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
+        let remove = remove_member_command(*id);
+        return message!("member {id} has never started: start it, or run {remove}", id, remove);
     }
     let urls: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
     // The advertised URLs are of no use if several members share one, such as `http://localhost:2379`.
     if urls.len() < source.members.len() {
-        return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
+        return message!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}", NO_SERVICE);
     }
-    format!("{NO_SERVICE}. Run `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
+    let assignment = format!("ETCDCTL_ENDPOINTS={}", Vec::from_iter(urls).join(","));
+    message!("{NO_SERVICE}. Run {export}", NO_SERVICE, export = Command::fixed("export").arg(assignment))
+}
+
+fn remove_member_command(id: Id) -> Command {
+    Command::fixed("etcdctl member remove").arg(id)
 }
 
 /// After a move, checks whether a source endpoint still reaches a member of the source `cluster`. The address may now

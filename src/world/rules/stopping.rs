@@ -20,7 +20,7 @@ use super::{
     links::{self, Gap},
 };
 use crate::{
-    value::object::ObjectKey,
+    value::{command::Command, object::ObjectKey},
     world::observed::{Claim, EtcdReading, Pod, Proposal, SecretFacts},
 };
 
@@ -159,7 +159,7 @@ impl Obstacle {
     }
 
     /// The command that removes the obstacle, if there is one.
-    pub fn command(&self, namespace: &str) -> Option<String> {
+    pub fn command(&self, namespace: &str) -> Option<Command> {
         let Obstacle::Held(hold) = self else { return None };
         Some(hold.removal_command(namespace))
     }

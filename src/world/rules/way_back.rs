@@ -35,7 +35,7 @@ use std::cmp::Reverse;
 use jiff::Timestamp;
 
 use crate::{
-    value::{member::Id, point::format_utc_seconds},
+    value::{member::Id, message::Message, point::format_utc_seconds},
     world::observed::{
         EMPTY_REVISION, KnownSnapshot, Snapshots,
         ancestry::{Choice, Origin},
@@ -64,7 +64,7 @@ pub struct Judge<'a> {
     pub choices: Vec<KnownSnapshot>,
     /// Why the user must choose even if there is only one candidate: a backup location could not be read, or no
     /// backup has the data that the user last chose.
-    reason_to_ask: Option<String>,
+    reason_to_ask: Option<Message>,
     /// The backup that was last restored. `None` if that backup has been deleted. Also `None` once the restored cluster
     /// has its own backup of the restored revision.
     pub source: Option<KnownSnapshot>,
@@ -149,9 +149,9 @@ impl<'a> Judge<'a> {
         if self.source.is_none() {
             self.choices = self.heads(|_, _| true);
             let at = format_utc_seconds(choice.at);
-            self.reason_to_ask.get_or_insert(format!(
-                "no backup is known to contain the data that you chose to keep on {at}"
-            ));
+            self.reason_to_ask.get_or_insert(
+                format!("no backup is known to contain the data that you chose to keep on {at}").into(),
+            );
         }
     }
 
@@ -172,15 +172,16 @@ impl<'a> Judge<'a> {
     }
 
     /// If the user must choose a backup, returns the reason as a clause to put after "because".
-    pub fn why_user_must_choose(&self) -> Option<String> {
+    pub fn why_user_must_choose(&self) -> Option<Message> {
         let several = (self.choices.len() > 1).then(|| {
             self.rival_installs_reason(&self.choices)
                 .unwrap_or_else(|| "no backup has every write".to_owned())
         });
         several
+            .map(Message::from)
             .into_iter()
             .chain(self.reason_to_ask.clone())
-            .reduce(|reasons, reason| format!("{reasons}, and {reason}"))
+            .reduce(|reasons, reason| Message::join([reasons, reason], ", and "))
     }
 
     /// If some of these backups are only kept apart because different installs saved them, says so in a clause.

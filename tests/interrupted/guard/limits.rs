@@ -20,7 +20,7 @@ fn losing_a_volume_twice_in_a_day_opens_the_breaker_until_the_guard_is_resumed()
     later(&world, 48);
     Guard::default().watches(&world, 5);
     assert_eq!((open_breakers(&world), world.id_at(1)), (vec![Repair::LostVolume], id));
-    assert!(world.plan().warnings.iter().any(|warning| warning.message.contains("guard resume")));
+    assert!(world.plan().warnings.iter().any(|warning| warning.message.text().contains("guard resume")));
     world.by_hand(|state| state.journal.as_mut().unwrap().guard.close_breakers());
     guard.mends(&world, 3).unwrap();
 

@@ -8,6 +8,7 @@ use etcdctl_stack::{
         reasons,
         status::{self, ClusterStatus, State},
     },
+    value::command::Target,
     world::observed::journal::Ending,
 };
 
@@ -41,7 +42,7 @@ fn must_abandon(help: &str, intent: &Intent) -> bool {
 fn hides_a_rollback(remedy: &Remedy) -> bool {
     match remedy {
         Remedy::Apply { flags, purpose } => {
-            flags.iter().any(|flag| flag == "--allow-rollback") && !purpose.contains("discards")
+            flags.iter().any(|flag| flag == "--allow-rollback") && !purpose.text().contains("discards")
         }
         Remedy::Choose { choices, .. } => choices.iter().any(hides_a_rollback),
         _ => false,
@@ -54,8 +55,12 @@ impl Person {
         let world = &self.world;
         let observed = world.observed(&Intent::default());
         let status = status::of(&world.plan(), &world.desired, &observed, world.read().now);
-        let text =
-            render::status(&status, "FILE", render::Metrics::Hidden, Style { color: false, width: 10_000 });
+        let text = render::status(
+            &status,
+            &Target::file("FILE"),
+            render::Metrics::Hidden,
+            Style { color: false, width: 10_000 },
+        );
         let state = world.read();
         let stack_serves = state.is_reached_by_clients() && state.alarms.is_empty();
         let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());
@@ -115,7 +120,9 @@ impl Person {
             };
             let intent = match &remedy {
                 Some(Remedy::Apply { flags, .. }) => self.as_typed(flags)?,
-                Some(Remedy::Kubectl { purpose, .. }) if purpose.starts_with("only if that PVC is empty") => {
+                Some(Remedy::Kubectl { purpose, .. })
+                    if purpose.text().starts_with("only if that PVC is empty") =>
+                {
                     return Ok(End::Question("is that PVC empty".to_owned()));
                 }
                 Some(Remedy::NoCopy { .. }) if self.world.read().clients.last_served.is_empty() => {
@@ -137,10 +144,10 @@ impl Person {
         let mut reader = self.clone();
         let mut refused = vec![intent.clone()];
         let mut blocked = plan.blocked.clone();
-        while let Some(help) = blocked.first().and_then(|reason| reason.help.as_ref()) {
+        while let Some(help) = blocked.first().and_then(|reason| Some(reason.help.as_ref()?.text())) {
             let last = refused.last().expect("a command");
-            let abandoning = must_abandon(help, last).then(|| Intent { abandon: true, ..last.clone() });
-            let Some(next) = abandoning.or_else(|| reader.commands_in(help).into_iter().next()) else {
+            let abandoning = must_abandon(&help, last).then(|| Intent { abandon: true, ..last.clone() });
+            let Some(next) = abandoning.or_else(|| reader.commands_in(&help).into_iter().next()) else {
                 break;
             };
             if *last == (Intent { abandon: last.abandon || next.abandon, ..next.clone() }) {
@@ -172,8 +179,8 @@ impl Person {
     pub fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
         for _ in 0..12 {
             let plan = self.world.plan_with(&intent);
-            let warnings = plan.warnings.iter().map(|warning| &warning.message);
-            let mut texts = plan.blocked.iter().flat_map(|reason| &reason.help).chain(warnings);
+            let warnings = plan.warnings.iter().map(|warning| warning.message.text());
+            let mut texts = plan.blocked.iter().map(|reason| reason.help_message().text()).chain(warnings);
             if texts.any(|text| text.contains("to the number of PVCs with data")) {
                 return Ok(Some("which PVCs have data".to_owned()));
             }
@@ -181,7 +188,7 @@ impl Person {
                 return Ok(None);
             }
             let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
-            let help = help.clone().unwrap_or_default();
+            let help = help.as_ref().map(|help| help.text()).unwrap_or_default();
             let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
             if QUESTIONS.contains(&code.as_str()) {
                 return Ok(Some(code.clone()));
@@ -226,7 +233,7 @@ impl Person {
             Remedy::Apply { flags, .. } => {
                 Vec::from_iter(self.parse(&format!("apply FILE {}", flags.join(" "))))
             }
-            Remedy::ByHand { what } => self.commands_in(what),
+            Remedy::ByHand { what } => self.commands_in(&what.text()),
             Remedy::Choose { choices, .. } => choices.iter().flat_map(|one| self.commands_of(one)).collect(),
             _ => Vec::new(),
         }

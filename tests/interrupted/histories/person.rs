@@ -413,7 +413,8 @@ impl Person {
         let plan = self.world.plan_with(intent);
         let helps = plan.blocked.iter().flat_map(|reason| &reason.help);
         // A way back that a blocked plan describes begins with another command.
-        self.printed = helps.cloned().collect::<Vec<_>>().join("\n").replace("to allow writes again", "");
+        self.printed =
+            helps.map(|help| help.text()).collect::<Vec<_>>().join("\n").replace("to allow writes again", "");
         if !plan.is_applicable() {
             self.diary.push(format!(
                 "  blocked: {:?} {:?}",
@@ -432,17 +433,18 @@ impl Person {
         }
         if plan.needs().rollback && self.hazards.caller == Caller::ChartJob {
             self.diary.push("  refused: it needs --allow-rollback".to_owned());
-            self.printed = Vec::from_iter(plan.warnings.iter().map(ToString::to_string)).join("\n");
+            self.printed =
+                Vec::from_iter(plan.warnings.iter().map(|warning| warning.message.text())).join("\n");
             return Ok(false);
         }
         self.has_released_half_a_stack |=
-            plan.warnings.iter().any(|one| one.message.contains("`--adopt` would refuse"));
+            plan.warnings.iter().any(|one| one.message.text().contains("`--adopt` would refuse"));
         let ended = self.runs(&plan, intent, kill);
         let rollback = if plan.needs().rollback { " --allow-rollback" } else { "" };
         let how = match &ended {
             Ended::Crashed => format!("killed after {}", self.world.read().last_call()),
             Ended::Report(Report { outcome: Outcome::Stopped { reason, .. }, .. }) => {
-                format!("stopped: {reason}")
+                format!("stopped: {}", reason.text())
             }
             Ended::Report(_) => "done".to_owned(),
         };
@@ -452,7 +454,8 @@ impl Person {
             titles(&plan).last()
         ));
         if how == "done" {
-            self.printed = Vec::from_iter(plan.warnings.iter().map(ToString::to_string)).join("\n");
+            self.printed =
+                Vec::from_iter(plan.warnings.iter().map(|warning| warning.message.text())).join("\n");
         }
         self.world.read().clients.harm.clone().map_or(Ok(true), Err)
     }

@@ -5,6 +5,8 @@ use etcdctl_stack::plan::{Intent, Restore};
 
 use super::person::Person;
 
+use crate::texts::Texts as _;
+
 impl Person {
     /// Tries each command that `status` prints on a copy of the world. Fails if none brings the data back, although
     /// a quorum of volumes has it.
@@ -14,7 +16,7 @@ impl Person {
         }
         let original = self.world.read().clients.last_served.clone();
         let status = self.reads_status()?;
-        let mut commands = self.commands_in(&status.attention.join("\n"));
+        let mut commands = self.commands_in(&status.attention.texts().join("\n"));
         if let Some(remedy) = &status.remedy {
             commands.extend(self.commands_of(remedy));
         }

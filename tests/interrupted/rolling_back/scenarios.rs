@@ -12,7 +12,7 @@ use super::{
     TOO_MUCH_CPU, TOO_MUCH_CPU_FOR_ONE_NODE, check_advice, check_history,
     user::{Executor, User, desired_of, stack_file},
 };
-use crate::simulator::Fault;
+use crate::{simulator::Fault, texts::Texts as _};
 
 const GUARD: &str = "[guard]\nimage = 'tool'\nrepairs = ['replicas']\n";
 
@@ -30,7 +30,10 @@ fn rollback_restarts_only_the_member_that_is_down() {
     assert_eq!(user.deleted_pods(), ["orders-2", "orders-1", "orders-1"]);
     assert!(format!("{:?}", user.status().remedy).contains("The last run was rolled back"));
     assert!(
-        user.plan().plan.warnings[0].message.starts_with("orders-1 could not start with this pod template")
+        user.plan().plan.warnings[0]
+            .message
+            .text()
+            .starts_with("orders-1 could not start with this pod template")
     );
 }
 
@@ -90,7 +93,10 @@ fn resumed_run_is_not_rolled_back() {
         panic!("it did not stop")
     };
     assert!(!user.has_begun_rollback());
-    assert!(details.last().expect("details").starts_with("help: revert or correct the edit"), "{details:?}");
+    assert!(
+        details.last().expect("details").text().starts_with("help: revert or correct the edit"),
+        "{details:?}"
+    );
 }
 
 #[test]
@@ -153,7 +159,7 @@ fn roll_back(user: &mut User, settings: &str) -> Vec<String> {
     assert!(user.has_begun_rollback() && user.are_all_ready(), "{report:?}");
     assert_eq!(user.world.violations(), [""; 0]);
     let Outcome::Stopped { details, .. } = report.outcome else { panic!("{report:?}") };
-    details
+    details.texts()
 }
 
 #[test]

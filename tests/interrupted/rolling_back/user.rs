@@ -166,12 +166,14 @@ impl User {
             match (&status.remedy, status.next) {
                 (None, None) if status.state == State::Healthy => return Ok(()),
                 (Some(Remedy::ByHand { what }), _)
-                    if what.starts_with("wait for") || what.starts_with("run `") => {}
-                (Some(Remedy::ByHand { what }), _) if what.contains("Keep `") || what.contains("revert") => {
-                    if what.contains("`cluster.version`") {
+                    if what.text().starts_with("wait for") || what.text().starts_with("run `") => {}
+                (Some(Remedy::ByHand { what }), _)
+                    if what.text().contains("Keep `") || what.text().contains("revert") =>
+                {
+                    if what.text().contains("`cluster.version`") {
                         kept_version = version;
                     }
-                    if what.contains("`storage.size`") {
+                    if what.text().contains("`storage.size`") {
                         kept_settings = LARGER_VOLUMES;
                     }
                     self.edit(kept_version, kept_settings);
@@ -250,7 +252,7 @@ impl User {
 }
 
 fn begins_rollback(event: &Event) -> bool {
-    matches!(event, Event::StepNote { text, .. } if text.contains("Rolling back"))
+    matches!(event, Event::StepNote { text, .. } if text.text().contains("Rolling back"))
 }
 
 pub fn stack_file(members: usize, version: &str, settings: &str) -> String {

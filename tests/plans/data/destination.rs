@@ -85,7 +85,7 @@ fn ci_runner_blocks_a_run_that_deletes_data_or_changes_the_version_but_plan_only
                 "set `backup.bucket` and `backup.image`, or choose a persistent folder with `--snapshot-dir` or \
                  ESTACK_SNAPSHOT_DIR. To continue without a snapshot, run `etcdctl-stack {command} --skip-snapshot`"
             );
-            assert_eq!(refused.blocked[0].help, Some(help));
+            assert_eq!(refused.blocked[0].help_message().text(), help);
         }
         let shown = planned_for(&world, Destination { obstacles: None, ..runner() });
         assert_eq!(reasons(&shown), []);

@@ -217,7 +217,7 @@ fn destroy_without_quorum_is_blocked_and_suggests_a_snapshot_of_the_surviving_me
     }
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_snapshot"]);
-    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(
         help.contains("`etcdctl-stack connect FILE --member orders-2 -- etcdctl snapshot save orders-2.db`"),
         "{help}"
@@ -249,7 +249,7 @@ fn destroy_only_restarts_members_for_a_snapshot_if_a_quorum_is_schedulable() {
              clients, but only 1 of 3 could be scheduled again"
         )]
     );
-    let help = two.blocked[0].help.as_deref().unwrap_or_default();
+    let help = two.blocked[0].help_message().text();
     assert!(help.starts_with("make nodes schedulable first"), "{help}");
     let kept = cordoned(2, "");
     assert!(kept.is_applicable() && kept.steps.iter().all(|step| !step.title.contains("snapshot")));
@@ -264,7 +264,9 @@ fn destroy_does_not_restart_members_for_a_snapshot_if_a_pvc_was_recreated() {
     };
     let blocked = plan(DELETES_DATA).into_draft().blocked;
     assert!(
-        blocked.iter().any(|stop| stop.help.as_ref().is_some_and(|help| help.contains("--replace orders-1")))
+        blocked
+            .iter()
+            .any(|stop| stop.help.as_ref().is_some_and(|help| help.text().contains("--replace orders-1")))
     );
     assert!(plan("").is_applicable() && titles(&plan("")).iter().all(|title| !title.contains("restart")));
 }
@@ -323,17 +325,17 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
         let blocked = world.plan().into_draft().blocked;
         assert_eq!(blocked.len(), 1, "{blocked:?}");
         assert_eq!(
-            blocked[0].reason,
+            blocked[0].reason.text(),
             "no snapshot can be saved before the data is deleted: no member is running"
         );
         blocked[0].help.clone().expect("a way out")
     };
-    assert!(help(&world).starts_with(
+    assert!(help(&world).text().starts_with(
         "ann@laptop saved a snapshot to `/s/orders.db`, but this machine does not have that \
                           file."
     ));
     world.journal().run = None;
-    assert!(help(&world).starts_with(
+    assert!(help(&world).text().starts_with(
         "bring the members back with `etcdctl-stack apply FILE` first, or delete the data without a snapshot"
     ));
     world.intent.skip_snapshot = true;
@@ -350,7 +352,7 @@ fn destroy_does_not_reuse_a_snapshot_if_clients_may_have_written_since() {
     world.members = Members::Failed("connection refused".into());
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_snapshot"]);
-    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(help.starts_with("clients may have written since `/s/orders.db` was saved"), "{help}");
 }
 

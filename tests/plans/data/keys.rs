@@ -36,7 +36,7 @@ pub fn asking(rest: &str) -> World {
 #[track_caller]
 fn blocked(plan: &Plan) -> String {
     assert_eq!(plan.blocked.len(), 1, "{:?}", plan.blocked);
-    format!("{}: {}", plan.blocked[0].reason, plan.blocked[0].help.clone().unwrap_or_default())
+    format!("{}: {}", plan.blocked[0].reason.text(), plan.blocked[0].help_message().text())
 }
 
 #[test]

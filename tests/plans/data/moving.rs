@@ -75,7 +75,7 @@ fn warning(plan: &Plan, words: &str) -> Option<String> {
 fn refusal(world: &World) -> String {
     let plan = world.plan();
     assert_eq!(plan.blocked.len(), 1, "{:?}", reasons(&plan));
-    format!("{}; {}", plan.blocked[0].reason, plan.blocked[0].help.as_deref().unwrap_or_default())
+    format!("{}; {}", plan.blocked[0].reason.text(), plan.blocked[0].help_message().text())
 }
 
 fn step_with(plan: &Plan, is_it: impl Fn(&Action) -> bool) -> usize {

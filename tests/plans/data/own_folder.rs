@@ -36,6 +36,6 @@ fn blocked_data_folder_change_explains_how_to_revert_the_setting() {
         let mut world = World::applied(before);
         world.desired = stack(after);
         let help = world.plan().blocked[0].help.clone().expect("a help");
-        assert!(help.starts_with(advice), "{help}");
+        assert!(help.text().starts_with(advice), "{help:?}");
     }
 }

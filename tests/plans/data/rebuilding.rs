@@ -17,6 +17,7 @@ use crate::{
         warnings::{WarningTexts, warns_of},
         worlds::{World, reasons, titles},
     },
+    texts::Texts as _,
 };
 
 const RESTART_WATCHERS: &str = "every client that watches keys";
@@ -111,7 +112,7 @@ fn rebuild_that_could_lose_writes_or_cannot_succeed_is_blocked_and_says_that_wat
         change(&mut world);
         let plan = world.plan();
         assert!(reasons(&plan).iter().any(|(_, found)| found.contains(reason)), "{:?}", plan.blocked);
-        let help = plan.blocked.last().unwrap().help.as_deref().unwrap();
+        let help = plan.blocked.last().unwrap().help.as_ref().unwrap().text();
         assert!(help.contains(RESTART_WATCHERS) && help.contains("--abandon"), "{help}");
     };
     blocked(&|world| world.reading().linearizable = false, "has no quorum");
@@ -145,8 +146,10 @@ fn abandoning_the_rebuild_needs_no_allowance_and_says_that_watchers_must_restart
 
 #[test]
 fn status_says_that_watchers_must_restart_until_the_revision_is_raised() {
-    assert!(switched_back().report().attention.concat().contains(RESTART_WATCHERS));
-    assert!(!unfinished(Source::Rebuild, "data").report().attention.concat().contains(RESTART_WATCHERS));
+    assert!(switched_back().report().attention.texts().concat().contains(RESTART_WATCHERS));
+    assert!(
+        !unfinished(Source::Rebuild, "data").report().attention.texts().concat().contains(RESTART_WATCHERS)
+    );
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_quorum"]);
     assert!(
-        plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("--recover`")),
+        plan.blocked[0].help.as_ref().is_some_and(|help| help.text().contains("--recover`")),
         "{:?}",
         plan.blocked
     );
@@ -125,7 +125,8 @@ fn abandoning_a_restore_points_to_the_snapshot_saved_from_the_last_survivor() {
     saved_by_a_restore(&mut world);
     losing(&mut world, &[0]);
     (world.intent.restore, world.intent.abandon) = (None, true);
-    let help: String = world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    let help: String =
+        world.plan().into_draft().blocked.into_iter().filter_map(|stop| Some(stop.help?.text())).collect();
     assert!(help.contains("`last.db`") && !help.contains("resume"), "{help}");
 }
 
@@ -149,7 +150,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
         let mut world = World::founded();
         change(&mut world);
         world.intent.restore = Some(Restore::Survivors);
-        world.plan().blocked.first().map(|stop| stop.reason.clone()).unwrap_or_default()
+        world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
     };
     assert_eq!(refused(&|_| {}), "the cluster has a quorum, so there is nothing to recover");
     let silent = |world: &mut World| {
@@ -193,7 +194,8 @@ fn recover_is_suggested_when_a_survivor_with_password_auth_does_not_respond() {
     losing(&mut world, &[0, 1]);
     world.pods()[2].plain = [Side::Client].into();
     world.members = Members::Failed("no answer within the deadline".into());
-    let help: String = world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    let help: String =
+        world.plan().into_draft().blocked.into_iter().filter_map(|stop| Some(stop.help?.text())).collect();
     assert!(help.contains("keep the PVC of orders-2") && help.contains("--recover"), "{help}");
 }
 

@@ -179,7 +179,7 @@ fn restoring_the_change_log_is_suggested_unless_a_volume_has_newer_data() {
     has_read(&mut world, [Some(91), None, Some(50)]);
     assert!(!advice(&world).contains("@end"));
     has_read(&mut world, [Some(89), None, Some(50)]);
-    assert!(world.plan().blocked[0].reason.contains("the change log is newer"));
+    assert!(world.plan().blocked[0].reason.text().contains("the change log is newer"));
     assert!(advice(&world).contains("--restore @end"), "{}", advice(&world));
 }
 
@@ -251,6 +251,6 @@ fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
         world.desired = stack(file);
         world.live.claims = Lookup::Found(vec![Claim { cluster_id: None, ..claim(&world.desired, ordinal) }]);
         let problem = format!("no cluster is recorded, but data-orders-{ordinal} may have data");
-        assert_eq!(told(&world), (State::Unhealthy, vec![problem]));
+        assert_eq!(told(&world), (State::Unhealthy, vec![problem.into()]));
     }
 }

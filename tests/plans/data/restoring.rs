@@ -163,7 +163,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
         change(world.journal().set_aside.get_mut("data").expect("it is there"));
-        world.plan().blocked.first().map(|stop| stop.reason.clone()).unwrap_or_default()
+        world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
     };
     assert_eq!(refused(&|_| {}), "");
     let older = refused(&|earlier| earlier.version = Some("3.5.35".into()));
@@ -533,6 +533,7 @@ fn restore_reports_the_space_it_needs_and_is_blocked_if_a_volume_lacks_it() {
     assert!(
         blocked.blocked[0]
             .reason
+            .text()
             .starts_with("the volume of orders-2 (PVC data-orders-2) has 40Mi free, but")
     );
 }

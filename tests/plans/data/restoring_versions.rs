@@ -241,7 +241,7 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
     let plan = abandoned("3.4.35", "3.5.35");
     assert_eq!(reasons(&plan), [("plan::upgrade", reason)]);
-    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(help.contains("apply with `--abandon`"), "{help}");
 }
 

@@ -15,6 +15,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    leaked::LeakedText as _,
     records::run,
     told::text,
     worlds::{CLUSTER, NOW, World, codes, days, stack, stack_file},
@@ -208,7 +209,7 @@ fn file_of_a_destroy_does_not_count_as_applied() {
 
 fn deletion_warning(plan: &Plan) -> Option<&str> {
     plan.warnings.iter().find_map(|warning| {
-        Some(warning.message.strip_prefix("backups ")?.split_once(" be deleted, because ")?.1)
+        Some(warning.message.leaked_text().strip_prefix("backups ")?.split_once(" be deleted, because ")?.1)
     })
 }
 

@@ -13,7 +13,10 @@ use etcdctl_stack::{
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, World, codes, titles};
+use crate::{
+    harness::worlds::{NOW, World, codes, titles},
+    texts::Texts as _,
+};
 
 const GIB: u64 = 1 << 30;
 
@@ -102,7 +105,7 @@ fn restore_suggests_the_stop_first_flag_if_the_staging_pod_is_rejected() {
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::pod_refused"]);
         assert!(
-            plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("`--stop-first`")),
+            plan.blocked[0].help.as_ref().is_some_and(|help| help.text().contains("`--stop-first`")),
             "{message}"
         );
         world.intent.stop_first = true;
@@ -156,7 +159,7 @@ fn default_disk_limit_of_the_backup_job_is_enough_for_a_full_database() {
     world.answers.insert(pod, rejected("maximum ephemeral-storage usage per Container is 1Gi"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::pod_refused"]);
-    assert!(plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("`backup.disk`")));
+    assert!(plan.blocked[0].help.as_ref().is_some_and(|help| help.text().contains("`backup.disk`")));
 }
 
 #[test]
@@ -173,7 +176,7 @@ fn status_reports_a_helper_pod_that_has_waited_for_its_volume() {
     let mut attention_after = |seconds: i64| {
         let body = json!({ "metadata": { "creationTimestamp": NOW - SignedDuration::from_secs(seconds) } });
         world.live.jobs.pods = vec![Object { key: key.clone(), body }];
-        world.report().attention
+        world.report().attention.texts()
     };
     assert_eq!(attention_after(5), [""; 0]);
     assert_eq!(

@@ -64,7 +64,7 @@ fn snapshot_of_destroyed_data_needs_no_consent_but_a_later_snapshot_does() {
     world.live.snapshots.found.push(tuesday);
     assert!(needs_consent(&world));
     let warning = world.plan().warnings[0].message.clone();
-    assert!(warning.contains("tuesday") && !warning.contains("monday"), "{warning}");
+    assert!(warning.text().contains("tuesday") && !warning.text().contains("monday"), "{warning:?}");
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn restore_needs_no_consent_for_a_later_snapshot_from_another_kubernetes_cluster
 #[test]
 fn unreadable_bucket_needs_consent_only_once_a_pod_has_failed_too() {
     let mut world = World::with_namespace();
-    world.live.snapshots.unread = Some("the bucket refuses the key".to_owned());
+    world.live.snapshots.unread = Some("the bucket refuses the key".into());
     assert!(!needs_consent(&world));
     warns_of(&world.plan(), "`apply` first looks for snapshots");
 
@@ -121,7 +121,7 @@ pub fn helm_token(world: &World) -> String {
     let inputs = PlanInputs::new(&world.desired, &observed, &world.intent, NOW);
     let planned = plan(PlanInputs { file: Some(file), caller: Some(&caller), ..inputs });
     let warning = planned.warnings.iter().find(|warning| warning.code == WarningCode::HelmNeedsAllowance);
-    warning.expect("a token").message.clone()
+    warning.expect("a token").message.text()
 }
 
 #[test]

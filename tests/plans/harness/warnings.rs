@@ -9,7 +9,7 @@ pub trait WarningTexts {
 
 impl WarningTexts for Plan {
     fn warning_texts(&self) -> Vec<String> {
-        self.warnings.iter().map(|warning| warning.message.clone()).collect()
+        self.warnings.iter().map(|warning| warning.message.text()).collect()
     }
 }
 

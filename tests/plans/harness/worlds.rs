@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::stored::recorded;
+use crate::{harness::leaked::LeakedText as _, stored::recorded};
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, SecretRequest, desired},
     plan::{Action, Intent, Plan, PlanInputs, Step, adoptions, plan, questions, settle},
@@ -518,7 +518,7 @@ pub fn codes(plan: &Plan) -> Vec<&str> {
 }
 
 pub fn reasons(plan: &Plan) -> Vec<(&str, &str)> {
-    plan.blocked.iter().map(|blocked| (blocked.code.as_str(), blocked.reason.as_str())).collect()
+    plan.blocked.iter().map(|blocked| (blocked.code.as_str(), blocked.reason.leaked_text())).collect()
 }
 
 /// Checks that the plan is blocked for exactly this reason, and shows

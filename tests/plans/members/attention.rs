@@ -6,19 +6,22 @@ use etcdctl_stack::{
     world::observed::{Intended, LeaseHolder, Lookup, Node},
 };
 
-use crate::harness::{
-    records::run,
-    worlds::{NOW, World, days, node},
+use crate::{
+    harness::{
+        records::run,
+        worlds::{NOW, World, days, node},
+    },
+    texts::Texts as _,
 };
 
 #[test]
 fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
     let mut world = World::founded();
     world.journal().run = Some(run(Intended { maintain: true, ..Intended::default() }, None));
-    let said = world.report().attention.concat();
+    let said = world.report().attention.texts().concat();
     assert!(said.contains("did not finish; requested: compact and defragment"), "{said}");
     world.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: days(1) });
-    assert!(!world.report().attention.concat().contains("did not finish"));
+    assert!(!world.report().attention.texts().concat().contains("did not finish"));
 }
 
 #[test]
@@ -30,11 +33,11 @@ fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
     world.journal().run = Some(finished);
     world.delete(&names.stateful_set());
     let told = world.report();
-    assert_eq!(told.attention[0], "StatefulSet/orders was deleted since the last apply");
+    assert_eq!(told.attention[0].text(), "StatefulSet/orders was deleted since the last apply");
     assert_eq!(told.state, State::Healthy);
     world.delete(&names.peer_service());
     let told = world.report();
-    assert_eq!(told.problems, ["Service/orders-peer was deleted since the last apply"]);
+    assert_eq!(told.problems.texts(), ["Service/orders-peer was deleted since the last apply"]);
     assert_eq!(told.state, State::Unhealthy);
 }
 
@@ -45,7 +48,7 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
     let told = world.report();
     assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
     assert_eq!(
-        told.attention,
+        told.attention.texts(),
         ["orders-1 was OOM-killed on 2027-01-15 08:00 UTC, and is running again: raise \
           `resources.limits.memory`, unless the node itself ran out of memory"]
     );
@@ -55,7 +58,7 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
 fn terminating_pvcs_need_attention_in_status() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
-    assert!(world.report().attention.concat().contains("is being deleted"));
+    assert!(world.report().attention.texts().concat().contains("is being deleted"));
 }
 
 #[test]
@@ -80,7 +83,7 @@ fn status_shows_the_watcher_count_of_an_oom_killed_member() {
     world.pods()[1].killed_for_memory = Some(NOW);
     let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
-    let attention = world.report().attention.concat();
+    let attention = world.report().attention.texts().concat();
     assert!(attention.contains("orders-1 now has 1959 watchers"), "{attention}");
 }
 
@@ -93,7 +96,7 @@ fn members_that_share_one_of_three_zones_get_only_a_note() {
         world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
         let told = world.report();
         assert_eq!((told.state, told.attention), (State::Healthy, World::founded().report().attention));
-        told.notes.concat()
+        told.notes.texts().concat()
     };
     assert!(notes(&["a", "a", "b", "c"]).contains("orders-0 and orders-1 share the zone `a`"));
     assert!(!notes(&["a", "b", "c", "a"]).contains("zone"));

@@ -7,9 +7,12 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use super::room::{label, volume};
-use crate::harness::{
-    warnings::WarningTexts,
-    worlds::{World, node, stack},
+use crate::{
+    harness::{
+        warnings::WarningTexts,
+        worlds::{World, node, stack},
+    },
+    texts::Texts as _,
 };
 
 const NOTHING: [&str; 0] = [];
@@ -31,7 +34,7 @@ fn status_warns_if_the_api_server_would_refuse_a_new_pod() {
     let status = with_dry_run(rejected("failed quota: team: must specify limits.cpu for: etcd")).report();
     assert_eq!(status.state, State::Healthy);
     assert_eq!(
-        status.attention,
+        status.attention.texts(),
         ["an evicted member would not come back, because the API server would refuse its new pod: failed \
           quota: team: must specify limits.cpu for: etcd. Fix the quota, LimitRange, policy or webhook that \
           rejects the pod, or adjust the stack file to it"]
@@ -42,7 +45,7 @@ fn status_warns_if_the_api_server_would_refuse_a_new_pod() {
 fn full_quota_is_no_obstacle_because_the_evicted_pod_frees_its_share() {
     let full = rejected("exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3");
     for response in [full, Proposal::Exists] {
-        assert_eq!(with_dry_run(response).report().attention, NOTHING);
+        assert_eq!(with_dry_run(response).report().attention.texts(), NOTHING);
     }
 }
 
@@ -53,7 +56,7 @@ fn missing_permissions_are_noted_but_need_no_attention() {
     world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
     let status = world.report();
     assert_eq!(
-        status.notes,
+        status.notes.texts(),
         ["whether a node drain would work is not fully checked: not allowed to list PodDisruptionBudgets; \
           the dry run of a pod failed (cannot create pods); not allowed to list nodes"]
     );
@@ -85,12 +88,12 @@ fn status_warns_if_a_local_volume_is_on_a_node_that_lost_its_label() {
         let mut world = with_lost_label(placement);
         add_spare_node(&mut world);
         assert_eq!(
-            world.report().attention,
+            world.report().attention.texts(),
             ["orders-2 would not come back after an eviction, because no node could run it: 1 excluded by \
               `placement`; 3 without access to its volume. Make node-3 accept its pod again, or replace the member"]
         );
         label(&mut world, 3, "pool", "etcd");
-        assert_eq!(world.report().attention, NOTHING);
+        assert_eq!(world.report().attention.texts(), NOTHING);
     }
 }
 
@@ -99,16 +102,16 @@ fn member_with_a_network_volume_needs_a_spare_node_or_an_autoscaler() {
     let mut world = with_lost_label("");
     use_network_volumes(&mut world);
     assert_eq!(
-        world.report().attention,
+        world.report().attention.texts(),
         ["orders-2 would not come back after an eviction, because no node could run it: 1 excluded by \
           `placement`; 2 ruled out by pod anti-affinity. Make node-3 accept its pod again, or add a node"]
     );
     add_spare_node(&mut world);
-    assert_eq!(world.report().attention, NOTHING);
+    assert_eq!(world.report().attention.texts(), NOTHING);
 
     let mut world = with_lost_label("autoscaler = true\n");
     use_network_volumes(&mut world);
-    assert_eq!(world.report().attention, NOTHING);
+    assert_eq!(world.report().attention.texts(), NOTHING);
 }
 
 #[test]
@@ -117,9 +120,9 @@ fn unread_volume_is_not_assumed_to_reach_a_spare_node() {
     add_spare_node(&mut world);
     world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
     let status = world.report();
-    assert_eq!(status.attention, NOTHING);
+    assert_eq!(status.attention.texts(), NOTHING);
     assert_eq!(
-        status.notes,
+        status.notes.texts(),
         ["whether a node drain would work is not fully checked: not allowed to list volumes"]
     );
 }
@@ -128,7 +131,7 @@ fn unread_volume_is_not_assumed_to_reach_a_spare_node() {
 fn selector_that_is_not_applied_yet_is_no_obstacle_to_a_drain() {
     let mut world = World::wanting(POOL);
     world.answers.insert(world.desired.names.pod(0), Proposal::Exists);
-    assert_eq!(world.report().attention, NOTHING);
+    assert_eq!(world.report().attention.texts(), NOTHING);
 }
 
 /// Adds budgets that select the pods of these teams, beside the stack's own budget.
@@ -156,31 +159,31 @@ fn status_and_plan_name_a_second_budget_that_selects_the_members() {
     let plan = world.applicable_plan();
     assert!(plan.is_empty());
     assert_eq!(plan.warning_texts(), [SECOND_BUDGET]);
-    assert_eq!(world.report().attention, [SECOND_BUDGET]);
+    assert_eq!(world.report().attention.texts(), [SECOND_BUDGET]);
 }
 
 #[test]
 fn plan_judges_budgets_by_the_stack_file_and_status_by_the_cluster() {
     let adding_label = with_budgets(World::wanting(TEAM), &["shop"]);
     assert_eq!(adding_label.plan().warning_texts(), [SECOND_BUDGET]);
-    assert_eq!(adding_label.report().attention, NOTHING);
+    assert_eq!(adding_label.report().attention.texts(), NOTHING);
 
     let mut switching_off = with_budgets(World::applied(TEAM), &["shop"]);
     switching_off.desired = stack(&format!("{TEAM}[disruption]\nbudget = 'off'\n"));
     assert_eq!(switching_off.plan().warning_texts(), NOTHING);
-    assert_eq!(switching_off.report().attention, [SECOND_BUDGET]);
+    assert_eq!(switching_off.report().attention.texts(), [SECOND_BUDGET]);
 }
 
 #[test]
 fn stack_without_its_own_budget_tolerates_one_other_budget_but_not_two() {
     let mut world = with_budgets(World::applied(&format!("{TEAM}[disruption]\nbudget = 'off'\n")), &["shop"]);
-    assert_eq!(world.report().attention, NOTHING);
+    assert_eq!(world.report().attention.texts(), NOTHING);
     let Some(Lookup::Found(budgets)) = &mut world.live.budgets else { panic!("the budgets were read") };
     budgets.push(Budget { name: "all".into(), selector: json!({}) });
     budgets.push(Budget { name: "none".into(), selector: Value::Null });
     let expected =
         ["node drains will fail: the PodDisruptionBudgets `of-shop` and `all` select the members, and \
          Kubernetes refuses to evict a pod that has more than one budget. Narrow their selectors"];
-    assert_eq!(world.report().attention, expected);
+    assert_eq!(world.report().attention.texts(), expected);
     assert_eq!(world.plan().warning_texts(), expected);
 }

@@ -4,6 +4,7 @@ use etcdctl_stack::{
     output::render::{self, Style},
     plan::Restore,
     value::{
+        command::Target,
         member::Alarm,
         member_log::{Line, lines, telling},
     },
@@ -46,8 +47,12 @@ fn all_silent(seconds: i64, log: &[Line]) -> World {
 #[track_caller]
 fn says(world: &World, words: &[&str], never: &[&str]) {
     let status = world.report();
-    let text =
-        render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
+    let text = render::status(
+        &status,
+        &Target::file("orders.toml"),
+        render::Metrics::Hidden,
+        Style { color: false, width: 1000 },
+    );
     assert!(words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
     assert!(!never.iter().any(|word| text.contains(word)), "{never:?}\n{text}");
 }

@@ -6,7 +6,13 @@ use etcdctl_stack::{
 };
 
 use super::stopping::silence;
-use crate::harness::worlds::{World, codes, reasons, titles};
+use crate::{
+    harness::{
+        leaked::LeakedText as _,
+        worlds::{World, codes, reasons, titles},
+    },
+    texts::Texts as _,
+};
 
 const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";
 
@@ -56,7 +62,7 @@ fn verbs(plan: &Plan) -> String {
 }
 
 fn help(plan: &Plan) -> &str {
-    plan.blocked[0].help.as_deref().unwrap_or_default()
+    plan.blocked[0].help_message().leaked_text()
 }
 
 #[test]
@@ -140,7 +146,7 @@ fn status_notes_a_refused_size_after_the_edit_is_reverted() {
     let mut world = World::founded();
     fails(&mut world, 0, "80Gi", ExpansionCause::SizeRefused);
     assert_eq!(verbs(&world.unblocked_plan()), "");
-    let notes = world.report().notes.concat();
+    let notes = world.report().notes.texts().concat();
     assert!(
         notes.contains("has refused that size (no). To grow it, set `storage.size` to a size above 8Gi"),
         "{notes}"
@@ -163,5 +169,5 @@ fn expansion_that_kubernetes_keeps_trying_does_not_block_the_plan() {
     let mut world = larger();
     fails(&mut world, 0, "16Gi", ExpansionCause::Other);
     assert_eq!(verbs(&world.unblocked_plan()), "grow grow grow recreate");
-    assert!(world.report().attention.concat().contains("Kubernetes keeps trying (no)"));
+    assert!(world.report().attention.texts().concat().contains("Kubernetes keeps trying (no)"));
 }

@@ -119,9 +119,9 @@ fn losing_most_in_memory_pods_is_reported_as_data_loss() {
         change(&mut world);
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::data_gone"]);
-        assert!(plan.blocked[0].reason.starts_with(how), "{:?}", plan.blocked);
+        assert!(plan.blocked[0].reason.text().starts_with(how), "{:?}", plan.blocked);
         assert!(
-            plan.blocked[0].help.as_ref().is_some_and(|text| text.starts_with(help)),
+            plan.blocked[0].help.as_ref().is_some_and(|text| text.text().starts_with(help)),
             "{:?}",
             plan.blocked
         );

@@ -347,8 +347,8 @@ fn alarm_blocks_a_scale_down_unless_the_corrupt_member_is_being_removed() {
     ] {
         world.reading().alarms = vec![alarm];
         let plan = world.plan();
-        assert!(plan.blocked[0].reason.ends_with(reason), "{:?}", plan.blocked);
-        assert!(plan.blocked[0].help.as_deref().is_some_and(|text| text.starts_with(help)));
+        assert!(plan.blocked[0].reason.text().ends_with(reason), "{:?}", plan.blocked);
+        assert!(plan.blocked[0].help.as_ref().is_some_and(|found| found.text().starts_with(help)));
     }
 }
 

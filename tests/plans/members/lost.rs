@@ -3,10 +3,13 @@
 
 use etcdctl_stack::value::member::Role;
 
-use crate::harness::{
-    faults::dies,
-    warnings::{WarningTexts, warns_of},
-    worlds::{NOW, World, codes, reasons, stops, titles},
+use crate::{
+    harness::{
+        faults::dies,
+        warnings::{WarningTexts, warns_of},
+        worlds::{NOW, World, codes, reasons, stops, titles},
+    },
+    texts::Texts as _,
 };
 
 const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"orders-1\" in the initial cluster configuration"}"#;
@@ -20,7 +23,7 @@ fn wiped_volume_blocks_the_plan_and_suggests_replace() {
         "plan::member_lost",
         "orders-1 is lost: its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
     );
-    let help = world.plan().blocked[0].help.clone().unwrap_or_default();
+    let help = world.plan().blocked[0].help_message().text();
     assert!(help.starts_with("`etcdctl-stack apply FILE --replace orders-1`"), "{help}");
     world.intent.replace.insert("orders-1".into());
     let plan = world.applicable_plan();
@@ -65,7 +68,7 @@ fn single_member_is_reported_to_have_lost_its_data_only_once_its_pvc_is_recreate
     world.claims()[0].cluster_id = None;
     let plan = world.plan();
     assert_eq!(reasons(&plan), [("plan::data_gone", "orders-0, the only member, has lost its data")]);
-    assert!(plan.blocked[0].help.as_deref().is_some_and(|help| help.contains("--restore SNAPSHOT")));
+    assert!(plan.blocked[0].help_message().text().contains("--restore SNAPSHOT"));
 }
 
 #[test]
@@ -78,10 +81,10 @@ fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wi
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_quorum"]);
     assert!(plan.steps.is_empty());
-    let help = plan.blocked[0].help.clone().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(help.contains("do not restart orders-2") && help.contains("--recover`"), "{help}");
     let status = etcdctl_stack::report::status::of(&plan, &world.desired, &world.observed(), NOW);
-    assert_eq!(status.notes, [help]);
+    assert_eq!(status.notes.texts(), [help]);
     assert!(reasons(&plan)[0].1.contains("orders-0, orders-1 cannot start again"), "{:?}", reasons(&plan));
 }
 
@@ -146,7 +149,7 @@ fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_membe
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
     let help = world.plan().into_draft().blocked.remove(0).help.expect("a way out");
-    assert!(help.contains("--adopt-restored") && !help.contains("--replace"), "{help}");
+    assert!(help.text().contains("--adopt-restored") && !help.text().contains("--replace"), "{help:?}");
     world.intent.adopt_restored = true;
     assert_eq!(world.plan().intended.adopt.len(), 3, "the run has to record that this data was chosen");
     assert_eq!(

@@ -117,9 +117,9 @@ fn hibernate_cannot_be_combined_with_changes_that_need_running_members() {
         ("without TLS", asleep("[tls.peer]\nmode = \"off\"\n")),
         ("larger", larger),
     ];
-    let accepted = table
-        .iter()
-        .filter(|(_, world)| !world.plan().blocked.iter().any(|stop| stop.reason.contains("hibernate")));
+    let accepted = table.iter().filter(|(_, world)| {
+        !world.plan().blocked.iter().any(|stop| stop.reason.text().contains("hibernate"))
+    });
     assert_eq!(accepted.map(|(name, _)| *name).collect::<Vec<_>>(), [""; 0]);
 }
 

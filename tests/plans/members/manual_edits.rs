@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{CLUSTER, World, codes, node, reasons, stranger, titles, voter};
+use crate::harness::{
+    leaked::LeakedText as _,
+    worlds::{CLUSTER, World, codes, node, reasons, stranger, titles, voter},
+};
 
 /// `kubectl scale` as the API server remembers it.
 fn scaled_by_hand(world: &mut World, replicas: usize) {
@@ -34,7 +37,7 @@ fn manual_scale_down_is_reverted_only_with_the_take_flag_for_replicas() {
                       would change it";
         assert_eq!(reasons(&world.plan()), [("plan::conflict", reason)]);
         let facts = &world.plan().blocked[0].facts;
-        let texts: Vec<&str> = facts.iter().map(|fact| fact.text.as_str()).collect();
+        let texts: Vec<&str> = facts.iter().map(|fact| fact.text.leaked_text()).collect();
         let set_by = "kubectl (subresource scale), 2026-11-20T18:25:21Z";
         assert_eq!(texts[..3], ["3", replicas.to_string().as_str(), set_by]);
         take_replicas(&mut world);
@@ -118,7 +121,7 @@ fn unknown_member_is_removed_by_id_unless_it_is_the_leader() {
     world.listed().push(stranger(Role::Voter));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::foreign_member"]);
-    assert_eq!(plan.blocked[0].help.as_deref(), Some("`etcdctl-stack apply FILE --remove bad` removes it"));
+    assert_eq!(plan.blocked[0].help_message().text(), "`etcdctl-stack apply FILE --remove bad` removes it");
     world.intent.remove.insert(Id(0xbad));
     let title = "remove member bad at https://10.0.0.9:2380, which does not belong to this stack";
     // Until then, four voters need three pods.

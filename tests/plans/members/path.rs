@@ -6,6 +6,7 @@ use etcdctl_stack::{
     report::status::State,
     value::{
         certificate::{Refused, Side, Usage},
+        command::Target,
         member::Id,
     },
     world::observed::{Conflict, Lookup, Members, Pod, Proposal, Rejection, journal::Run},
@@ -77,8 +78,12 @@ fn none_answers(world: &mut World) {
 #[track_caller]
 fn says(world: &World, state: State, words: &[&str]) {
     let status = world.report();
-    let text =
-        render::status(&status, "orders.toml", render::Metrics::Hidden, Style { color: false, width: 1000 });
+    let text = render::status(
+        &status,
+        &Target::file("orders.toml"),
+        render::Metrics::Hidden,
+        Style { color: false, width: 1000 },
+    );
     assert!(status.state == state && words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
     assert!(!text.contains("--replace") && !text.contains("--recover"), "{text}");
 }
@@ -214,7 +219,7 @@ fn status_trusts_a_guard_report_of_an_unreachable_member_until_pod_readiness_cha
         "likely: the pod network to node-2",
     ];
     says(&world, State::Unhealthy, &words);
-    assert_eq!(world.report().notes.iter().filter(|note| note.contains("its words")).count(), 0);
+    assert_eq!(world.report().notes.iter().filter(|note| note.text().contains("its words")).count(), 0);
     world.pods()[1].readiness_changed = Some(NOW);
     says(&world, State::Healthy, &["the guard is blocked: its words"]);
 }

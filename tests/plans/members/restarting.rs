@@ -10,6 +10,7 @@ use serde_json::json;
 
 use crate::harness::{
     faults::{dies, waiting},
+    leaked::LeakedText as _,
     warnings::{WarningTexts, first_warning_starts, warns_of},
     worlds::{NOW, World, codes, reasons, titles},
 };
@@ -342,8 +343,11 @@ fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
     world.pods()[2].trouble = waiting("ImagePullBackOff", "no such image");
     let help = world.plan().blocked[0].help.clone().expect("a way out");
-    assert!(help.contains("orders-2: its image cannot be pulled") && !help.contains("--replace"), "{help}");
-    assert!(help.contains("correct or revert it"), "{help}");
+    assert!(
+        help.text().contains("orders-2: its image cannot be pulled") && !help.text().contains("--replace"),
+        "{help:?}"
+    );
+    assert!(help.text().contains("correct or revert it"), "{help:?}");
 }
 
 #[test]
@@ -387,7 +391,10 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
                 deletes the old values of keys (current values are kept). `etcdctl-stack usage FILE` shows what \
                 fills the database. To delete nothing, set `etcd.quota` above 50Mi";
     assert_eq!(
-        (plan.blocked[0].help.as_deref(), plan.blocked[0].key.as_deref()),
+        (
+            plan.blocked[0].help.as_ref().map(|help| help.message().leaked_text()),
+            plan.blocked[0].key.as_deref()
+        ),
         (Some(help), Some("etcd.quota"))
     );
     assert!(grown(World::wanting("[etcd]\nquota = \"51Mi\"\n")).plan().is_applicable());
@@ -543,7 +550,7 @@ fn learner_is_removed_before_nospace_is_cleared_and_added_again_afterwards() {
             world.plan().blocked[0]
                 .help
                 .as_ref()
-                .is_some_and(|help| help.contains("`etcdctl-stack apply FILE --replace orders-2`"))
+                .is_some_and(|help| help.text().contains("`etcdctl-stack apply FILE --replace orders-2`"))
         );
         world.intent.replace.insert("orders-2".into());
         let plan = world.unblocked_plan();

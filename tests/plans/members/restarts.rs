@@ -7,9 +7,12 @@ use etcdctl_stack::{
 };
 use jiff::{SignedDuration, Timestamp};
 
-use crate::harness::{
-    records::run,
-    worlds::{NOW, World, stack},
+use crate::{
+    harness::{
+        records::run,
+        worlds::{NOW, World, stack},
+    },
+    texts::Texts as _,
 };
 
 fn ago(seconds: i64) -> Option<Timestamp> {
@@ -50,7 +53,7 @@ fn repeated_kills_need_attention_while_the_cluster_is_healthy() {
     let status = exited(20, LastExit { failed_probe: Some(probe), ..third_kill() }).report();
     let warning = "orders-1 keeps restarting (3 exits in total). At 07:59:40 UTC, the kubelet stopped etcd because \
                    its liveness probe failed. Event: Liveness probe failed: EOF";
-    assert_eq!(status.attention, [warning]);
+    assert_eq!(status.attention.texts(), [warning]);
     assert_eq!(status.healthy, Some(true));
     assert!(format!("{:?}", status.remedy).contains("why the liveness probe of orders-1 fails"));
 }
@@ -78,7 +81,7 @@ fn restart_that_is_not_part_of_a_cycle_is_only_a_note() {
         let note = format!("orders-1 restarted recently ({} exits in total)", exit.count);
         let status = exited(seconds_ago, exit).report();
         assert!(!status.needs_attention() && status.remedy.is_none(), "{case}: {status:?}");
-        assert!(status.notes.concat().contains(&note), "{case}");
+        assert!(status.notes.texts().concat().contains(&note), "{case}");
     }
 }
 
@@ -88,7 +91,7 @@ fn old_exits_and_exits_during_a_run_are_not_reported() {
     during_run.journal().run = Some(Run { finished_at: ago(5), ..run(Default::default(), None) });
     for world in [during_run, exited(3600, third_kill())] {
         let status = world.report();
-        assert!(![status.notes, status.attention].concat().concat().contains("orders-1"));
+        assert!(![status.notes, status.attention].concat().texts().concat().contains("orders-1"));
     }
 }
 
@@ -122,14 +125,18 @@ fn slow_liveness_kills_and_quick_panics_need_attention() {
         LastExit { started_at: ago(30), code: 2, ..third_kill() },
     ] {
         let status = exited(20, exit.clone()).report();
-        assert!(status.attention.concat().contains("orders-1 keeps restarting"), "{exit:?}");
+        assert!(status.attention.texts().concat().contains("orders-1 keeps restarting"), "{exit:?}");
     }
 }
 
 #[test]
 fn earlier_probe_failure_is_not_given_as_the_cause_of_the_last_exit() {
     let probe = FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: false };
-    let text = exited(20, LastExit { failed_probe: Some(probe), ..third_kill() }).report().attention.concat();
+    let text = exited(20, LastExit { failed_probe: Some(probe), ..third_kill() })
+        .report()
+        .attention
+        .texts()
+        .concat();
     assert!(
         text.contains("UTC, etcd exited with code 137 (Error). At an earlier exit, the kubelet"),
         "{text}"
@@ -162,9 +169,9 @@ fn restarts_are_reported_even_if_the_kubelet_has_lost_the_last_exit() {
         world.report()
     };
     let young = with_pod_age(130);
-    assert!(young.attention.concat().contains("orders-1 keeps restarting") && young.remedy.is_some());
+    assert!(young.attention.texts().concat().contains("orders-1 keeps restarting") && young.remedy.is_some());
     let old = with_pod_age(900_000);
-    assert!(old.attention.is_empty() && old.notes.concat().contains("no record of why"), "{old:?}");
+    assert!(old.attention.is_empty() && old.notes.texts().concat().contains("no record of why"), "{old:?}");
 }
 
 #[test]
@@ -182,7 +189,7 @@ fn one_liveness_kill_after_two_exits_while_joining_is_only_a_note() {
         world.journal().run = Some(Run { finished_at: ago(40), ..run(Default::default(), None) });
         let status = world.report();
         assert_eq!(status.needs_attention(), needs_attention, "{status:?}");
-        assert!([status.notes, status.attention].concat().concat().contains("liveness probe failed"));
+        assert!([status.notes, status.attention].concat().texts().concat().contains("liveness probe failed"));
     }
 }
 
@@ -204,7 +211,7 @@ fn members_that_all_stopped_at_once_are_pointed_out() {
             pod.exited_at = ago(seconds);
             pod.last_exit = Some(once.clone());
         }
-        let notes = world.report().notes.concat();
+        let notes = world.report().notes.texts().concat();
         assert!(notes.contains("restarted recently"), "{notes}");
         assert_eq!(notes.contains("All members stopped together"), is_together, "{notes}");
     }

@@ -23,7 +23,7 @@ fn retry_is_told_to_wait_for_the_member_that_the_killed_run_has_restarted() {
     pod.revision = Some("orders-7d".into());
     let help =
         "orders-2 is restarting for the unfinished run. Wait until its pod is Ready, and then apply again";
-    assert_eq!(world.plan().blocked[0].help.as_deref(), Some(help));
+    assert_eq!(world.plan().blocked[0].help_message().text(), help);
 }
 
 /// Someone added a hook on 2026-11-17. An edit has since reached orders-2, and the stack file is reverted.
@@ -62,7 +62,7 @@ fn revert_restarts_only_the_changed_member_if_the_others_are_newer_than_a_hidden
 fn refusal_of_a_hidden_hook_names_the_command_that_shows_it() {
     let help = reverted_with_a_hook("").plan().blocked[0].help.clone().expect("a help text");
     assert!(
-        help.ends_with("`kubectl --namespace etcd-orders get statefulset orders --output yaml`"),
-        "{help}"
+        help.text().ends_with("`kubectl --namespace etcd-orders get statefulset orders --output yaml`"),
+        "{help:?}"
     );
 }

@@ -8,6 +8,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    leaked::LeakedText as _,
     warnings::{WarningTexts, warns_of},
     worlds::{Change, World, node, reasons, titles},
 };
@@ -185,7 +186,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
     let check = plan.checks.iter().rfind(|check| check.name == "nodes").expect("one");
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(
-        (check.outcome, check.detail.as_str()),
+        (check.outcome, check.detail.leaked_text()),
         (
             Outcome::Unchecked,
             "the only free volume for orders-1 is the volume it uses now, so the data on that volume has to be deleted first"
@@ -205,7 +206,7 @@ fn class_without_a_free_volume_is_named_instead_of_the_nodes() {
     assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
     let help = "create a PersistentVolume of at least 8Gi for each member that is replaced, or set `storage.class` \
                 to another class";
-    assert_eq!(plan.blocked[0].help.as_deref(), Some(help));
+    assert_eq!(plan.blocked[0].help_message().text(), help);
     let checks = plan.checks.iter().filter(|check| check.name == "volumes");
     assert_eq!(checks.map(|check| check.outcome).collect::<Vec<_>>(), [Outcome::Fail]);
 }
@@ -219,9 +220,9 @@ fn fewer_members_are_only_suggested_if_there_are_at_least_five() {
         world.intent.replace.insert("orders-1".into());
         let help = world.plan().blocked[0].help.clone().unwrap();
         assert_eq!(
-            (help.contains("add a node"), help.contains("lower `members`")),
+            (help.text().contains("add a node"), help.text().contains("lower `members`")),
             (true, is_suggested),
-            "{help}"
+            "{help:?}"
         );
     }
 }
@@ -270,7 +271,7 @@ fn advice_for_a_new_node_pool_replaces_all_stranded_members_in_one_command() {
     assert_eq!(plan.blocked.len(), 2, "{:?}", plan.blocked);
     for blocked in &plan.blocked {
         let help = blocked.help.as_ref().unwrap();
-        assert!(help.contains("apply FILE --replace orders-0 --replace orders-1`"), "{help}");
+        assert!(help.text().contains("apply FILE --replace orders-0 --replace orders-1`"), "{help:?}");
     }
 }
 
@@ -278,12 +279,15 @@ fn advice_for_a_new_node_pool_replaces_all_stranded_members_in_one_command() {
 fn advice_for_moving_the_only_member_is_to_grow_under_the_old_placement() {
     let mut world = with_new_pool(World::of(1, &format!("[cluster]\nmembers = 1\n{NEW_POOL}")));
     let help = world.plan().blocked[0].help.clone().unwrap();
-    assert!(help.contains("a `[placement]` that still allows node-1"), "{help}");
-    assert!(!help.contains("--replace"), "{help}");
+    assert!(help.text().contains("a `[placement]` that still allows node-1"), "{help:?}");
+    assert!(!help.text().contains("--replace"), "{help:?}");
 
     world.intent.replace.insert("orders-0".into());
     let help = world.plan().blocked[0].help.clone().unwrap();
-    assert!(help.contains("without `--replace` and with a `[placement]` that still allows"), "{help}");
+    assert!(
+        help.text().contains("without `--replace` and with a `[placement]` that still allows"),
+        "{help:?}"
+    );
 }
 
 #[test]
@@ -306,7 +310,12 @@ fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
     let gone = |world: &mut World| drop(world.nodes().remove(1));
     let refused = replacing("", &gone).plan();
     assert!(
-        refused.blocked[0].help.as_ref().unwrap().ends_with("set `autoscaler = true` under `[placement]`")
+        refused.blocked[0]
+            .help
+            .as_ref()
+            .unwrap()
+            .text()
+            .ends_with("set `autoscaler = true` under `[placement]`")
     );
     let plan = replacing(AUTOSCALER, &gone).plan();
     assert_eq!((reasons(&plan), titles(&plan)), (vec![], titles(&replacing("", &|_| {}).plan())));
@@ -325,7 +334,7 @@ fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
     assert_eq!(why(AUTOSCALER, &with(volume(2, true))), Some(OTHERS.to_owned()));
     assert_eq!(why(AUTOSCALER, &with(zonal(volume(2, true)))), None);
     let refused = replacing("", &with(volume(2, true))).plan();
-    assert!(!refused.blocked[0].help.as_ref().unwrap().contains("autoscaler"));
+    assert!(!refused.blocked[0].help.as_ref().unwrap().text().contains("autoscaler"));
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn anti_affinity_of_a_running_pod_blocks_a_replacement_on_its_node() {
     world.intent.replace.extend(["orders-0".into(), "orders-2".into()]);
     let plan = world.plan();
     assert!(
-        plan.blocked[0].reason.ends_with("1 ruled out by the anti-affinity of a running pod"),
+        plan.blocked[0].reason.text().ends_with("1 ruled out by the anti-affinity of a running pod"),
         "{:?}",
         plan.blocked
     );
@@ -72,7 +72,7 @@ fn foreign_node_selector_blocks_a_restart_and_names_the_flag_that_removes_it() {
     let plan = with_foreign_selector().plan();
     let reason = "no node could run a member again: 3 excluded by the pod template";
     assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
-    assert_eq!(plan.blocked[0].facts[0].text, TAKE_SELECTOR);
+    assert_eq!(plan.blocked[0].facts[0].text.text(), TAKE_SELECTOR);
 }
 
 #[test]

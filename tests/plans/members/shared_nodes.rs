@@ -17,7 +17,7 @@ fn warning(world: &World) -> Option<String> {
     let plan = world.unchecked_plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let warning = plan.warnings.iter().find(|warning| warning.code == WarningCode::MembersShareNode)?;
-    Some(warning.message.clone())
+    Some(warning.message.text())
 }
 
 /// The stack file adds a node selector, which excludes the node of `orders-2`.

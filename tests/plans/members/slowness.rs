@@ -9,7 +9,10 @@ use etcdctl_stack::{
     },
 };
 
-use crate::harness::worlds::{NOW, World};
+use crate::{
+    harness::worlds::{NOW, World},
+    texts::Texts as _,
+};
 
 const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds_bucket{";
 const TRIP: &str = "etcd_network_peer_round_trip_time_seconds_bucket{To=\"a2\",";
@@ -50,7 +53,7 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
         let told = status(&page, None);
         for (lines, wanted) in [(told.notes, note), (told.attention, attention)] {
             assert!(
-                lines.concat().contains(wanted) && lines.len() == usize::from(!wanted.is_empty()),
+                lines.texts().concat().contains(wanted) && lines.len() == usize::from(!wanted.is_empty()),
                 "{page}{lines:?}"
             );
         }
@@ -61,7 +64,7 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
 fn status_reports_frequent_elections_only_if_the_log_shows_that_they_are_recent() {
     let after = |elections| {
         let recent = Recent { elections, ..Recent::default() };
-        status("etcd_server_leader_changes_seen_total 40\n", Some(recent)).attention.concat()
+        status("etcd_server_leader_changes_seen_total 40\n", Some(recent)).attention.texts().concat()
     };
     assert_eq!(after(3), "");
     assert!(after(4).starts_with("the leader has changed 4 times in the last 15 minutes"));
@@ -71,7 +74,7 @@ fn status_reports_frequent_elections_only_if_the_log_shows_that_they_are_recent(
 fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down() {
     let slow = histogram(TRIP, 10, 50, 0.2048) + &histogram(FSYNC, 900, 100, 0.016);
     let blamed = |world: World, more: &str| {
-        let said = status_in(world, &format!("{slow}{more}"), None).notes.concat();
+        let said = status_in(world, &format!("{slow}{more}"), None).notes.texts().concat();
         ["the disk of", "the peer connection from"].map(|words| said.contains(words))
     };
     assert_eq!(blamed(World::founded(), ""), [true, true]);
@@ -91,7 +94,7 @@ fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oo
         let mut world = World::founded();
         let recent = Recent { elections: 4, stalled_writes: 3, ..Recent::default() };
         world.pods()[2].killed_for_memory = Some(NOW - jiff::SignedDuration::from_mins(minutes));
-        let said = status_in(world, "", Some(recent)).attention.concat();
+        let said = status_in(world, "", Some(recent)).attention.texts().concat();
         assert_eq!(
             ["the leader has changed", "is slow"].map(|words| said.contains(words)),
             [is_named; 2],
@@ -104,7 +107,10 @@ fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oo
 fn status_falls_back_to_the_leader_change_metric_if_the_log_is_partial() {
     let notes = |is_partial| {
         let recent = Recent { is_partial, ..Recent::default() };
-        status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent)).notes.concat()
+        status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent))
+            .notes
+            .texts()
+            .concat()
     };
     assert!(notes(true).ends_with("Leader changes since the member started: 9") && notes(false).is_empty());
 }

@@ -17,10 +17,13 @@ use etcdctl_stack::{
 };
 use serde_json::Value;
 
-use crate::harness::{
-    records::run,
-    warnings::WarningTexts,
-    worlds::{NOW, World, codes, good, reasons, stack},
+use crate::{
+    harness::{
+        records::run,
+        warnings::WarningTexts,
+        worlds::{NOW, World, codes, good, reasons, stack},
+    },
+    texts::Texts as _,
 };
 
 const HOLD: &str = "example.com/hold";
@@ -36,7 +39,7 @@ fn status(world: &World) -> ClusterStatus {
 
 fn checked(plan: &Plan, name: &str) -> (Outcome, String) {
     let check = plan.checks.iter().find(|check| check.name == name).expect("a check");
-    (check.outcome, check.detail.clone())
+    (check.outcome, check.detail.text())
 }
 
 /// Lets each member report that it is connected to the others, except from the first to the second of each pair.
@@ -80,9 +83,9 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
     let cut = || reporting(World::founded(), &[(1, 2), (2, 1)]);
     let told = status(&cut());
     assert_eq!((told.state, told.can_lose), (State::Unhealthy, Some(0)));
-    assert_eq!(told.problems, ["orders-1 and orders-2 cannot reach each other"]);
+    assert_eq!(told.problems.texts(), ["orders-1 and orders-2 cannot reach each other"]);
     assert!(
-        matches!(told.remedy, Some(Remedy::ByHand { what }) if what.starts_with("reconnect orders-1 and orders-2"))
+        matches!(told.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with("reconnect orders-1 and orders-2"))
     );
     let reason =
         "the other members may lose quorum without orders-0: orders-1 and orders-2 cannot reach each other";
@@ -95,10 +98,13 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
     let mut world = replacing(reporting(World::founded(), &[(1, 2)]), "orders-0");
     let doubt = "orders-1 reports no connection to orders-2, but orders-2 does not confirm the failure";
     assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
-    assert_eq!((status(&world).state, status(&world).notes), (State::Healthy, vec![doubt.to_owned()]));
+    assert_eq!(
+        (status(&world).state, status(&world).notes.texts()),
+        (State::Healthy, vec![doubt.to_owned()])
+    );
     let vitals = world.reading().vitals.get_mut("orders-2").expect("read").as_mut().expect("an answer");
     vitals.unreached.insert(Id(0xa1), "no such host".into());
-    assert!(planned(&world).blocked[0].reason.ends_with("cannot reach each other (no such host)"));
+    assert!(planned(&world).blocked[0].reason.text().ends_with("cannot reach each other (no such host)"));
 }
 
 #[test]
@@ -152,7 +158,7 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
     assert_eq!(planned(&world).warning_texts(), [format!("orders-2 has no pod: {cause}")]);
     world.intent.restart = true;
     let help = planned(&world).blocked[0].help.clone().expect("help");
-    assert!(help.contains(cause) && !help.contains("--replace"), "{help}");
+    assert!(help.text().contains(cause) && !help.text().contains("--replace"), "{help:?}");
 }
 
 #[test]
@@ -166,7 +172,7 @@ fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lis
     let reason = "orders-1 would stop, but its deletion would not finish: PVC `data-orders-1` is held by the finalizer `example.com/hold`";
     assert_eq!(reasons(&plan), [("plan::finalizer", reason)]);
     let command = r#"kubectl -n etcd-orders patch pvc data-orders-1 -p '{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}'"#;
-    assert_eq!(plan.blocked[0].facts[0].text, command);
+    assert_eq!(plan.blocked[0].facts[0].text.text(), command);
     let trusting = held("[ownership]\nfinalizers = [\"example.com/hold\"]\n");
     assert_eq!(reasons(&replacing(trusting, "orders-1").plan()), []);
     let mut restarting = held("");
@@ -214,7 +220,7 @@ fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer
     }
     let Some(Remedy::Kubectl { arguments, purpose }) = status(&world).remedy else { panic!("no advice") };
     assert_eq!(arguments[..5], ["patch", "pv", "pv-0", "pv-1", "pv-2"]);
-    assert!(purpose.contains("still have the data"), "{purpose}");
+    assert!(purpose.text().contains("still have the data"), "{purpose:?}");
 }
 
 #[test]
@@ -274,7 +280,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
         (vec![("plan::existing_certificate", reason.as_str())], 0)
     );
     assert_eq!((told.state, told.problems), (State::Unknown, Vec::new()));
-    assert!(matches!(told.remedy, Some(Remedy::ByHand { what }) if what.starts_with(misfit)));
+    assert!(matches!(told.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(misfit)));
 }
 
 #[test]
@@ -289,11 +295,14 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
     let told = status(&world);
     assert!(
-        matches!(&told.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.contains("orders-2")),
+        matches!(&told.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.text().contains("orders-2")),
         "{:?}",
         told.remedy
     );
-    assert_eq!(told.attention, ["orders-1 was evicted on 2027-01-15 08:00 UTC: Usage exceeds the limit"]);
+    assert_eq!(
+        told.attention.texts(),
+        ["orders-1 was evicted on 2027-01-15 08:00 UTC: Usage exceeds the limit"]
+    );
     let said = format!("{:?} {:?}", told.members[1].problem, told.notes);
     assert!(!said.contains("volume") && !said.contains("claim"), "{said}");
 }
@@ -304,16 +313,19 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
     silence(&mut world, 2, Some("no space left on device"));
     let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
     assert!(
-        what.starts_with(
+        what.text().starts_with(
             "free space on the volume of orders-2, so that no data has to be deleted. Only if you cannot"
         ),
-        "{what}"
+        "{what:?}"
     );
-    assert!(what.contains("apply FILE --replace orders-2 --allow-data-loss data-orders-2`"), "{what}");
+    assert!(
+        what.text().contains("apply FILE --replace orders-2 --allow-data-loss data-orders-2`"),
+        "{what:?}"
+    );
     silence(&mut world, 0, Some("no space left on device"));
     without_leader(&mut world);
     let Some(Remedy::Edit { set, purpose }) = status(&world).remedy else { panic!("no advice") };
-    assert!(set["storage.size"] == "16Gi" && purpose.contains("`--recover`"), "{purpose}");
+    assert!(set["storage.size"] == "16Gi" && purpose.text().contains("`--recover`"), "{purpose:?}");
     world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
     assert_eq!(codes(&planned(&world)), ["plan::no_room"]);
     world.intent.restore = None;
@@ -326,7 +338,7 @@ fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
     let with_log = |log_bytes: u64| {
         let mut world = World::founded();
         world.reading().vitals.insert("orders-1".into(), Ok(Vitals { log_bytes, ..Vitals::default() }));
-        status(&world).attention.concat()
+        status(&world).attention.texts().concat()
     };
     assert_eq!(with_log(1 << 30), "");
     assert!(

@@ -359,7 +359,8 @@ fn clients_cannot_be_moved_to_tls_before_3_5() {
     let file = INHERITED.replace("3.5.35", "3.4.35") + "[probes]\nliveness = false\n";
     let mut world = World::applied(&format!("{file}[tls.client]\naccept_plain = true\n"));
     world.desired = settle(&stack(&file), &world.live);
-    let help: String = world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    let help: String =
+        world.plan().into_draft().blocked.into_iter().filter_map(|stop| Some(stop.help?.text())).collect();
     assert!(help.contains("first upgrade to etcd 3.5"), "{help}");
 }
 
@@ -462,6 +463,6 @@ fn early_3_5_cluster_can_be_adopted_and_a_recent_patch_release_is_suggested() {
     world.desired.stack.version_pinned = false;
     world.desired.stack.image.tag = "stable".to_owned();
     let help: Vec<String> =
-        world.plan().into_draft().blocked.into_iter().filter_map(|stop| stop.help).collect();
+        world.plan().into_draft().blocked.into_iter().filter_map(|stop| Some(stop.help?.text())).collect();
     assert!(help.contains(&"set `cluster.version` to \"3.5.35\"".to_owned()), "{help:?}");
 }

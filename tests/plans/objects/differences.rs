@@ -112,7 +112,7 @@ fn missing_permission_blocks_only_a_plan_with_changes() {
     world.intent.restart = true;
     let blocked = world.plan().into_draft().blocked;
     assert_eq!((blocked.len(), blocked[0].code.as_str()), (1, "plan::missing_rights"), "{blocked:?}");
-    assert!(blocked[0].reason.starts_with("1 of 2 permissions is missing: get nodes"), "{blocked:?}");
+    assert!(blocked[0].reason.text().starts_with("1 of 2 permissions is missing: get nodes"), "{blocked:?}");
 }
 
 #[test]

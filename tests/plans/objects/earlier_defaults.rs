@@ -21,6 +21,7 @@ use crate::{
     members::in_pods::founded_with,
     objects::quotas,
     stored::recorded::owned,
+    texts::Texts as _,
 };
 
 const WAITS: &str = "new defaults (memory, pod annotations) are postponed until all members restart. To apply them now, run `etcdctl-stack apply FILE --restart`";
@@ -80,7 +81,7 @@ fn stack_with_old_defaults_gets_a_warning_but_no_changes() {
     assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.changes);
     assert_eq!(plan.warning_texts(), [WAITS]);
     let status = status::of(&plan, &desired, &observed, NOW);
-    assert_eq!((status.notes.as_slice(), status.needs_attention()), (&[WAITS.to_owned()][..], false));
+    assert_eq!((status.notes.texts(), status.needs_attention()), (vec![WAITS.to_owned()], false));
 }
 
 #[test]
@@ -244,7 +245,7 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
         let Planned { plan, desired, observed } = planned(&world, file);
         assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
         warns_of(&plan, &format!("new defaults ({subjects}) are postponed"));
-        for said in [plan.warning_texts(), status::of(&plan, &desired, &observed, NOW).attention] {
+        for said in [plan.warning_texts(), status::of(&plan, &desired, &observed, NOW).attention.texts()] {
             let said = said.iter().find(|one| one.starts_with("all data can be lost"));
             assert_eq!(
                 said.map(|one| one.contains(danger.unwrap_or("none"))),

@@ -90,7 +90,7 @@ fn members_restart_without_a_journal_only_if_their_pvcs_are_intact_and_annotated
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::stateful_set_gone"]);
     let command = "`kubectl annotate pvc -n etcd-orders data-orders-1 etcdctl-stack/cluster-id=c1`";
-    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(help.ends_with(command), "{help}");
     world.claims()[1].cluster_id = Some(CLUSTER);
     world.claims()[1].terminating = true;

@@ -7,6 +7,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::harness::{
+    leaked::LeakedText as _,
     warnings::WarningTexts,
     worlds::{World, codes, stack},
 };
@@ -32,7 +33,7 @@ fn each_suggested_fix_works_when_a_sidecar_hides_peer_addresses() {
         let plan = injected(CHECKS, list, name).plan();
         assert_eq!(codes(&plan), ["plan::sidecar"]);
         let quoted: Vec<&str> =
-            plan.blocked[0].help.as_ref().unwrap().split('`').skip(1).step_by(2).collect();
+            plan.blocked[0].help_message().leaked_text().split('`').skip(1).step_by(2).collect();
         assert_eq!(quoted.len(), 6);
         for advice in quoted.chunks(2) {
             let file = match advice {

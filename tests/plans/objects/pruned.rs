@@ -9,7 +9,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{World, good, titles, uid};
+use crate::harness::{
+    leaked::LeakedText as _,
+    worlds::{World, good, titles, uid},
+};
 
 const WITH_USER: &str = "[[tls.users]]\nname = \"app\"\nsecret = \"orders-user-app\"\n";
 
@@ -28,7 +31,7 @@ pub fn with_former_user() -> (World, ObjectKey) {
 
 fn left_alone(plan: &Plan) -> Vec<&str> {
     assert!(plan.is_empty(), "{:?}", titles(plan));
-    plan.warnings.iter().map(|warning| warning.message.as_str()).collect()
+    plan.warnings.iter().map(|warning| warning.message.leaked_text()).collect()
 }
 
 #[test]

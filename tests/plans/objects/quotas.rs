@@ -8,6 +8,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::harness::{
+    leaked::LeakedText as _,
     warnings::warns_of,
     worlds::{World, codes, reasons},
 };
@@ -29,7 +30,10 @@ pub fn with(mut world: World, amounts: &[(&str, &str, &str)]) -> World {
 }
 
 fn outcome(plan: &Plan) -> Option<(Outcome, &str)> {
-    plan.checks.iter().find(|check| check.name == "quota").map(|check| (check.outcome, check.detail.as_str()))
+    plan.checks
+        .iter()
+        .find(|check| check.name == "quota")
+        .map(|check| (check.outcome, check.detail.leaked_text()))
 }
 
 #[test]
@@ -169,7 +173,7 @@ fn help_for_a_rejected_pod_names_the_stack_file_setting_to_change() {
         world.answers.insert(world.desired.pod.key.clone(), answer);
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::pod_refused"]);
-        let help = plan.blocked[0].help.as_deref().expect("a help");
+        let help = plan.blocked[0].help.as_ref().expect("a help").text();
         assert!(help.contains(words), "{message}: {help}");
     }
 }
@@ -212,7 +216,7 @@ fn replacement_is_blocked_when_the_larger_pvc_would_exceed_the_quota() {
 fn plan_suggests_a_lower_memory_limit_when_the_default_is_rejected() {
     let line = "limits.memory = \"5Gi\"";
     let mut world = with(World::with_namespace(), &[("limits.memory", "15Gi", "0")]);
-    assert!(world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains(line)));
+    assert!(world.plan().blocked[0].help.as_ref().is_some_and(|help| help.text().contains(line)));
     world.desired = crate::harness::worlds::stack(&format!("[resources]\n{line}\n"));
     assert!(world.plan().is_applicable());
 

@@ -9,9 +9,12 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::{
-    warnings::WarningTexts,
-    worlds::{CLUSTER, World, codes, reasons, stops, titles},
+use crate::{
+    harness::{
+        warnings::WarningTexts,
+        worlds::{CLUSTER, World, codes, reasons, stops, titles},
+    },
+    texts::Texts as _,
 };
 
 /// A larger volume and the quota that the members have.
@@ -161,7 +164,7 @@ fn status_notes_an_old_storage_class_without_asking_for_attention() {
     }
     let status = world.report();
     assert!(
-        status.notes.concat().contains("apply FILE --replace orders-0 --replace orders-2`"),
+        status.notes.texts().concat().contains("apply FILE --replace orders-0 --replace orders-2`"),
         "{status:?}"
     );
     assert!(!status.needs_attention() && status.next.is_none() && status.remedy.is_none());
@@ -186,10 +189,10 @@ fn pvcs_that_cannot_expand_block_the_plan_and_suggest_replacement() {
     );
     assert_eq!(reasons(&plan), [("plan::volume_cannot_grow", reason.as_str())]);
     assert_eq!(plan.blocked[0].key.as_deref(), Some("storage.size"));
-    let help = plan.blocked[0].help.clone().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert!(
         help.contains("`etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2`"),
-        "{help}"
+        "{help:?}"
     );
 }
 
@@ -219,7 +222,7 @@ fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
         "`storage.size` is 4Gi, but PVC `data-orders-0` has 8Gi, PVC `data-orders-1` has 8Gi: a volume \
          can never shrink",
     );
-    let help = world.plan().into_draft().blocked.remove(0).help.unwrap_or_default();
+    let help = world.plan().into_draft().blocked.remove(0).help_message().text();
     assert!(help.starts_with("set `storage.size` to \"8Gi\". Alternatively"), "{help}");
 }
 

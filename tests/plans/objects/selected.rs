@@ -4,7 +4,7 @@
 use etcdctl_stack::world::observed::{Lookup, Prometheus, Selection};
 use serde_json::{Value, json};
 
-use crate::harness::worlds::World;
+use crate::{harness::worlds::World, texts::Texts as _};
 
 fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
     let both = Selection { objects, namespaces };
@@ -22,7 +22,7 @@ fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
     world.live.prometheuses = listed;
     let status = world.report();
     assert!(!status.needs_attention());
-    status.notes.into_iter().filter(|note| note.contains("Prometheus")).collect()
+    status.notes.texts().into_iter().filter(|note| note.contains("Prometheus")).collect()
 }
 
 #[test]

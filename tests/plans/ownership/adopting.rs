@@ -15,7 +15,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, World, codes, days, reasons, stack, titles};
+use crate::harness::{
+    leaked::LeakedText as _,
+    worlds::{NOW, World, codes, days, reasons, stack, titles},
+};
 
 /// Made by Helm: its labels, its annotations, its fields.
 fn helms(world: &mut World, key: &ObjectKey) {
@@ -45,7 +48,7 @@ fn adopt(world: &mut World, named: &str) {
 
 fn facts(plan: &Plan) -> Vec<(&str, &str)> {
     let facts = plan.blocked.iter().flat_map(|blocked| &blocked.facts);
-    facts.map(|fact| (fact.label.as_str(), fact.text.as_str())).collect()
+    facts.map(|fact| (fact.label.as_str(), fact.text.leaked_text())).collect()
 }
 
 #[test]
@@ -241,7 +244,7 @@ fn cannot_be_adopted(mut world: World, named: &str, why: &str) {
         let plan = world.plan();
         assert_eq!(codes(&plan)[0], "plan::foreign_object", "{named}: {why}");
         let way = plan.blocked[0].facts.last().expect("a way out").clone();
-        assert_eq!((way.label.as_str(), way.text), ("stays", format!("it cannot be adopted: {why}")));
+        assert_eq!((way.label.as_str(), way.text.text()), ("stays", format!("it cannot be adopted: {why}")));
         assert_eq!(plan.intended, Intended::default());
     }
 }

@@ -16,6 +16,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::harness::{
+    leaked::LeakedText as _,
     records::snapshot_at,
     warnings::WarningTexts,
     worlds::{World, codes, reasons, stack, titles, uid},
@@ -112,7 +113,7 @@ fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     let first = [
         "save a snapshot and verify it",
         "record cluster c1: from now on, it belongs to this stack",
-        "hide release `shop` from Helm, so that `helm uninstall` cannot delete the cluster",
+        "hide release `shop` from Helm, so that uninstalling it cannot delete the cluster",
         "disable the preStop hooks of orders-0, orders-1, orders-2, so that stopping a pod does not remove its member from etcd",
     ];
     assert_eq!(titles(&plan)[..4], first);
@@ -133,8 +134,8 @@ fn cluster_is_not_adopted_without_the_adopt_flag() {
     world.intent.adopt.clear();
     let plan = world.plan();
     assert_eq!((codes(&plan), plan.steps.len()), (vec!["plan::foreign_cluster"], 0));
-    let help = plan.blocked[0].help.as_deref();
-    assert_eq!(help, Some("`--adopt StatefulSet/orders` adopts it"));
+    let help = plan.blocked[0].help_message().text();
+    assert_eq!(help, "`--adopt StatefulSet/orders` adopts it");
 }
 
 #[test]
@@ -146,7 +147,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed(etcd::Error::Refused(etcd::NO_USER.to_owned()).to_string()));
-    let is_unreachable = etcd::Error::Unreachable("pod `auth-etcd-0` is gone".to_owned());
+    let is_unreachable = etcd::Error::unreachable("pod `auth-etcd-0` is gone");
     let is_unreachable = auth(Lookup::Failed(is_unreachable.to_string()));
     let table: [(Change<'_>, &str); 22] = [
         (
@@ -248,7 +249,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
         change(&mut world);
         let plan = world.plan();
         let expected = format!("`StatefulSet/etcd-orders/orders` cannot be adopted: {why}");
-        let reasons: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.reason.as_str()).collect();
+        let reasons: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.reason.leaked_text()).collect();
         assert!(reasons.contains(&expected.as_str()), "{expected}\n{reasons:#?}");
         assert_eq!(plan.steps, []);
     }
@@ -354,7 +355,13 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     world.reading().statuses.retain(|name, _| name == "orders-0");
     world.reading().linearizable = false;
     let help = |world: &World| {
-        world.plan().into_draft().blocked.into_iter().filter_map(|one| one.help).collect::<String>()
+        world
+            .plan()
+            .into_draft()
+            .blocked
+            .into_iter()
+            .filter_map(|one| Some(one.help?.text()))
+            .collect::<String>()
     };
     assert!(help(&world).contains("scale statefulset orders --replicas 3"), "{}", help(&world));
     world.stateful_set()["spec"]["volumeClaimTemplates"] = json!([]);

@@ -10,6 +10,7 @@ use serde_json::json;
 use crate::{
     harness::worlds::{World, codes, reasons, stack, stack_file, titles},
     ownership::adopting_clusters::{INHERITED, etcd, interrupted, theirs},
+    texts::Texts as _,
 };
 
 #[test]
@@ -56,7 +57,7 @@ fn with_self_signed_peers(mut world: World) -> World {
 }
 
 fn unfinished_adoption_notice(world: &World) -> Option<String> {
-    world.report().attention.into_iter().find(|line| line.starts_with("the adoption is unfinished"))
+    world.report().attention.texts().into_iter().find(|line| line.starts_with("the adoption is unfinished"))
 }
 
 #[test]

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     edits::{adds_env, edits_etcd, edits_pod, sets},
+    leaked::LeakedText as _,
     worlds::{CLUSTER, Change, World, codes, stack},
 };
 
@@ -240,7 +241,7 @@ fn dangerous_field_on_a_config_map_secret_or_pdb_blocks_the_plan() {
         assert_eq!((&plan.foreign[0].key, plan.foreign[0].field.as_str()), (&key, field));
         assert!(!plan.blocked[0].facts.iter().any(|fact| fact.label == "now"
             && key.kind.to_string() == "Secret"
-            && fact.text != "(not shown)"));
+            && fact.text.text() != "(not shown)"));
     }
 }
 
@@ -260,7 +261,7 @@ fn dangerous_field_error_shows_the_manager_and_the_effect_and_the_take_flag() {
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
     let blocked = world.plan().into_draft().blocked.remove(0);
     let facts: Vec<(&str, &str)> =
-        blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
+        blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.leaked_text())).collect();
     assert_eq!(
         facts,
         [

@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{World, claim, codes, reasons};
+use crate::harness::{
+    leaked::LeakedText as _,
+    worlds::{World, claim, codes, reasons},
+};
 
 /// A release of a chart: a StatefulSet, a Service and claims of our names, with
 /// pods that do not carry our labels.
@@ -31,10 +34,13 @@ fn chart() -> World {
 /// All text that a plan shows its reader.
 fn said(plan: &Plan) -> String {
     let blocked = plan.blocked.iter().flat_map(|one| {
-        let facts = one.facts.iter().map(|fact| fact.text.as_str());
-        [one.reason.as_str(), one.help.as_deref().unwrap_or_default()].into_iter().chain(facts)
+        let facts = one.facts.iter().map(|fact| fact.text.leaked_text());
+        [one.reason.leaked_text(), one.help_message().leaked_text()].into_iter().chain(facts)
     });
-    blocked.chain(plan.warnings.iter().map(|warning| warning.message.as_str())).collect::<Vec<_>>().join("\n")
+    blocked
+        .chain(plan.warnings.iter().map(|warning| warning.message.leaked_text()))
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 #[test]
@@ -47,7 +53,7 @@ fn name_clash_with_a_helm_cluster_gives_one_error_and_no_steps() {
                       to this stack, and its name conflicts with this stack's objects";
         assert_eq!(reasons(&plan), [("plan::foreign_cluster", reason)]);
         let facts: Vec<(&str, &str)> =
-            plan.blocked[0].facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
+            plan.blocked[0].facts.iter().map(|fact| (fact.label.as_str(), fact.text.leaked_text())).collect();
         assert_eq!(
             facts,
             [

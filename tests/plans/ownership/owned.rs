@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{World, codes, reasons, stack, stops};
+use crate::harness::{
+    leaked::LeakedText as _,
+    worlds::{World, codes, reasons, stack, stops},
+};
 
 /// Someone edited how many members a drain must leave, which causes a
 /// conflict in the dry-run.
@@ -55,7 +58,7 @@ fn field_conflict_shows_both_values_and_the_other_manager() {
     );
     let blocked = world.plan().into_draft().blocked.remove(0);
     let facts: Vec<(&str, &str)> =
-        blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
+        blocked.facts.iter().map(|fact| (fact.label.as_str(), fact.text.leaked_text())).collect();
     assert_eq!(
         facts,
         [
@@ -66,7 +69,7 @@ fn field_conflict_shows_both_values_and_the_other_manager() {
             ("take it", &format!("--take '{FIELD}'")),
         ]
     );
-    assert!(blocked.help.is_some_and(|help| help.contains("`[[ownership.tolerate]]`")));
+    assert!(blocked.help.is_some_and(|help| help.text().contains("`[[ownership.tolerate]]`")));
 }
 
 #[test]

@@ -91,7 +91,7 @@ fn field_with_two_managers_is_removed_only_when_taken_from_both() {
     take(&mut world, &named(ENV, "kubectl-edit"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::nothing_to_take", "plan::dangerous_field", "plan::dangerous_field"]);
-    assert!(plan.blocked[0].reason.ends_with("is also set by helm"), "{:?}", reasons(&plan));
+    assert!(plan.blocked[0].reason.text().ends_with("is also set by helm"), "{:?}", reasons(&plan));
     assert_eq!(removed(&plan).len(), 0);
     take(&mut world, &named(ENV, "helm"));
     let plan = world.plan();
@@ -105,7 +105,7 @@ fn taking_part_of_a_foreign_field_is_blocked_and_suggests_the_whole_field() {
     take(&mut world, &named(&format!("{ENV}.value"), "kubectl-edit"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::nothing_to_take", "plan::dangerous_field"]);
-    let help = plan.blocked[0].help.clone().unwrap_or_default();
+    let help = plan.blocked[0].help_message().text();
     assert_eq!(help, format!("name the whole field: --take '{}'", named(ENV, "kubectl-edit")));
 }
 

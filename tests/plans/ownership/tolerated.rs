@@ -33,7 +33,7 @@ fn tolerated_field_blocks_recreating_the_stateful_set() {
     assert!(updated("").plan().is_empty());
     let plan = updated(LARGER).plan();
     assert_eq!(codes(&plan), ["plan::tolerated_field"]);
-    assert!(plan.blocked[0].reason.contains("image"), "{:?}", plan.blocked);
+    assert!(plan.blocked[0].reason.text().contains("image"), "{:?}", plan.blocked);
 }
 
 #[test]

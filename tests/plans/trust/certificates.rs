@@ -16,9 +16,12 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::{
-    warnings::WarningTexts,
-    worlds::{Change, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
+use crate::{
+    harness::{
+        warnings::WarningTexts,
+        worlds::{Change, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
+    },
+    texts::Texts as _,
 };
 
 const RENEW_ONE: &str = "renew 1 certificate: members load them at the next TLS handshake, without a restart";
@@ -237,7 +240,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     assert_eq!(titles(&world.plan()), [rolling[0].as_str(), &rolling[2]]);
     let told = world.report();
     let note = "orders-0, orders-2 must restart soon: the loaded CA is expiring or being replaced";
-    assert_eq!((told.healthy, told.notes), (Some(true), vec![note.to_owned()]));
+    assert_eq!((told.healthy, told.notes.texts()), (Some(true), vec![note.to_owned()]));
 }
 
 /// Somebody put another key into the Secrets of an authority and its leaves: files that fit
@@ -328,7 +331,7 @@ fn certificate_set_by_another_manager_is_reissued_only_with_take() {
     assert_eq!(reasons(&plan), [("plan::conflict", reason)]);
     let take = "Secret/orders-server:data.tls.crt@kubectl-patch";
     let shown = plan.blocked[0].facts.iter().find(|fact| fact.label == "take it").expect("a way out");
-    assert_eq!(shown.text, format!("--take '{take}'"));
+    assert_eq!(shown.text.text(), format!("--take '{take}'"));
 
     world.intent.take.insert(take.parse().expect("a field"));
     let plan = world.plan();

@@ -82,14 +82,14 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
         change(world.certificate(&key("peer-cert")));
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::existing_certificate"], "{words}");
-        assert!(plan.blocked[0].reason.contains(words), "{:?}", plan.blocked);
+        assert!(plan.blocked[0].reason.text().contains(words), "{:?}", plan.blocked);
     }
     let mut world = running();
     world.certificate(&key("peer-cert")).dns_names.pop_last();
     let help = world.plan().blocked[0].help.clone().expect("names to copy");
-    assert!(help.ends_with("dnsNames: [orders-2.orders-peer.etcd-orders.svc]"), "{help}");
+    assert!(help.text().ends_with("dnsNames: [orders-2.orders-peer.etcd-orders.svc]"), "{help:?}");
     world.live.secrets.remove(&key("peer-cert"));
-    assert!(world.plan().blocked[0].reason.contains("it does not exist"));
+    assert!(world.plan().blocked[0].reason.text().contains("it does not exist"));
 
     for (usage, words) in [
         (Usage::Server, "does not allow client authentication"),
@@ -97,13 +97,13 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     ] {
         let mut world = running();
         world.certificate(&key("server-cert")).usage = usage;
-        assert!(world.plan().blocked[0].reason.contains(words));
+        assert!(world.plan().blocked[0].reason.text().contains(words));
     }
     let mut world = running();
     world.trusts(&key("peer-cert"))[0].not_after = days(5);
     assert!(world.plan().warning_texts()[0].contains("expires in 5 days, before the certificate does"));
     world.trusts(&key("peer-cert"))[0].not_after = days(-2);
-    assert!(world.plan().blocked[0].reason.contains("its CA expired 2 days ago"));
+    assert!(world.plan().blocked[0].reason.text().contains("its CA expired 2 days ago"));
 
     // Clients accept a wildcard. A certificate may be meant to be short-lived.
     let mut world = running();
@@ -162,7 +162,7 @@ fn auth_with_existing_certificates_requires_the_common_name_root() {
     world.desired = stack(&format!("{BOTH}[auth]\nenabled = true\n"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::existing_certificate"]);
-    assert!(plan.blocked[0].reason.contains("common name must be `root`"), "{:?}", plan.blocked);
+    assert!(plan.blocked[0].reason.text().contains("common name must be `root`"), "{:?}", plan.blocked);
     world.certificate(&key("server-cert")).subject = "root".into();
     assert!(world.plan().is_applicable());
     assert!(!world.plan().warning_texts().concat().contains("pose as"));
@@ -263,7 +263,11 @@ fn importing_an_unusable_ca_blocks_the_plan() {
     for (words, change) in table {
         let plan = importing(change).plan();
         assert!(codes(&plan).contains(&"plan::imported_authority"), "{words}: {:?}", plan.blocked);
-        assert!(plan.blocked.iter().any(|one| one.reason.contains(words)), "{words}: {:?}", plan.blocked);
+        assert!(
+            plan.blocked.iter().any(|one| one.reason.text().contains(words)),
+            "{words}: {:?}",
+            plan.blocked
+        );
     }
 }
 

@@ -138,7 +138,7 @@ fn plan_and_status_say_how_long_certificates_of_an_earlier_release_may_work() {
     warns_of(&world.applicable_plan(), "--rotate-ca client");
     assert_eq!(listed(&world), ["0a"]);
     let status = after_removal(unrecorded("")).report();
-    assert!(status.notes.iter().any(|note| note.contains(words)), "{:?}", status.notes);
+    assert!(status.notes.iter().any(|note| note.text().contains(words)), "{:?}", status.notes);
     assert!(!status.needs_attention(), "{:?}", status.attention);
 }
 
@@ -212,7 +212,7 @@ fn missing_or_malformed_list_is_reported_and_rebuilt_without_a_quorum() {
     world.members = serving;
     let attention = world.report().attention;
     assert!(
-        attention.iter().any(|line| line.contains("no member's pod can start without it")),
+        attention.iter().any(|line| line.text().contains("no member's pod can start without it")),
         "{attention:?}"
     );
 }

@@ -88,9 +88,7 @@ fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
     }
     drop(thaw);
     let status = person.sees(&["· healthy", "to resume"]);
-    person.types(
-        status.stdout.split("Next: ").nth(1).and_then(|next| next.split("  ").next()).expect("a command"),
-    );
+    person.types(after(&status.stdout, "Next: ")[0]);
     assert_eq!(person.ends("DNS is down", 3), 0);
 }
 
@@ -160,7 +158,7 @@ fn soak_status_advice_reverts_foreign_edits_to_services_and_peer_urls() {
     person.follows(&["--take"]);
     let status = person.sees(&["· healthy"]);
     if let Some(resume) = after(&status.stdout, "Next: ").first() {
-        person.types(resume.split("  ").next().expect("a command"));
+        person.types(resume);
     }
 
     let id = place.status()["members"][1]["id"].as_str().expect("an ID").to_owned();

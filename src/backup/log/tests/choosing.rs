@@ -6,10 +6,12 @@ use jiff::Timestamp;
 use crate::{
     backup::{
         log::{
+            Error,
             catalog::Catalog,
             names::{SegmentName, TimelineName, hour_folder_name},
             notes::Note,
             retention::Retention,
+            suggest_points,
             timeline::{Listed, Timeline, select_segment_chain},
             upkeep::outdated_hours,
         },
@@ -71,7 +73,12 @@ fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
 
 fn chosen_cluster_id(all: &Catalog, point: Point) -> Result<u64, String> {
     let chosen = all.choose_timeline(&Vec::from_iter(&all.timelines), point, at(100));
-    chosen.map(|timeline| timeline.name.cluster_id.0).map_err(|error| format!("{error:?}"))
+    chosen.map(|timeline| timeline.name.cluster_id.0).map_err(|error| match &error {
+        Error::NoSuchPoint { nearest, .. } => {
+            format!("{error}: {}", suggest_points(nearest))
+        }
+        _ => format!("{error:?}"),
+    })
 }
 
 fn choices(all: &Catalog) -> Vec<(String, i64)> {

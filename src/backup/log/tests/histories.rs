@@ -390,7 +390,7 @@ impl History {
         holds(judge.chosen().is_some() || !is_clear, "a question is needless")?;
         holds(judge.chosen().is_none() || has_all(writes(&offered[..1])), "the chosen copy lacks a write")?;
         for mut read in [catalog.known.clone(), Catalog::new(self.folder.clone(), Vec::new(), None).known] {
-            read.add(Snapshots { unread: Some("the other place".to_owned()), ..Snapshots::default() });
+            read.add(Snapshots { unread: Some("the other place".into()), ..Snapshots::default() });
             holds(Judge::of(&read).chosen().is_none(), "a place was not read")?;
         }
         Ok(judge.chosen().is_some())

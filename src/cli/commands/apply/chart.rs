@@ -22,13 +22,14 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::when,
-    plan::{Caller, backup_test, destination::Database, helm},
+    plan::{Caller, Help, backup_test, destination::Database, helm},
     report::{unfinished, unread},
     stack::helm::{IN_JOBS, Release},
     value::{
+        command::Command,
         limit,
+        message::{Message, message},
         object::{Kind, ObjectKey},
-        shell::quoted,
     },
     world::observed::Lookup,
 };
@@ -54,7 +55,7 @@ pub async fn apply(
     let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
     let (release, last) = release::complete_from_cluster(rendered, Purpose::Run, &cluster, global)
         .await
-        .map_err(|reason| output.error(&reason, None))?;
+        .map_err(|reason| output.error(reason, None))?;
     // Require the upload, because a local snapshot would be deleted with the Job's pod.
     arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
@@ -66,7 +67,7 @@ pub async fn apply(
                 let messages = errors
                     .flat_map(|error| [&error["summary"], &error["detail"]])
                     .filter_map(|text| text.as_str());
-                (Exit::Error, Some(Refusal::from(Vec::from_iter(messages).join("; "))))
+                (Exit::Error, Some(Refusal::from(Message::join(messages.map(Message::from_rendered), "; "))))
             }
             Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
                 .await
@@ -89,15 +90,15 @@ pub async fn apply(
     let hash = release.hash();
     let written = match reason {
         Some(Refusal { reason, offers_restore }) => {
-            let reason = format!(
-                "Helm release {} could not apply its values to {stack} at {}: {reason}. If your next Helm \
+            let reason = message!(
+"Helm release {name} could not apply its values to {stack} at {now}: {reason}. If your next Helm \
                  command reports another operation in progress, the release may be stuck in \
-                 pending-rollback. To clear that state, roll back to the revision that \
-                 `helm -n {namespace} history {0}` lists as deployed",
-                quoted(&release.name),
-                when(cluster.now())
-            );
-            output.say(&format!("\n{reason}"));
+                 pending-rollback. To clear that state, roll back to the revision that {history} lists as \
+                 deployed",
+name = release.name, stack, now = when(cluster.now()), reason,
+history = Command::fixed("helm").args(["-n", &namespace, "history", &release.name]),
+).text();
+            output.say_rendered(&format!("\n{reason}"));
             let file = offers_restore.then(|| release.text());
             writer.record_refusal(&namespace, &stack, &hash, &reason, file.as_deref()).await
         }
@@ -111,20 +112,24 @@ pub async fn apply(
         }
     };
     if let Err(error) = written {
-        output.warning(&format!("`status` will not show the result of this Job: {error}"), "keep this log");
+        output.warning(
+            message!("`status` will not show the result of this Job: {error}", error = error.message()),
+            "keep this log",
+        );
     }
     Ok(exit)
 }
 
 /// Why a Job could not apply its stack file.
 struct Refusal {
-    reason: String,
+    /// The reason. Its commands are already complete.
+    reason: Message,
     /// Whether the stack may have been lost. It then has no journal, so a restore needs the refused stack file.
     offers_restore: bool,
 }
 
-impl From<String> for Refusal {
-    fn from(reason: String) -> Self {
+impl From<Message> for Refusal {
+    fn from(reason: Message) -> Self {
         Refusal { reason, offers_restore: false }
     }
 }
@@ -148,53 +153,57 @@ async fn explain_failure(
         Err(reason) => return reason.into(),
     };
     if required_digest::is_missing(loaded, arguments, planned.observed.live.journal.found()) {
-        return format!("{}; {}", required_digest::MISSING, required_digest::HELP).into();
+        return message!("{what}; {help}", what = required_digest::MISSING, help = required_digest::help())
+            .into();
     }
     let offers_restore = planned.plan.replaces_lost_cluster();
     if planned.plan.is_applicable() && planned.plan.needs().rollback && !offers_restore {
-        let reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
-        return commands.complete_in_text(&reason, Some(planned.found(cluster.now()))).into();
+        let mut reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
+        commands.complete(&mut reason, planned.found(cluster.now()));
+        return reason.into();
     }
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
     let live = &observed.live;
-    let mut reasons = unread(&plan);
-    reasons.extend(
-        plan.blocked
-            .iter()
-            .flat_map(|blocked| [Some(blocked.reason.clone()), blocked.help.clone()])
-            .flatten(),
-    );
+    let mut reasons = Vec::from_iter(unread(&plan).into_iter().map(Message::from));
+    for blocked in &plan.blocked {
+        reasons.push(blocked.reason.clone());
+        reasons.extend(blocked.help.as_ref().map(Help::message));
+    }
     if let Some((what, _)) = consent::explain_unneeded_allowance(
         &given,
         &plan,
         &desired.names,
         unfinished(&plan, live, cluster.now()).as_ref(),
     ) {
-        reasons.push(format!("{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`"));
+        reasons.push(message!(
+"{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`",
+what, values));
     }
     if plan.is_applicable() && !given.missing(&plan).is_empty() {
-        reasons.extend(plan.lost_cluster_warning().map(ToString::to_string));
+        reasons.extend(plan.lost_cluster_warning().map(|warning| warning.message.clone()));
         reasons.extend(
             helm::required_helm_allowances(&loaded.checked.stack, &plan, live)
-                .map(|allow| helm::how_to_allow(&allow, values)),
+                .map(|allow| helm::how_to_allow(&allow, values).into()),
         );
     }
     if let Some(expected) = &arguments.how.expect {
-        reasons.extend(helm::describe_digest_mismatch(expected, &loaded.text, &plan, live));
+        reasons
+            .extend(helm::describe_digest_mismatch(expected, &loaded.text, &plan, live).map(Message::from));
     }
     if plan.is_empty()
         && let Some(failed) = &live.failed_backup_test
     {
-        reasons.push(commands.complete_in_text(&backup_test::describe_recorded(failed), None));
+        reasons.push(backup_test::describe(&desired.names, failed).with_target(&commands.target));
     }
     if reasons.is_empty() {
-        reasons.push(format!(
+        reasons.push(message!(
             "the chart's Job failed, although the plan is not blocked. Retry the Helm upgrade, or look \
-             for the cause in `etcdctl-stack history {IN_JOBS}`"
+             for the cause in {history}",
+            history = Command::tool("history").with_target(&commands.target),
         ));
     }
-    Refusal { reason: reasons.join("; ").replace(IN_JOBS, &desired.names.as_cli_arguments()), offers_restore }
+    Refusal { reason: Message::join(reasons, "; "), offers_restore }
 }
 
 /// Destroys a stack, but only if the Helm release `name` created the stack and has since been uninstalled.
@@ -205,10 +214,12 @@ pub async fn uninstall(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let Some(namespace) = &global.namespace else {
-        return Err(output.error("`--of-release` needs the stack's namespace", Some("add `-n NAMESPACE`")));
+        return Err(
+            output.error("`--of-release` needs the stack's namespace", Some(message!("add `-n NAMESPACE`")))
+        );
     };
     let keep_stack = |why: &str| {
-        output.say(&format!("Release {name} {why}, so nothing was destroyed."));
+        output.say(format!("Release {name} {why}, so nothing was destroyed."));
         Ok(Exit::Success)
     };
     let loaded = applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await?;
@@ -229,8 +240,8 @@ pub async fn uninstall(
         ObjectKey::new(Kind::ServiceAccount, namespace, &format!("{}-chart", loaded.checked.stack.name));
     match applied::connect_reader(global, output).await?.object(&account).await {
         Lookup::Failed(reason) => Err(output.error(
-            &format!("cannot tell whether release {name} was uninstalled: {reason}"),
-            Some("nothing was destroyed"),
+            format!("cannot tell whether release {name} was uninstalled: {reason}"),
+            Some(message!("nothing was destroyed")),
         )),
         Lookup::Found(found) if found.body.pointer("/metadata/deletionTimestamp").is_none() => {
             keep_stack("still has its objects")
@@ -268,7 +279,7 @@ mod tests {
         let observed = Recording::read(include_str!("../../../../tests/fixtures/recordings/1.8.json"))
             .unwrap()
             .observed();
-        let reason = helm::describe_refused_rollback(&desired, &observed);
+        let reason = helm::describe_refused_rollback(&desired, &observed).text();
         for part in
             ["monday.db", "`etcdctl-stack apply FILE --restore previous`", "`etcdctl-stack apply FILE`"]
         {

@@ -14,7 +14,7 @@ use crate::{
     },
     engine::{execute::Person, observe::Planned},
     plan::Action,
-    value::source::Question,
+    value::{message::message, source::Question},
 };
 
 /// Returns the callback that handles a move's prompts, or `None` if the plan contains no move.
@@ -30,7 +30,7 @@ pub fn move_prompt_handler(
     // An unset shell variable expands to an empty command, which would succeed without stopping anything.
     let command = command.filter(|command| !command.trim().is_empty());
     if command.is_none() && !io::stdin().is_terminal() {
-        let help = "nothing was changed; run this at a terminal, or add `--stop-source COMMAND`";
+        let help = message!("nothing was changed; run this at a terminal, or add `--stop-source COMMAND`");
         return Err(output.error(
             "a move requires stopping the source cluster, but there is no terminal to confirm that step",
             Some(help),
@@ -69,7 +69,7 @@ async fn run_stop_command(command: String) -> Result<(), String> {
 async fn confirm(what: String, yes: &'static str, output: Output) -> Result<(), String> {
     let (send, answer) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || {
-        send.send(consent::prompt_for_answer(&format!("{what} Type `{yes}` to continue:"), yes, &output))
+        send.send(consent::prompt_for_answer(format!("{what} Type `{yes}` to continue:"), yes, &output))
     });
     if answer.await == Ok(true) { Ok(()) } else { Err(format!("the answer was not `{yes}`")) }
 }

@@ -4,13 +4,24 @@ use crate::{
     cli::{arguments::Apply, exit::Exit, terminal::output::Output},
     engine::stack_file::StackFile,
     stack::helm::{IN_JOBS, Release},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::observed::Journal,
 };
 
 pub const MISSING: &str =
     "this stack requires a reviewed plan (`tool.require_expect`), but `tool.expect` is empty";
-pub const HELP: &str = "nothing was changed. Pipe the output of `helm template` into `etcdctl-stack plan -`, and \
-                        upgrade with the same values and the flag that it prints";
+
+/// Returns the help for [`MISSING`].
+pub fn help() -> Message {
+    message!(
+        "nothing was changed. Pipe the output of `helm template` into {plan}, and upgrade with the same \
+         values and the flag that it prints",
+        plan = Command::fixed("etcdctl-stack plan -"),
+    )
+}
 
 /// Fails if the run needs a digest and has none.
 pub fn require(
@@ -20,7 +31,7 @@ pub fn require(
     output: &Output,
 ) -> Result<(), Exit> {
     if is_missing(loaded, arguments, journal) {
-        output.error(MISSING, Some(HELP));
+        output.error(MISSING, Some(help()));
         return Err(Exit::Blocked);
     }
     Ok(())

@@ -10,8 +10,8 @@ use crate::{
     value::safeguard::Safeguard,
 };
 
-/// Returns the flags needed to resume the run, each preceded by a space.
-pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option<&Path>) -> String {
+/// Returns the flags needed to resume the run, quoted for a shell.
+pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option<&Path>) -> Vec<String> {
     // Only list the remaining deletions, because `apply` rejects an allowance for an object that is already gone. A
     // completed run has no remaining steps. Its `report.left` describes a new plan, so ignore it.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
@@ -27,8 +27,7 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
     let folder =
         snapshot_dir.map(|folder| format!("--snapshot-dir {}", render::quoted(&folder.to_string_lossy())));
-    let all = render::asked(&how).into_iter().chain(folder).chain(consent.flags());
-    all.map(|flag| format!(" {flag}")).collect()
+    render::asked(&how).into_iter().chain(folder).chain(consent.flags()).collect()
 }
 
 #[cfg(test)]
@@ -46,9 +45,9 @@ mod tests {
         let intent = Intent { restart: true, skip_snapshot: true, ..Intent::default() };
         let after = |outcome| {
             let report = Report { outcome, done: 2, left: vec![String::new()] };
-            flags(&plan, &report, &intent, Some(Path::new("my snapshots")))
+            flags(&plan, &report, &intent, Some(Path::new("my snapshots"))).join(" ")
         };
-        let how = " --skip-snapshot --snapshot-dir 'my snapshots'";
+        let how = "--skip-snapshot --snapshot-dir 'my snapshots'";
         assert_eq!(after(Outcome::Interrupted), format!("{how} --allow-data-loss data-a-1 --allow-downtime"));
         assert_eq!(after(Outcome::Completed), format!("{how} --allow-downtime"));
     }
@@ -62,7 +61,7 @@ mod tests {
         let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec![String::new()] };
         assert_eq!(
             flags(&plan, &report, &Intent::default(), None),
-            " --allow-delete Safeguard/backup-key-check"
+            ["--allow-delete Safeguard/backup-key-check"]
         );
     }
 }

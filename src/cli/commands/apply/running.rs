@@ -9,9 +9,8 @@ use crate::{
         arguments::Global,
         commands::plan,
         exit::Exit,
-        files::stacks,
         terminal::{
-            consent,
+            commands, consent,
             events::Events,
             output::Output,
             parent::{Parent, Requests},
@@ -28,6 +27,7 @@ use crate::{
     output::render::{self, About, View},
     plan::{Allowances, Plan, applications::suggested_probe_command, destroys_different_data, served},
     report::{Approved, Event, Outcome, Report, reasons},
+    value::message::{Message, message},
 };
 
 const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
@@ -85,7 +85,7 @@ impl Supervisor for Applying<'_> {
     type Abort = Exit;
 
     fn on_lock_wait(&self, error: &kubernetes::Error) {
-        self.output.say(&format!("Waiting: {error}"));
+        self.output.say(message!("Waiting: {error}", error = error.message()));
         self.print_lock_event(render::Lock::Waiting, &error.to_string());
     }
 
@@ -115,9 +115,11 @@ impl Supervisor for Applying<'_> {
     fn on_end(&self, report: &Report, plan: &Plan) {
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
         let mut flags = resume::flags(plan, report, self.ready.intent(), folder);
-        flags.extend(self.approving.arguments.how.strict_snapshot.then_some(" --strict-snapshot"));
+        flags.extend(self.approving.arguments.how.strict_snapshot.then(|| "--strict-snapshot".to_owned()));
         // Print a placeholder, because the command may contain a password.
-        flags.extend(self.approving.arguments.stop_source.as_ref().map(|_| " --stop-source SAME_COMMAND"));
+        flags.extend(
+            self.approving.arguments.stop_source.as_ref().map(|_| "--stop-source SAME_COMMAND".to_owned()),
+        );
         let desired = &self.ready.planned().desired;
         let address =
             (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.client_service_url());
@@ -130,12 +132,12 @@ impl Supervisor for Applying<'_> {
             && let Some(writes) =
                 served::describe_discarded_writes(plan, desired, &self.ready.planned().observed.live)
         {
-            self.progress.say(&format!("Resuming this run {writes}."));
+            self.progress.say(format!("Resuming this run {writes}."));
         }
         self.progress.print_report(
             report,
             plan,
-            &stacks::target_arguments(self.loaded, self.global),
+            &commands::target(self.loaded, self.global),
             &flags,
             clients,
         );
@@ -153,15 +155,15 @@ impl Supervisor for Applying<'_> {
         let destroys_other_data =
             destroys_different_data((&first.steps, &first.intended), (&now.steps, &now.intended));
         if destroys_other_data || !approving.accepts_changed_plan() {
-            let help = "run `plan` again, and approve the new plan";
+            let help = message!("run `plan` again, and approve the new plan");
             output.error(PLAN_CHANGED, None);
-            output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
+            output.say_rendered(&format!("{how}{}", output.progress.wrap("  help: ", 8, &help)));
             events.print_stop_event("apply::plan_changed", PLAN_CHANGED, Some(help));
             return Err(Exit::Mismatch);
         }
         let what = "The plan changed before apply got the lock. Continuing with the new plan because of \
                     --auto-approve.";
-        output.say(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
+        output.say_rendered(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
         let new = show_and_check(changed, PlanRound::Changed, loaded, approving, global, output)?;
         let new = new.ok_or(Exit::Success)?;
         consent::require_allowances(&self.allowances, &new.planned().plan, output)?;
@@ -178,9 +180,12 @@ impl Supervisor for Applying<'_> {
                 let plan = &planned.plan;
                 let about = About { file: &self.loaded.file, permissions: allowances, unfinished: None };
                 let view = View { made_namespace: steps_before > 0, ..view_without_hints(about, 0) };
-                self.output.say(&render::plan(plan, view, self.output.progress));
-                let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
-                events.print_stop_event("apply::plan_changed", &what, None);
+                self.output.say_rendered(&render::plan(plan, view, self.output.progress));
+                let what = message!(
+                    "the plan can no longer be applied: {why}",
+                    why = Message::join(reasons(plan), "; ")
+                );
+                events.print_stop_event("apply::plan_changed", what, None);
                 if steps_before == 0 {
                     plan::exit_code_for_plan(plan, allowances, Exit::Success)
                 } else {
@@ -192,8 +197,10 @@ impl Supervisor for Applying<'_> {
                 Exit::Mismatch
             }
             Refused::Prediction(differs) => {
-                let help = "only the namespace was created; plan again. Now that the namespace exists, \
-                            the new plan can use a server-side dry run";
+                let help = message!(
+                    "only the namespace was created; plan again. Now that the namespace exists, \
+                            the new plan can use a server-side dry run"
+                );
                 events.report_stop("apply::prediction", differs, Some(help));
                 Exit::Mismatch
             }

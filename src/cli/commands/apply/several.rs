@@ -28,6 +28,7 @@ use crate::{
         terminal::{output::Output, signal::Signals},
     },
     output::render::{self, count, padded},
+    value::message::{Message, message},
 };
 
 mod approval;
@@ -43,7 +44,7 @@ use stacks::{Stack, Stage, Wave};
 enum HoldReason {
     Interrupted,
     /// A stack has failed or is unhealthy. Contains the explanation for the user.
-    Failure(String),
+    Failure(Message),
 }
 
 /// Applies every stack in the given files and folders.
@@ -53,12 +54,12 @@ pub async fn apply_rollout(arguments: &Arguments, global: &Global, output: &Outp
         && !is_one_file(arguments)
     {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
-        return Err(output.error(&what, Some("pass a single stack file")));
+        return Err(output.error(what, Some(message!("pass a single stack file"))));
     }
     let is_file = |path: &&Path| path.is_file() || path.extension().is_some_and(|end| end == "json");
     if arguments.record.as_deref().filter(is_file).is_some() && !is_one_file(arguments) {
         let what = "--record must be a folder when you apply several stacks";
-        return Err(output.error(what, Some("name a folder, such as state/")));
+        return Err(output.error(what, Some(message!("name a folder, such as state/"))));
     }
     let stacks = stacks::load_sorted_by_wave(arguments, global, output)?;
     let stops_on_failure = stacks.iter().any(Stack::may_have_wave) && !arguments.keep_going;
@@ -141,7 +142,11 @@ impl Rollout<'_> {
             _ => return,
         };
         if self.stops_on_failure {
-            self.hold_remaining_stacks(HoldReason::Failure(format!("{} {what}", stack.describe())));
+            self.hold_remaining_stacks(HoldReason::Failure(message!(
+                "{stack} {what}",
+                stack = stack.describe(),
+                what
+            )));
         }
     }
 
@@ -172,7 +177,7 @@ impl Rollout<'_> {
         if let Some(first) = ready.first()
             && self.stacks.iter().any(|stack| matches!(stack.wave, Wave::Number(_)))
         {
-            output.say(&format!("Applying {}: {}.", first.wave, count(ready.len(), "stack")));
+            output.say(format!("Applying {}: {}.", first.wave, count(ready.len(), "stack")));
         }
         let (signal_sender, signal_receiver) = watch::channel(None);
         let runs = contexts::run_per_context(ready, arguments.parallelism, global, async |stack, _| {
@@ -195,7 +200,7 @@ impl Rollout<'_> {
                 }
             };
             let ended = process::apply(command, &label, signal_receiver.clone(), output, on_event).await;
-            let failed = |error| output.error(&format!("{label}  cannot be applied: {error}"), None);
+            let failed = |error| output.error(format!("{label}  cannot be applied: {error}"), None);
             stack.set_stage(Stage::Ended(ended.unwrap_or_else(failed)));
             self.hold_if_failed(stack);
         });
@@ -247,12 +252,12 @@ impl Rollout<'_> {
 
     /// Reports the stacks that failed or were held back.
     fn report(&self) {
-        let say = |text: String| self.output.say(&self.output.progress.wrap("", 2, &text));
         for stack in self.stacks {
             if let Stage::Ended(exit) = stack.stage()
                 && exit != Exit::Success
             {
-                say(format!("{}: {}", stack.entry.found.name(), process::describe_failed_exit(exit)));
+                let what = format!("{}: {}", stack.entry.found.name(), process::describe_failed_exit(exit));
+                self.output.say_wrapped("", 2, what);
             }
         }
         let held: Vec<&Stack> = self.stacks.iter().filter(|stack| stack.is_waiting()).collect();
@@ -261,26 +266,24 @@ impl Rollout<'_> {
             return;
         }
         let help = &self.help_for_held_stacks(&reason);
-        let reason = match &reason {
-            HoldReason::Interrupted => "the command was interrupted",
+        let reason = match reason {
+            HoldReason::Interrupted => message!("the command was interrupted"),
             HoldReason::Failure(what) => what,
         };
-        say(format!("Held back {}, because {reason}.", count(held.len(), "stack")));
+        let stacks = count(held.len(), "stack");
+        self.output.say_wrapped("", 2, message!("Held back {stacks}, because {reason}.", stacks, reason));
         for wave in held.chunk_by(|left, right| left.wave == right.wave) {
             let labels: Vec<&str> = wave.iter().map(|stack| stack.label.as_str()).collect();
-            self.output.say(&self.output.progress.wrap(
-                "  ",
-                4,
-                &format!("{}: {}", wave[0].wave, labels.join(", ")),
-            ));
+            self.output.say_wrapped("  ", 4, format!("{}: {}", wave[0].wave, labels.join(", ")));
         }
-        self.output.say(&self.output.progress.wrap("  help: ", 8, help));
+        self.output.say_wrapped("  help: ", 8, help);
         if !self.arguments.how.json {
             return;
         }
         for stack in &held {
-            let what = format!("held back, because {reason}");
-            let mut line = render::stopped_json("apply::held_back", &what, Some(help), self.output.now());
+            let what = message!("held back, because {reason}", reason);
+            let mut line =
+                render::stopped_json("apply::held_back", what, Some(help.into()), self.output.now());
             line["@stack"] = json!(stack.label);
             self.output.print_result(&format!("{line}\n"));
         }

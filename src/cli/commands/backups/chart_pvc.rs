@@ -19,7 +19,10 @@ use crate::{
     },
     engine::stack_file::StackFile,
     stack::{Address, Backup, BucketPods, Cloud, helm::Release},
-    value::object::{Kind, ObjectKey},
+    value::{
+        message::{Message, message},
+        object::{Kind, ObjectKey},
+    },
     world::{observed::Lookup, rules::way_back::snapshot_base_name},
 };
 
@@ -65,8 +68,12 @@ impl ChartPvc {
         let mark = DestroyMark::for_all_installs(at);
         let marked = with_progress(store.mark_destroyed(&mark), output);
         if let Err(error) = with_reader_pod(&self.as_backup_claim, global, Reads::Names, marked).await {
-            let what = format!("could not record in `{}` that you deleted the data: {error}", self.address);
-            output.warning(&what, "to install the release again, you may need the token that its Job prints");
+            let what = message!(
+                "could not record in `{address}` that you deleted the data: {error}",
+                address = self.address,
+                error = error.message()
+            );
+            output.warning(what, "to install the release again, you may need the token that its Job prints");
         }
     }
 
@@ -79,7 +86,7 @@ impl ChartPvc {
             Reads::Names,
             with_progress(store.catalog(), output),
         );
-        listed.await.inspect_err(|error| warn_not_searched(&self.address, &error.to_string(), output)).ok()
+        listed.await.inspect_err(|error| warn_not_searched(&self.address, error.message(), output)).ok()
     }
 }
 
@@ -97,7 +104,11 @@ pub async fn is_named_for_deletion(arguments: &Backups, loaded: &StackFile, outp
     })
 }
 
-fn warn_not_searched(address: &Address, reason: &str, output: &Output) {
-    let note = format!("`{address}` may have more snapshots, but it cannot be read: {reason}");
-    output.say(&output.progress.wrap("! ", 2, &note));
+fn warn_not_searched(address: &Address, reason: impl Into<Message>, output: &Output) {
+    let note = message!(
+        "`{address}` may have more snapshots, but it cannot be read: {reason}",
+        address,
+        reason = reason.into()
+    );
+    output.note(note);
 }

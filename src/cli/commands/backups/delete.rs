@@ -20,14 +20,16 @@ use crate::{
         terminal::{consent::prompt_for_answer, output::Output, transfers::with_progress},
     },
     engine::stack_file::StackFile,
-    value::{quantity::count, shell::backquoted},
+    value::{
+        command::Command,
+        message::{Message, message},
+        quantity::count,
+    },
     world::rules::way_back::snapshot_base_name,
 };
 
-const SAVE_FIRST: &str = "first save a newer snapshot with `etcdctl-stack backup FILE`";
 const CHECK_IMAGE: &str = "check that `backup.image` is from this release, because earlier images cannot delete. Under Helm, it \
      defaults to `tool.image`";
-const IN_USE: (&str, &str) = ("an unfinished run uses it", "first finish or abandon that run");
 
 /// Shows the named snapshots, asks for approval, and deletes them. If any of them is needed, none is deleted.
 pub async fn delete(
@@ -39,7 +41,7 @@ pub async fn delete(
     let stack = &loaded.checked.stack;
     if !arguments.auto_approve && !can_prompt() {
         let what = "deleting asks for approval, but there is no terminal for the prompt";
-        return Err(output.error(what, Some("pass --auto-approve")));
+        return Err(output.error(what, Some(message!("pass --auto-approve"))));
     }
     let store = finder(stack, arguments.folder.snapshot_dir.as_deref(), output).store();
     let store = store.map_err(|error| report_store_error(&error, output))?;
@@ -54,7 +56,7 @@ pub async fn delete(
             count(snapshots.len(), "snapshot"),
             stack.name
         );
-        if !prompt_for_answer(&question, &stack.name, output) {
+        if !prompt_for_answer(question, &stack.name, output) {
             output.say("Nothing was deleted.");
             return Err(Exit::Error);
         }
@@ -63,12 +65,14 @@ pub async fn delete(
     }
     for snapshot in &snapshots {
         with_progress(store.delete(snapshot), output).await.map_err(|error| {
-            let check_image = stack.bucket_for_pods().map(|_| CHECK_IMAGE.to_owned());
-            let help =
-                check_image.into_iter().chain(error.help()).reduce(|first, next| format!("{first}; {next}"));
-            output.error(&error.to_string(), help.as_deref())
+            let check_image = stack.bucket_for_pods().map(|_| Message::from(CHECK_IMAGE));
+            let help = check_image
+                .into_iter()
+                .chain(error.help())
+                .reduce(|first, next| message!("{first}; {next}", first, next));
+            output.error(error.message(), help)
         })?;
-        output.print_partial_result(&format!("Deleted {}\n", snapshot.path.display()))?;
+        output.print_line(format!("Deleted {}", snapshot.path.display()))?;
     }
     Ok(Exit::Success)
 }
@@ -95,7 +99,7 @@ impl Selection<'_> {
         let in_use = in_use.unwrap_or_else(|| {
             let note =
                 "the stack's journal cannot be read, so an unfinished run might still need these snapshots";
-            output.say(&output.progress.wrap("! ", 2, note));
+            output.note(note);
             Vec::new()
         });
         let now = output.now();
@@ -107,9 +111,11 @@ impl Selection<'_> {
             // Each check assumes that the snapshots before it are gone, or two bases could vouch for each other.
             let needed = deleter.why_needed(&listed.without(&names), snapshot).map(describe);
             let is_in_use = in_use.iter().any(|path| path.contains(name(snapshot)));
-            if let Some((why, help)) = needed.or(is_in_use.then_some(IN_USE)) {
-                let what = format!("{} cannot be deleted, because {why}", backquoted(name(snapshot)));
-                output.error(&what, Some(&format!("nothing was deleted; {help}")));
+            let in_use = is_in_use
+                .then(|| ("an unfinished run uses it", message!("first finish or abandon that run")));
+            if let Some((why, help)) = needed.or(in_use) {
+                let what = format!("`{}` cannot be deleted, because {why}", name(snapshot));
+                output.error(what, Some(message!("nothing was deleted; {help}", help)));
                 return Err(Exit::Blocked);
             }
             names.push(name(snapshot));
@@ -133,38 +139,39 @@ impl Selection<'_> {
             match (forms.iter().find(|form| is_named(form)), forms.iter().find(|form| !is_named(form))) {
                 (Some(snapshot), None) => return Ok(snapshot),
                 (Some(snapshot), Some(other)) => (
-                    format!(
-                        "the same snapshot is also stored as {}",
-                        backquoted(&other.path.to_string_lossy())
-                    ),
+                    format!("the same snapshot is also stored as `{}`", other.path.display()),
                     format!("to delete both files, pass `--delete {}`", name(snapshot)),
                 ),
                 (None, _) => (
-                    format!("there is no snapshot {} in `{}`", backquoted(typed), self.store.place()),
+                    format!("there is no snapshot `{typed}` in `{}`", self.store.place()),
                     "run this command without `--delete` to list the snapshots".to_owned(),
                 ),
             };
-        Err(self.output.error(&what, Some(&format!("nothing was deleted; {help}"))))
+        Err(self.output.error(what, Some(format!("nothing was deleted; {help}").into())))
     }
 }
 
 /// Returns the reason for a refusal, and the advice.
-fn describe(needed: Needed) -> (&'static str, &'static str) {
+fn describe(needed: Needed) -> (&'static str, Message) {
+    let save_first = message!("first save a newer snapshot with {backup}", backup = Command::tool("backup"));
     match needed {
-        Needed::NewestProven => ("it is the newest proven snapshot", SAVE_FIRST),
-        Needed::LastRestored => ("the stack was restored from it, and has no newer backup", SAVE_FIRST),
+        Needed::NewestProven => ("it is the newest proven snapshot", save_first),
+        Needed::LastRestored => ("the stack was restored from it, and has no newer backup", save_first),
         Needed::ByChangeLog => (
             "the change log needs it",
-            "you can delete it once a newer proven snapshot is older than `backup.continuous`",
+            message!("you can delete it once a newer proven snapshot is older than `backup.continuous`"),
         ),
         Needed::OnlyBase => (
             "it is the only base of a change log with writes that no other backup has",
-            "`etcdctl-stack backups FILE --timelines` shows that log. If you do not need its writes, first delete \
-             its directory from the bucket",
+            message!(
+                "{timelines} shows that log. If you do not need its writes, first delete its directory from \
+                 the bucket",
+                timelines = Command::tool("backups").arg("--timelines")
+            ),
         ),
         Needed::PossiblyByChangeLog => (
             "the change log in this directory may need it",
-            "if you do not need that copy of the change log, first delete its `.changes` directory",
+            message!("if you do not need that copy of the change log, first delete its `.changes` directory"),
         ),
     }
 }

@@ -34,7 +34,7 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<Progress, Exit> {
             () = sleep_until(next_update), if needs_update => {
                 needs_update = false;
                 if let Err(error) = task.post_comments(forge, &Progress::from_running_apply(&followed)).await {
-                    task.output.say(&format!("cannot update the comment: {error}"));
+                    task.output.say(format!("cannot update the comment: {error}"));
                 }
                 next_update = Instant::now() + task.arguments.every;
             }

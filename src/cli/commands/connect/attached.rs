@@ -36,6 +36,6 @@ pub fn report_start_failure(program: &OsString, error: &io::Error, output: &Outp
     let program = program.to_string_lossy();
     let is_missing = error.kind() == io::ErrorKind::NotFound;
     let what = if is_missing { "it is not on PATH".to_owned() } else { error.to_string() };
-    output.error(&format!("cannot run `{program}`: {what}"), None);
+    output.error(format!("cannot run `{program}`: {what}"), None);
     Exit::Command(if is_missing { 127 } else { 126 })
 }

@@ -18,7 +18,7 @@ use crate::{
             destination,
             folders::Found,
             plan_file::{self, Out},
-            recording, snapshots, stacks,
+            recording, snapshots,
         },
         fleet::{Entry, contexts::Look},
         terminal::{commands, output::Output},
@@ -31,7 +31,10 @@ use crate::{
     },
     plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, Warning, destination::Destination, helm},
     report::{Unfinished, unfinished},
-    value::url::without_logins,
+    value::{
+        message::{Message, message},
+        url::without_logins,
+    },
 };
 
 /// The command-line options that apply to every planned file.
@@ -113,24 +116,25 @@ pub enum PlanError {
 
 impl PlanError {
     /// Returns a one-line reason for the summary table.
-    pub fn reason(&self) -> String {
+    pub fn reason(&self) -> Message {
         match self {
-            PlanError::File(_) => "the file cannot be used; see above".to_owned(),
-            PlanError::Cluster(error) => error.to_string(),
+            PlanError::File(_) => message!("the file cannot be used; see above"),
+            PlanError::Cluster(error) => error.message(),
         }
     }
 
     fn diagnostics(&self) -> Vec<Value> {
         match self {
             PlanError::File(findings) => findings.clone(),
-            PlanError::Cluster(error) => vec![no_plan_diagnostic(&error.to_string())],
+            PlanError::Cluster(error) => vec![no_plan_diagnostic(error.message())],
         }
     }
 }
 
 /// Builds the JSON diagnostic for a stack that could not be planned.
-pub fn no_plan_diagnostic(reason: &str) -> Value {
-    json!({ "severity": "error", "code": "plan::no_plan", "summary": without_logins(reason), "detail": null })
+pub fn no_plan_diagnostic(reason: impl Into<Message>) -> Value {
+    let summary = without_logins(&reason.into().text());
+    json!({ "severity": "error", "code": "plan::no_plan", "summary": summary, "detail": null })
 }
 
 impl<'a> PlanOptions<'a> {
@@ -177,7 +181,7 @@ impl<'a> PlanOptions<'a> {
         let resolved = snapshots::resolve_restore(&self.intents, loaded, None, global, output).await;
         let snapshots::Resolved { mut intent, warnings, listed } = resolved.map_err(|error| {
             snapshots::report_backup_not_found(&error, output);
-            PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
+            PlanError::File(vec![no_plan_diagnostic(error.to_string())])
         })?;
         let commands = commands::for_stack(loaded, self.global);
         let caller = Caller {
@@ -191,7 +195,7 @@ impl<'a> PlanOptions<'a> {
         let (planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, caller, output);
-                let planned = planned.map_err(|reason| PlanError::File(vec![no_plan_diagnostic(&reason)]))?;
+                let planned = planned.map_err(|reason| PlanError::File(vec![no_plan_diagnostic(reason)]))?;
                 (planned, output.now())
             }
             None => {
@@ -242,13 +246,6 @@ impl<'a> PlanOptions<'a> {
         plan_file::write(&out.path_for(file), &saved, output)
     }
 
-    /// Returns the `apply` arguments for a saved plan. They include `--context` and `--kubeconfig`, because the plan
-    /// does not store those flags.
-    fn saved_plan_arguments(&self, path: &Path) -> String {
-        let Global { context, kubeconfig, .. } = self.global;
-        render::target(&path.display().to_string(), context.as_deref(), kubeconfig.as_deref())
-    }
-
     fn render_context<'b>(&'b self, made: &'b PlanOfFile<'_>) -> About<'b> {
         About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
     }
@@ -261,8 +258,8 @@ impl<'a> PlanOptions<'a> {
         shared_warnings: &[&Warning],
         style: Style,
     ) -> String {
-        let target = stacks::target_arguments(made.loaded, self.global);
-        let saved = self.out.as_ref().map(|out| self.saved_plan_arguments(&out.path_for(file)));
+        let target = commands::target(made.loaded, self.global);
+        let saved = self.out.as_ref().map(|out| commands::target_of_file(&out.path_for(file), self.global));
         let whole_digest = !io::stdout().is_terminal();
         let asked = render::asked(&made.intent);
         let hint = match &saved {
@@ -279,7 +276,7 @@ impl<'a> PlanOptions<'a> {
         if made.loaded.is_from_helm_template()
             && let Some(flag) = helm::helm_approval_flag(&made.loaded.text, &plan)
         {
-            text += &format!("{}\n  {flag}\n", helm::HOW_TO_EXPECT);
+            text += &message!("{how}\n  {flag}\n", how = helm::HOW_TO_EXPECT, flag).text();
         }
         text + &advice.unwrap_or_default()
     }

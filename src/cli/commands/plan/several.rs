@@ -19,6 +19,7 @@ use crate::{
         render::{self, SharedWarnings, Style},
     },
     plan::Plan,
+    value::message::Message,
 };
 
 /// The planning result for each stack file.
@@ -85,7 +86,7 @@ fn check_and_filter_entries(
     changes.warn_of_deleted(entries, arguments.depth, output);
     contexts::retain_selected(entries, global, output)?;
     let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.affects(entry)).collect();
-    output.say(&format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
+    output.say(format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
     // Delete the old saved plans of skipped stacks. Those plans would otherwise be posted or applied along with the new
     // plans.
     for earlier in skipped
@@ -145,7 +146,7 @@ pub async fn plan_together<'e>(
     let planned = plan_each(entries, &options, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Stdout is reserved for JSON, and each child process emits its own plan there.
-        output.say(&format_plans(&planned, &options, output.progress));
+        output.say_rendered(&format_plans(&planned, &options, output.progress));
     } else {
         output.print_partial_result(&format_plans(&planned, &options, output.answer))?;
     }
@@ -190,6 +191,6 @@ fn format_summary(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) 
     let plans = planned
         .iter()
         .map(|(_, planned)| planned.as_ref().map(|planned| planned.outline()).map_err(PlanError::reason));
-    let rows: Vec<(&str, Result<&Plan, String>)> = files.iter().map(String::as_str).zip(plans).collect();
+    let rows: Vec<(&str, Result<&Plan, Message>)> = files.iter().map(String::as_str).zip(plans).collect();
     render::summary(&rows, &options.allowances, style)
 }

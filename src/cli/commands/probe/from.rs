@@ -9,8 +9,7 @@ use crate::{
         arguments::{Global, Probe},
         commands::{changes::healthy_member, status},
         exit::Exit,
-        files::stacks,
-        terminal::{consent, output::Output, signal::Signals},
+        terminal::{commands, consent, output::Output, signal::Signals},
     },
     clients::kubernetes::{Printed, ProbeFailure},
     desired::{
@@ -19,16 +18,16 @@ use crate::{
     },
     engine::{handle::Handle, stack_file::StackFile},
     output::render,
-    plan::Remedy,
     report::probe::{
         Attempt, Probing, diagnose_attempts, notes, reason_to_skip_probe, secret_mount_refusal,
         suggest_other_probe,
     },
     stack::DEFAULT_REPOSITORY,
     value::{
+        command::Command,
         key::Key,
+        message::{Message, message},
         object::{Kind, Object, ObjectKey},
-        shell::sanitize_untrusted,
     },
     world::observed::{Lookup, Observed},
 };
@@ -50,8 +49,9 @@ pub async fn probe_from_namespace(
     let desired = &planned.desired;
     let observed = &planned.observed;
     let status = &status::status_of(loaded, planned, global, output.now());
-    let user = Sender::choose_user(desired, namespace, arguments.user.as_deref())
-        .map_err(|why| report_not_checked(&(why + &suggest_other_probe(desired)), output))?;
+    let user = Sender::choose_user(desired, namespace, arguments.user.as_deref()).map_err(|why| {
+        report_not_checked(message!("{why}{other}", why, other = suggest_other_probe(desired)), output)
+    })?;
     let sender = &Sender { namespace, user, labels: arguments.label.iter().cloned().collect() };
     let labels = cluster.reader().namespace_labels([namespace].into()).await;
     let probing = Probing {
@@ -66,7 +66,7 @@ pub async fn probe_from_namespace(
         large_request: None,
     };
     if let Some(why) = find_obstacle(&cluster, probing).await {
-        return Err(report_not_checked(&why, output));
+        return Err(report_not_checked(why, output));
     }
 
     let ordinals = member_ordinals(desired, observed);
@@ -113,22 +113,16 @@ pub async fn probe_from_namespace(
     let mut probed = diagnose_attempts(probing, &attempts, &policies, ended_at);
     if probed.has_passed() {
         probed.notes.extend(match find_empty_readable_prefixes(probing, loaded, global).await {
-            Ok(prefixes) => notes::empty_prefixes_note(&prefixes).map(|note| output.complete_commands(&note)),
-            Err(why) => Some(format!("cannot check whether the user's keys exist: {why}")),
+            Ok(prefixes) => notes::empty_prefixes_note(&prefixes),
+            Err(why) => Some(message!("cannot check whether the user's keys exist: {why}", why)),
         });
     }
-    if let Some(Remedy::ByHand { what }) = &mut probed.next {
-        *what = output.complete_commands(what);
-    }
+    let target = commands::target(loaded, global);
+
     let node = node.map(|node| format!(", on {node}")).unwrap_or_default();
     let secret = sender.secret(desired).map(|key| format!(", with Secret {}", key.name)).unwrap_or_default();
     let from = format!("From a new pod in {namespace}{node}{secret}:");
-    output.print_partial_result(&render::probe(
-        &probed,
-        &from,
-        &stacks::target_arguments(loaded, global),
-        output.answer,
-    ))?;
+    output.print_partial_result(&render::probe(&probed, &from, &target, output.answer))?;
     Ok(match (probed.has_failed(), probed.has_passed()) {
         (true, _) => Exit::Changes,
         (false, true) => Exit::Success,
@@ -170,26 +164,26 @@ async fn find_empty_readable_prefixes(
     Probing { desired, sender, .. }: Probing<'_>,
     loaded: &StackFile,
     global: &Global,
-) -> Result<Vec<Key>, String> {
+) -> Result<Vec<Key>, Message> {
     let member = healthy_member(loaded, global).await?;
     let mut empty = Vec::new();
     for prefix in sender.readable_prefixes(desired) {
-        if !member.has_keys(&prefix).await.map_err(|error| error.to_string())? {
+        if !member.has_keys(&prefix).await.map_err(|error| error.message())? {
             empty.push(prefix);
         }
     }
     Ok(empty)
 }
 
-fn report_not_checked(why: &str, output: &Output) -> Exit {
-    output.error(&format!("not checked: {why}"), None)
+fn report_not_checked(why: impl Into<Message>, output: &Output) -> Exit {
+    output.error(message!("not checked: {why}", why = why.into()), None)
 }
 
 /// Returns why the probe pod should not be started, or `None` if there is no known obstacle.
 async fn find_obstacle(
     cluster: &Handle,
     probing @ Probing { desired, sender, .. }: Probing<'_>,
-) -> Option<String> {
+) -> Option<Message> {
     let reader = cluster.reader();
     let namespace = sender.namespace;
     if let Some(why) = reason_to_skip_probe(probing) {
@@ -197,20 +191,22 @@ async fn find_obstacle(
     }
     let missing_permissions = reader.missing_probe_permissions(namespace).await;
     if !missing_permissions.is_empty() {
-        return Some(format!(
-            "the probe needs these permissions in namespace {namespace}: {}",
-            missing_permissions.join(", ")
+        return Some(message!(
+            "the probe needs these permissions in namespace {namespace}: {permissions}",
+            namespace,
+            permissions = missing_permissions.join(", ")
         ));
     }
     if let Some(secret) = sender.secret(desired)
         && reader.object(&secret).await.is_absent()
     {
-        return Some(format!(
-            "`{secret}` does not exist. Run `etcdctl-stack plan FILE` to see the steps that would create \
-             it"
+        return Some(message!(
+            "`{secret}` does not exist. Run {plan} to see the steps that would create it",
+            secret,
+            plan = Command::tool("plan")
         ));
     }
-    secret_mount_refusal(probing)
+    secret_mount_refusal(probing).map(Message::from)
 }
 
 /// Prints the image and Secret that the pod will use.
@@ -228,7 +224,7 @@ fn confirm_and_announce(
         "pod {}/{} with image {} and {secret}",
         sender.namespace,
         pod.key.name,
-        sanitize_untrusted(&probe::image(desired))
+        probe::image(desired)
     );
     let is_from_journal = global.namespace.is_some();
     if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY {
@@ -237,23 +233,23 @@ fn confirm_and_announce(
                 "not checked: no pod was started, because anyone who can apply this stack could have chosen \
                  the image of {what}"
             );
-            let help = format!(
+            let help = message!(
                 "probe with a stack file that you trust instead of `-n`. To get the applied file for review, run \
-                 `etcdctl-stack history {} --print-file`",
-                desired.names.as_cli_arguments()
+                 {history}",
+                history = Command::tool("history").arg("--print-file")
             );
-            return Err(output.error(&why, Some(&help)));
+            return Err(output.error(why, Some(help)));
         }
         let question = format!(
             "The image is not from {DEFAULT_REPOSITORY}. The image name was read from the journal, and \
              anyone with permission to apply this stack can edit the journal. Start {what}? Only `yes` will \
              be accepted:"
         );
-        if !consent::prompt_for_answer(&question, "yes", output) {
+        if !consent::prompt_for_answer(question, "yes", output) {
             return Err(report_not_checked("no pod was started", output));
         }
     }
-    output.say(&format!("Starting {what}. Detecting a failure can take half a minute."));
+    output.say(format!("Starting {what}. Detecting a failure can take half a minute."));
     Ok(())
 }
 
@@ -279,12 +275,18 @@ async fn run_pod(
     // Only act on signals after the create request returns. Otherwise our delete request could arrive first and leave
     // the pod behind.
     let mut signals = Signals::listen();
-    let say_unscheduled = |why: &str| output.say(&format!("Waiting for {} to start ({why})", pod.key.name));
+    let say_unscheduled = |why: &str| output.say(format!("Waiting for {} to start ({why})", pod.key.name));
     let report_failure = |ProbeFailure { why, is_pull_failure }| {
-        output.error(&format!("not checked: {why}"), if is_pull_failure { pull_help } else { None })
+        output.error(
+            message!("not checked: {why}", why),
+            pull_help.filter(|_| is_pull_failure).map(Message::from),
+        )
     };
     let result = match writer.create(pod).await {
-        Err(error) => Err(report_not_checked(&format!("the pod cannot be created: {error}"), output)),
+        Err(error) => Err(report_not_checked(
+            message!("the pod cannot be created: {error}", error = error.message()),
+            output,
+        )),
         Ok(_) => tokio::select! {
             printed = reader.wait_for_probe_logs(&pod.key, containers, say_unscheduled) => printed.map_err(report_failure),
             signal = signals.next() => Err(Exit::Signal(signal)),
@@ -293,10 +295,17 @@ async fn run_pod(
     if let Err(error) = writer.delete_pod_if_exists(&pod.key).await {
         let namespace = pod.key.namespace.as_deref().unwrap_or_default();
         let name = &pod.key.name;
-        let help = format!(
-            "the pod exits within two minutes; `kubectl -n {namespace} delete pod {name}` removes it"
+        let delete = Command::kubectl(["-n", namespace, "delete", "pod", name]);
+        let help = message!("the pod exits within two minutes; {delete} removes it", delete);
+        output.warning(
+            message!(
+                "pod {namespace}/{name} was not deleted: {error}",
+                namespace,
+                name,
+                error = error.message()
+            ),
+            help,
         );
-        output.warning(&format!("pod {namespace}/{name} was not deleted: {error}"), &help);
     }
     result
 }

@@ -55,14 +55,14 @@ pub async fn run(
     };
     let result = serde_json::json!(Reported { transfer: latest_transfer.take(), ..reported }).to_string();
     fs::write(TERMINATION_LOG, result)
-        .map_err(|error| output.error(&format!("cannot write `{TERMINATION_LOG}`: {error}"), None))?;
+        .map_err(|error| output.error(format!("cannot write `{TERMINATION_LOG}`: {error}"), None))?;
     Ok(Exit::Success)
 }
 
 /// Leaves a scheduled backup's problem in the pod's status, where `status` finds it.
 pub fn report_to_status(trouble: &BackupTrouble, output: &Output) {
     if let Err(error) = fs::write(TERMINATION_LOG, serde_json::json!(trouble).to_string()) {
-        output.say(&format!(
+        output.say(format!(
             "`status` will not show this problem, because `{TERMINATION_LOG}` cannot be written: {error}"
         ));
     }

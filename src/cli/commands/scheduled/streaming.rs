@@ -21,21 +21,21 @@ use crate::{
     clients::kubernetes::Clock,
     desired::BUCKET_SECRET,
     report::metrics::streamer_samples,
-    value::{shell::plain, streamer::Health},
+    value::streamer::Health,
     world::observed::ancestry::Gap,
 };
 
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
     let Stream { of, service, bucket: bucket_location, storing, folder, port } = arguments;
     let MemberOptions { namespace, stack, endpoint, certificate, .. } = of;
-    let failed = |what: String| output.error(&what, None);
+    let failed = |what: String| output.error(what, None);
     let secret = MountedSecret::read(Path::new(BUCKET_SECRET));
     let mut signals = Signals::listen();
     let bucket = Bucket::open(bucket_location, None, Some(&bucket_ca_path()))
-        .map_err(|error| failed(error.to_string()))?;
+        .map_err(|error| output.error(error.message(), None))?;
     let bucket = bucket.with_encoding(storing.encoding());
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
-    let say = |text: &str| output.say(&format!("{:.3} {}", clock.now(), plain(text)));
+    let say = |text: &str| output.say(format!("{:.3} {text}", clock.now()));
     let place = Place { folder, namespace, stack };
     let install = super::install::from_environment(namespace, stack);
     let streamer =

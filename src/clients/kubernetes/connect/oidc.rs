@@ -20,7 +20,7 @@ use kube::config::Kubeconfig;
 use serde_json::Value;
 
 use super::{Error, PLUGIN_DEADLINE};
-use crate::clients::kubernetes::{error::NOT_REFRESHED, session::now};
+use crate::clients::kubernetes::session::now;
 use saved::Saved;
 
 /// A token that expires within this time is refreshed before use.
@@ -128,7 +128,7 @@ impl Oidc {
 
     /// Builds the error for a failed refresh.
     pub fn refresh_error(&self, reason: &str) -> Error {
-        Error::Plugin(format!("{NOT_REFRESHED} of user `{}`: {reason}", self.user))
+        Error::TokenNotRefreshed { user: self.user.clone(), reason: reason.to_owned() }
     }
 }
 

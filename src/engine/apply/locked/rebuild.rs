@@ -14,6 +14,7 @@ use crate::{
     },
     plan::{Caller, Consent, Intent, Plan, rebuild::describe_unraised_revision},
     report::{Event, Outcome, Report, reasons},
+    value::message::{Message, message},
 };
 
 impl Locked<'_> {
@@ -29,7 +30,7 @@ impl Locked<'_> {
         let planned = self.plan_patiently(&intent, &self.approved.caller).await.and_then(|planned| {
             self.require_applicable(&planned.plan)?;
             if !planned.plan.intended.is_rebuild() {
-                return Err("the members are not serving clients".to_owned());
+                return Err("the members are not serving clients".into());
             }
             Ok(planned)
         });
@@ -75,7 +76,7 @@ impl Locked<'_> {
                 }
                 Ok(Postponed::TooLate) => {}
                 Err(reason) => details.extend([
-                    format!("could not return to the earlier data: {reason}"),
+                    message!("could not return to the earlier data: {reason}", reason),
                     describe_unraised_revision(),
                 ]),
             }
@@ -90,7 +91,7 @@ impl Locked<'_> {
         options: &Options,
         stop: &Stop,
         events: &mut dyn FnMut(Event),
-    ) -> Result<Postponed, String> {
+    ) -> Result<Postponed, Message> {
         let intent = Intent { postpones_rebuild: true, ..Intent::default() };
         let planned = self.plan_patiently(&intent, &Caller::default()).await?;
         if planned.plan.intended.is_rebuild() {
@@ -99,20 +100,21 @@ impl Locked<'_> {
         self.require_applicable(&planned.plan)?;
         match self.execute_plan(&planned, options, stop, events).await.outcome {
             Outcome::Completed => Ok(Postponed::Yes),
-            Outcome::Stopped { reason, .. } | Outcome::LockLost(reason) => Err(reason),
-            Outcome::Interrupted | Outcome::BrokenOff { .. } => Err("the run was interrupted".to_owned()),
+            Outcome::Stopped { reason, .. } => Err(reason),
+            Outcome::LockLost(reason) => Err(reason.into()),
+            Outcome::Interrupted | Outcome::BrokenOff { .. } => Err("the run was interrupted".into()),
         }
     }
 
     /// Plans for `intent`. Retries for a while if the plan cannot be applied, because members have just started or
     /// stopped.
-    async fn plan_patiently(&self, intent: &Intent, caller: &Caller) -> Result<Planned, String> {
+    async fn plan_patiently(&self, intent: &Intent, caller: &Caller) -> Result<Planned, Message> {
         let began = tokio::time::Instant::now();
         loop {
             let planned = self.handle.plan(self.approved.file, intent, caller).await;
             let is_applicable = planned.as_ref().is_ok_and(|planned| planned.plan.is_applicable());
             if is_applicable || began.elapsed() >= TRANSIENT_TIMEOUT {
-                return planned.map_err(|error| error.to_string());
+                return planned.map_err(|error| error.message());
             }
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
@@ -120,12 +122,16 @@ impl Locked<'_> {
 
     /// Fails if `plan` is blocked, or needs an allowance that was not given. Downtime is exempt: the approved plan has
     /// announced it, and needed no `--allow-downtime` if the cluster was already down.
-    fn require_applicable(&self, plan: &Plan) -> Result<(), String> {
+    fn require_applicable(&self, plan: &Plan) -> Result<(), Message> {
         if !plan.is_applicable() {
-            return Err(reasons(plan).join("; "));
+            return Err(Message::join(reasons(plan), "; "));
         }
         let missing = Consent { downtime: Vec::new(), ..self.settings.allowances.missing(plan) };
-        if missing.is_empty() { Ok(()) } else { Err(format!("that needs `{}`", missing.flags().join(" "))) }
+        if missing.is_empty() {
+            Ok(())
+        } else {
+            Err(message!("that needs `{flags}`", flags = missing.flags().join(" ")))
+        }
     }
 }
 

@@ -14,10 +14,13 @@ use crate::{
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
     engine::execute::{Failure, Stop, World as _},
-    plan::backup_test::{UNFINISHED, Verdict, describe, describe_untested, egress_hint, older_image_failure},
+    plan::backup_test::{
+        UNFINISHED, Verdict, describe, describe_unready_streamer, describe_untested, egress_hint,
+        older_image_failure,
+    },
     value::{
-        object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY, streamer::is_rolled_out,
-        transfer::Update,
+        message::message, object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY,
+        streamer::is_rolled_out, transfer::Update,
     },
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
@@ -39,6 +42,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 enum Setback {
     /// The pod never started, so the bucket was not tried. The text says what the pod was waiting for.
     NotStarted(String),
+    /// The test was cut short after its pod had started.
+    Unfinished,
+    /// The pod's image is too old for the task.
+    OlderImage,
     Failed(Failure),
 }
 
@@ -78,11 +85,11 @@ impl LiveWorld {
                 let Some(folder) = folder.map(|folder| Store::in_folder(stack, folder.to_owned())) else {
                     return Ok(None);
                 };
-                return folder.record(&choice).await.map(|()| None).map_err(refused);
+                return folder.record(&choice).await.map(|()| None).map_err(|error| refused(error.message()));
             };
             let why = match backups.unread {
                 Some(why) => Some(why),
-                None => bucket.record(&choice).await.err().map(|error| error.to_string()),
+                None => bucket.record(&choice).await.err().map(|error| error.message()),
             };
             Ok(why.map(|why| (choice, why)))
         });
@@ -96,6 +103,8 @@ impl LiveWorld {
                 match self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?).await {
                     Ok(()) => Ok(()),
                     Err(Setback::NotStarted(why)) => Err(refused(why)),
+                    Err(Setback::Unfinished) => Err(refused(UNFINISHED)),
+                    Err(Setback::OlderImage) => Err(refused(OLDER_IMAGE)),
                     Err(Setback::Failed(failure)) => Err(failure),
                 }
             }
@@ -117,7 +126,7 @@ impl LiveWorld {
             let mark = DestroyMark { at: self.now(), since, install: install.to_owned(), kubernetes_cluster };
             for store in stores {
                 match store.mark_destroyed(&mark).await {
-                    Err(error) if !error.is_missing_bucket() => return Err(refused(error)),
+                    Err(error) if !error.is_missing_bucket() => return Err(refused(error.message())),
                     _ => {}
                 }
             }
@@ -164,34 +173,38 @@ impl LiveWorld {
             tested = watched(Box::pin(self.try_backup(end - 4 * POLL_INTERVAL)), show) => tested,
             () = cut_short => Err(self.end_unfinished_test().await),
         };
-        let mut why = match tested {
+        let why = match tested {
             Ok(()) => None,
-            Err(Setback::Failed(failure)) => Some(failure.to_string()),
+            Err(Setback::Failed(failure)) => Some(self.explain_failed_test(Some(&failure.to_string())).await),
+            Err(Setback::Unfinished) => Some(self.explain_failed_test(None).await),
             Err(Setback::NotStarted(why)) => {
                 return Verdict::Inconclusive(describe_untested(desired, &why));
             }
-        };
-        if why.as_deref() == Some(OLDER_IMAGE) {
-            why = older_image_failure(desired);
-            if why.is_none() {
-                drop(self.writer.record_backup_test(&self.names, None).await);
-                return Verdict::Inconclusive(format!(
-                    "the backup was not fully tested, because {OLDER_IMAGE}: push this build's image \
-                     with a new tag, set `backup.image` to it, and apply"
-                ));
+            Err(Setback::OlderImage) => {
+                let why = older_image_failure(desired);
+                if why.is_none() {
+                    drop(self.writer.record_backup_test(&self.names, None).await);
+                    return Verdict::Inconclusive(message!(
+                        "the backup was not fully tested, because {OLDER_IMAGE}: push this build's image \
+                         with a new tag, set `backup.image` to it, and apply",
+                        OLDER_IMAGE
+                    ));
+                }
+                why
             }
-        } else if let Some(why) = &mut why
-            && let Some(help) = backup::help_for_wrong_setting(why)
-        {
-            *why = format!("{}; {help}", why.trim_end_matches('.'));
-        } else if let Some(why) = &mut why
-            && let Some(hint) = self.read_egress_hint(why).await
-        {
-            *why = format!("{why}. {hint}");
-        }
+        };
         let failed = why.map(|why| FailedTest { at: self.now(), why });
         drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
-        failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&failed)))
+        failed.map_or(Verdict::NoProblem, |failed| Verdict::Failed(describe(&self.names, &failed)))
+    }
+
+    /// Returns the text to store for a failed test, with its likely cause. `error` is `None` if the test did not finish.
+    async fn explain_failed_test(&self, error: Option<&str>) -> String {
+        let why = error.unwrap_or(UNFINISHED);
+        if let Some(help) = backup::help_for_wrong_setting(why) {
+            return format!("{}; {help}", why.trim_end_matches('.'));
+        }
+        self.read_egress_hint(error).await.map_or_else(|| why.to_owned(), |hint| format!("{why}. {hint}"))
     }
 
     /// Deletes the pod of a test that was cut short, and returns how far the test got.
@@ -203,7 +216,7 @@ impl LiveWorld {
                 let why = describe_start_wait(why, &self.reader.pod_and_pvc_events(pod).await);
                 Setback::NotStarted(format!("{} had not started{why}", key.name))
             }
-            _ => refused(UNFINISHED).into(),
+            _ => Setback::Unfinished,
         };
         if let Ok(pods) = self.helper_pod_runner() {
             pods.end(&key).await;
@@ -213,11 +226,11 @@ impl LiveWorld {
 
     /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if
     /// policies cannot be listed.
-    async fn read_egress_hint(&self, why: &str) -> Option<String> {
+    async fn read_egress_hint(&self, error: Option<&str>) -> Option<String> {
         let desired = self.helper_pod_runner().ok()?.desired;
         let pod = backup_test_pod(&desired.stack, &self.names)?;
         let policies = self.reader.network_policies(&self.names.namespace).await.ok()?;
-        egress_hint(desired, &pod, policies.found()?, why)
+        egress_hint(desired, &pod, policies.found()?, error)
     }
 
     /// Runs the backup test. If the stack does not use pods for backups, this machine lists the bucket.
@@ -233,7 +246,7 @@ impl LiveWorld {
         if let Err(setback) = self.run_test_pod(&pod).await {
             // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
             // finish before a NetworkPolicy applies to the pod.
-            if matches!(&setback, Setback::Failed(failure) if failure.to_string() == OLDER_IMAGE)
+            if matches!(setback, Setback::OlderImage)
                 && older_image_failure(self.helper_pod_runner()?.desired).is_none()
             {
                 self.run_test_pod(&without_argument(&pod, "--delay=")).await?;
@@ -250,12 +263,7 @@ impl LiveWorld {
         while !self.reader.object(key).await.found().is_some_and(|deployment| is_rolled_out(&deployment.body))
         {
             if Instant::now() > end {
-                return Err(refused(format!(
-                    "snapshots work, but the streamer is not Ready: run `kubectl -n {} logs deployment/{} \
-                     --all-pods` to see why",
-                    names.namespace, key.name
-                ))
-                .into());
+                return Err(refused(describe_unready_streamer(names)).into());
             }
             self.require_lock().await?;
             sleep(POLL_INTERVAL).await;
@@ -288,11 +296,13 @@ impl LiveWorld {
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.delete_pod_then_run(&pod.key, async {}).await?;
         match done {
+            // A pod's progress holds its error only as text. `restorer` writes exactly `OLDER_IMAGE` there if
+            // the image has printed its usage.
             Err(
                 backup::Error::Bad(why)
                 | backup::Error::NeedsHelp(why)
                 | backup::Error::Late { last: why, .. },
-            ) => Err(refused(why).into()),
+            ) => Err(if why == OLDER_IMAGE { Setback::OlderImage } else { refused(why).into() }),
             Err(error @ backup::Error::NotStarted { .. }) => Err(Setback::NotStarted(error.to_string())),
             done => Ok(done.map_err(refused)?),
         }

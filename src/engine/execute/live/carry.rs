@@ -15,6 +15,7 @@ use crate::{
     desired::{Saving, snapshot_pod_key},
     engine::execute::{Failure, World as _},
     value::{
+        message::{Message, message},
         route::{Fallback, Route},
         transfer::Update,
     },
@@ -59,9 +60,10 @@ impl LiveWorld {
         if let Some(why) = detour.fatal_error() {
             return Err(refused(why));
         }
+        // Only a pod has failed so far, and its error is foreign text anyway.
         report(Update::Note(format!(
             "the snapshot goes through this machine, because {}",
-            detour.describe_failures()
+            detour.describe_failures().text()
         )));
         self.set_snapshot_route(Route::ThroughHere(fallback)).await;
         *self.snapshots.detour.lock().await = Some(detour);
@@ -87,7 +89,7 @@ impl LiveWorld {
     }
 
     /// Returns a warning if any snapshot was meant for the bucket but could not be uploaded.
-    pub(crate) async fn describe_failed_uploads(&self) -> Option<String> {
+    pub(crate) async fn describe_failed_uploads(&self) -> Option<Message> {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
@@ -102,7 +104,7 @@ impl LiveWorld {
                     let stored = pods.upload_through_pod(saved, self.snapshots.idle_timeout);
                     match self.delete_pod_then_run(&snapshot_pod_key(&self.names), stored).await? {
                         Ok(location) => Ok(location),
-                        Err(backup::Error::NeedsHelp(why)) => Err(why),
+                        Err(backup::Error::NeedsHelp(why)) => Err(why.into()),
                         Err(error) => {
                             detour.record_pod_upload_failure(&error.to_string());
                             continue;
@@ -126,7 +128,7 @@ impl LiveWorld {
                     report(Update::Note(format!("the snapshot was uploaded from this machine, and {copy}")));
                     return Ok(location);
                 }
-                Err(why) => detour.record_failure(carrier, &why),
+                Err(why) => detour.record_failure(carrier, why),
             }
         }
         if let Some(why) = detour.fatal_error() {
@@ -147,6 +149,8 @@ impl LiveWorld {
         // Delete the file even if the upload fails, because there is only room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let stored = Box::pin(store::upload(&file, &self.helper_pod_runner()?.desired.stack)).await;
-        stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
+        stored.map_err(|error| {
+            refused(message!("the snapshot was not stored: {error}", error = error.message()))
+        })
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::LiveWorld;
+use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::keys::{self, Purpose, Sources},
     clients::etcd::{self, Ended, KeyWrite},
@@ -10,6 +10,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         key::Key,
+        message::message,
         put_back::{NotCompared, Origin, PutBack},
     },
 };
@@ -41,7 +42,7 @@ impl LiveWorld {
                 self.members.lock().await.remove(&via);
                 Err(Failure::NotNow(why))
             }
-            Err(NotCompared::Failed(why, _)) => Err(Failure::Refused(why)),
+            Err(NotCompared::Failed(why, _)) => Err(refused(why)),
             Err(_) => Err(history_compacted_failure()),
         }
     }
@@ -59,8 +60,9 @@ impl LiveWorld {
         };
         Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error
         {
-            NotCompared::Failed(why, Some(help)) => Failure::Refused(format!("{why}; {help}")),
-            NotCompared::Failed(why, None) | NotCompared::NoAnswer(why) => Failure::Refused(why),
+            NotCompared::Failed(why, Some(help)) => refused(message!("{why}; {help}", why, help)),
+            NotCompared::Failed(why, None) => refused(why),
+            NotCompared::NoAnswer(why) => refused(why),
             _ => history_compacted_failure(),
         })
     }
@@ -80,7 +82,7 @@ impl LiveWorld {
                 Ok(()) => Ok(WatchOutcome::Complete(changed)),
                 Err(Ended::Failed(error)) => Err(error),
                 Err(Ended::Compacted(_)) => Ok(WatchOutcome::Incomplete(history_compacted_failure())),
-                Err(ended) => Ok(WatchOutcome::Incomplete(Failure::Refused(ended.to_string()))),
+                Err(ended) => Ok(WatchOutcome::Incomplete(refused(ended))),
             }
         };
         self.while_renewing_lock(async {
@@ -94,8 +96,5 @@ impl LiveWorld {
 }
 
 fn history_compacted_failure() -> Failure {
-    Failure::Refused(
-        "etcd has compacted its history since the plan was made: run `plan` again for the next steps"
-            .to_owned(),
-    )
+    refused("etcd has compacted its history since the plan was made: run `plan` again for the next steps")
 }

@@ -1,6 +1,6 @@
 //! The connections to the members. Each member has one cached client, which goes through a port-forward.
 
-use super::LiveWorld;
+use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::snapshot,
     clients::{
@@ -11,7 +11,6 @@ use crate::{
     value::{
         access::ROOT,
         certificate::{Credentials, Side},
-        shell::backquoted,
     },
     world::observed::Lookup,
 };
@@ -92,13 +91,12 @@ impl LiveWorld {
         };
         let operator = match pod.plain.contains(&Side::Client) {
             true => {
-                let password = self.reader.root_password(&self.names).await.map_err(Failure::Refused)?;
+                let password = self.reader.root_password(&self.names).await.map_err(refused)?;
                 Operator { password, credentials: None }
             }
             false => Operator { credentials: Some(self.operator_credentials().await?), password: None },
         };
-        let client = tunnel::client(&self.reader, &self.names, ordinal, &pod, &operator)
-            .map_err(|error| Failure::Refused(error.to_string()))?;
+        let client = tunnel::client(&self.reader, &self.names, ordinal, &pod, &operator).map_err(refused)?;
         self.members.lock().await.insert(ordinal, client.clone());
         Ok(client)
     }
@@ -109,12 +107,12 @@ impl LiveWorld {
         let certificate = self.operator_credentials().await?.certificate_pem;
         match pki::facts(certificate.as_bytes(), None, None) {
             Ok(facts) if facts.subject == ROOT => Ok(()),
-            Ok(facts) => Err(Failure::Refused(format!(
-                "the certificate in `{}` is for the user {}, but must be for `{ROOT}`",
+            Ok(facts) => Err(refused(format!(
+                "the certificate in `{}` is for the user `{}`, but must be for `{ROOT}`",
                 self.names.operator_secret(),
-                backquoted(&facts.subject)
+                facts.subject
             ))),
-            Err(error) => Err(Failure::Refused(error.to_string())),
+            Err(error) => Err(refused(error)),
         }
     }
 
@@ -130,7 +128,7 @@ impl LiveWorld {
             Lookup::Absent => {
                 Err(Failure::NotNow(format!("`{}` does not exist yet", self.names.operator_secret())))
             }
-            Lookup::Failed(reason) => Err(Failure::Refused(reason)),
+            Lookup::Failed(reason) => Err(refused(reason)),
         }
     }
 }

@@ -26,6 +26,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         member::Id,
+        message::Argument,
         object::{Object, ObjectKey},
         route::Route,
     },
@@ -74,8 +75,8 @@ enum VolumeData {
     },
 }
 
-pub(super) fn refused(reason: impl ToString) -> Failure {
-    Failure::Refused(reason.to_string())
+pub(super) fn refused(reason: impl Argument) -> Failure {
+    Failure::Refused(reason.to_message())
 }
 
 impl LiveWorld {
@@ -314,7 +315,7 @@ impl LiveWorld {
         let is_fresh = self.snapshots.fresh.lock().await.take().as_ref() == Some(file);
         let expected = (!is_fresh).then_some(sha256.as_str());
         snapshot::send(&dial, &path, expected).await.map_err(|error| match error {
-            snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
+            snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason.to_string()),
             snapshot::Error::Member(error) => refused(error),
             error => error.into(),
         })

@@ -23,7 +23,9 @@ use crate::{
     engine::execute::{Failure, World as _},
     plan::SnapshotFile,
     value::{
+        command::Command,
         member::{DataHash, Id},
+        message::message,
         object::{Object, ObjectKey},
         source::{Answerer, Fence, Position, Question},
         transfer::Update,
@@ -34,9 +36,6 @@ use crate::{
 /// Prompts the user, or runs their command, when a move needs their action. An error explains why the action
 /// was not taken.
 pub type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
-
-const DIFFERENT_DATA: &str =
-    "the members of the source cluster have different data: run `etcdctl endpoint hashkv` to compare them";
 
 impl LiveWorld {
     /// Returns the source cluster, as configured by `ETCDCTL_ENDPOINTS` and the related variables.
@@ -124,7 +123,7 @@ impl LiveWorld {
         let (hashes, kept) = join(hashes, self.keep_locally(&saved, &self.folder_for_source()?)).await;
         let mut hashes = hashes?;
         hashes.dedup();
-        let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
+        let [hash] = hashes[..] else { return Err(different_data_failure()) };
         let file = SnapshotFile { sha256: saved.sha256, path: kept?.display().to_string() };
         *self.snapshots.fresh.lock().await = (!is_sent).then(|| file.clone());
         Ok(((file, hash), is_sent))
@@ -191,9 +190,16 @@ async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<D
         return Ok(source.hash_sequentially(0).await.map(|_| None)?);
     };
     if hashes.iter().any(|hash| hashes.iter().any(|peer_hash| hash.contradicts(*peer_hash))) {
-        return Err(refused(DIFFERENT_DATA));
+        return Err(different_data_failure());
     }
     Ok(hashes.first().copied().filter(|first| hashes.iter().all(|peer_hash| peer_hash == first)))
+}
+
+fn different_data_failure() -> Failure {
+    Failure::Refused(message!(
+        "the members of the source cluster have different data: run {compare} to compare them",
+        compare = Command::fixed("etcdctl endpoint hashkv")
+    ))
 }
 
 /// Warns if a key and its value in the snapshot add up to more than `max_request` bytes. The stack would reject such a

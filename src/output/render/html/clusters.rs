@@ -13,16 +13,18 @@ use crate::{
         size,
         status::{
             Fact, TITLES, cluster_facts, collect_problems, describe_fault_tolerance, health_label,
-            member_cells, next_step,
+            member_cells, next_step, state_name,
         },
-        style::{PLAIN, count},
+        style::{PLAIN, count, verbatim},
         when,
     },
     report::status::{ClusterStatus, MemberStatus, PendingState, State},
+    value::{command::Target, message::Message},
 };
 
-/// A stack file's name, the stack's status or an error message, and the kubeconfig context that the file sets.
-type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
+/// A stack file's name, the stack's status or an error message, the kubeconfig context that the file sets,
+/// and the target for suggested commands.
+type Row<'a> = (&'a str, Result<&'a ClusterStatus, Message>, Option<&'a str>, Target);
 
 /// Renders the status of the clusters as an HTML page. Clusters that need attention come first.
 pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
@@ -30,7 +32,7 @@ pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
     sorted.sort_by_key(|row| status_tone(row));
     let needing_attention = all.iter().filter(|row| status_tone(row) < Tone::Calm).count();
     let title = match all {
-        [(_, Ok(status), _)] => format!("{} · etcd", status.stack),
+        [(_, Ok(status), ..)] => format!("{} · etcd", status.stack),
         _ => count(all.len(), "etcd cluster"),
     };
     let content = html! {
@@ -48,7 +50,7 @@ pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
     page(&title, made_at, &content)
 }
 
-fn status_tone((_, status, _): &Row<'_>) -> Tone {
+fn status_tone((_, status, ..): &Row<'_>) -> Tone {
     match status {
         Err(_) => Tone::Bad,
         Ok(status) => match status.state {
@@ -99,8 +101,7 @@ fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
     html! { tr {
         th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
         (context)
-        // The details after the colon appear in the cluster's own section.
-        td { (badge(status_tone(row), health_label(status, PLAIN).split(':').next().unwrap_or_default())) }
+        td { (badge(status_tone(row), state_name(status))) }
         td { (members(status)) }
         td { (version) }
         td { (fullest_database_gauge(&status.members)) }
@@ -126,7 +127,7 @@ fn fullest_database_gauge(members: &[MemberStatus]) -> Markup {
 }
 
 fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
-    let (file, status, context) = row;
+    let (file, status, context, target) = row;
     let context = context.map(|context| format!("context {context}"));
     let status = match status {
         Ok(status) => status,
@@ -138,17 +139,18 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
             } };
         }
     };
-    let problems: Vec<String> = collect_problems(status)
+    let problems: Vec<Message> = collect_problems(status)
         .into_iter()
         .flat_map(|(problem, evidence)| std::iter::once(problem).chain(evidence))
-        .chain(status.unread.iter().cloned())
+        .chain(status.unread.iter().map(Message::from))
         .collect();
-    let warnings: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
+    let warnings: Vec<Message> = status.notes.iter().chain(&status.attention).cloned().collect();
     let about: Vec<String> = [context, Some(format!("namespace {}", status.namespace))]
         .into_iter()
         .chain([status.cluster_id.map(|id| format!("cluster {id}")), describe_fault_tolerance(status, PLAIN)])
         .flatten()
         .collect();
+    let next = next_step(status, target, PLAIN).unwrap_or_default();
     let heading = html! { (status.stack) " " (badge(status_tone(row), &health_label(status, PLAIN))) };
     html! { section id={ "c" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
@@ -159,7 +161,7 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
         dl {
             @for Fact { name, mark, words } in cluster_facts(status, PLAIN) { dt { (name) } dd { (mark) (render_code_spans(&words)) } }
         }
-        @for line in next_step(status, file, PLAIN).unwrap_or_default().lines() { p { code { (render_code_spans(line)) } } }
+        @for line in next.lines() { p { code { (render_code_spans(verbatim(line))) } } }
     } }
 }
 

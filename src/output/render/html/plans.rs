@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use super::{Tone, badge, members::draw_voter_tally, note_list, page, render_code_spans};
+use super::{LINE_BREAK, Tone, badge, members::draw_voter_tally, note_list, page, render_code_spans};
 use crate::{
     output::{
         plan_file::{Content, Saved},
@@ -14,11 +14,12 @@ use crate::{
             markdown::changed_lines,
             plan::incomplete_plan_warning,
             steps::{lowest, remarks},
-            style::count,
+            style::{count, escaped},
         },
     },
     plan::{Blocked, Change, Plan, Verb, needed},
     report::{in_numbers, unread},
+    value::message::{Message, message},
 };
 
 /// Renders the plans as one HTML page.
@@ -50,20 +51,20 @@ fn overview(all: &[Saved]) -> Markup {
     html! { ul.plain {
         @for (index, saved) in all.iter().enumerate() {
             @let (tone, label) = tone_and_label(saved);
-            li { a href={ "#p" (index) } { (saved.name()) } " " (badge(tone, label)) }
+            li { a href={ "#p" (index) } { (escaped(saved.name())) } " " (badge(tone, label)) }
         }
     } }
 }
 
 fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
     let (tone, label) = tone_and_label(saved);
-    let heading = html! { (saved.name()) " " (badge(tone, label)) };
+    let heading = html! { (escaped(saved.name())) " " (badge(tone, label)) };
     html! { section id={ "p" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
         @match &saved.content {
             Content::NoPlan(findings) => {
-                @let errors: Vec<String> =
-                    findings.iter().filter_map(|finding| finding["summary"].as_str().map(str::to_owned)).collect();
+                @let summaries = findings.iter().filter_map(|finding| finding["summary"].as_str());
+                @let errors: Vec<Message> = summaries.map(Message::from_rendered).collect();
                 (note_list(Tone::Bad, &errors))
             }
             Content::Plan(made) => (plan_section(&made.plan, is_alone))
@@ -74,33 +75,35 @@ fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
 fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
     let subheading = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
     let with_help = |blocked: &Blocked| match &blocked.help {
-        Some(help) => format!("{}; {help}", blocked.reason),
+        Some(help) => message!("{reason}; {help}", reason = blocked.reason, help = help.message()),
         None => blocked.reason.clone(),
     };
-    let reasons: Vec<String> = plan.blocked.iter().map(with_help).chain(unread(plan)).collect();
-    let warnings: Vec<String> =
-        plan.warnings.iter().map(ToString::to_string).chain(incomplete_plan_warning(plan)).collect();
+    let unread = unread(plan).into_iter().map(Message::from);
+    let reasons: Vec<Message> = plan.blocked.iter().map(with_help).chain(unread).collect();
+    let warnings = plan.warnings.iter().map(|warning| warning.message.clone());
+    let warnings: Vec<Message> = warnings.chain(incomplete_plan_warning(plan).map(Message::from)).collect();
+    let deleted_pvcs: Vec<Message> =
+        deleted_data(plan).iter().map(|pvc| message!("{key} DELETES DATA", key = pvc.key)).collect();
     html! {
         p {
             "namespace " (plan.namespace)
             @if let Some(digest) = &plan.digest { " · plan " code { (digest.short()) } }
         }
         @if plan.is_applicable() && !plan.is_empty() {
-            p { strong { (in_numbers(plan)) ". " } (render_code_spans(&summarize_impact(plan))) }
+            p { strong { (in_numbers(plan)) ". " } (render_code_spans(summarize_impact(plan))) }
         }
         (note_list(Tone::Bad, &reasons))
-        @let deleted_pvcs: Vec<String> = deleted_data(plan).iter().map(|pvc| format!("{} DELETES DATA", pvc.key)).collect();
         (note_list(Tone::Bad, &deleted_pvcs))
         (note_list(Tone::Mind, &warnings))
         @if !plan.access.is_empty() {
             (subheading("Access"))
             ul.plain { @for change in &plan.access {
-                li { (diff_symbol(change.verb)) " " code { (change.of) } " " (render_code_spans(&change.detail.join(", "))) }
+                li { (diff_symbol(change.verb)) " " code { (escaped(&change.of)) } " " (render_code_spans(change.detail.join(", "))) }
             } }
         }
         @if non_blocking_fields(plan).next().is_some() {
             (subheading("Not managed by this stack"))
-            ul.plain { @for field in non_blocking_fields(plan) { li { (field.key) " " code { (field.field) } ": " (render_code_spans(&owner_and_outcome(field))) } } }
+            ul.plain { @for field in non_blocking_fields(plan) { li { (field.key) " " code { (escaped(&field.field)) } ": " (render_code_spans(owner_and_outcome(field))) } } }
         }
         @if !plan.steps.is_empty() { (subheading("Steps")) (step_timeline(plan)) }
         @if !plan.changes.is_empty() {
@@ -151,7 +154,7 @@ fn object_details(plan: &Plan, change: &Change) -> Markup {
                 @if !cost.is_empty() { " " (badge(Tone::Mind, &cost)) }
             }
             pre tabindex="0" {
-                @for line in lines { span.(diff_line_class(&line)) { (line) "\n" } }
+                @for line in lines { span.(diff_line_class(&line)) { (line) (LINE_BREAK) } }
             }
         }
     }

@@ -14,6 +14,7 @@ use crate::{
     report::Unfinished,
     value::{
         member::{Alarm, Id, Member},
+        message::Message,
         put_back::KeyChanges,
     },
 };
@@ -82,7 +83,7 @@ pub struct Document {
     /// What was checked, and the results.
     pub checks: Vec<Check>,
     /// Warnings for the reviewer.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Message>,
     /// Why the plan is blocked, and warnings about the stack file.
     pub diagnostics: Vec<Diagnostic>,
 }
@@ -332,7 +333,7 @@ pub struct Check {
     #[schemars(extend("enum" = ["pass", "fail", "unknown"]))]
     pub status: &'static str,
     /// A human-readable description of the result.
-    pub detail: String,
+    pub detail: Message,
 }
 
 /// An error, a warning, or a reason why the plan is blocked.
@@ -343,9 +344,9 @@ pub struct Diagnostic {
     /// A stable code, such as `plan::conflict` or `stack::unknown_key`.
     pub code: String,
     /// What is wrong.
-    pub summary: String,
+    pub summary: Message,
     /// How to fix the problem.
-    pub detail: Option<String>,
+    pub detail: Option<Message>,
     /// More details.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub facts: Option<Vec<Fact>>,
@@ -368,12 +369,12 @@ pub struct Diagnostic {
 
 impl Diagnostic {
     /// Creates a diagnostic that blocks the plan.
-    pub fn error(code: &str, summary: String, detail: Option<String>) -> Self {
-        Diagnostic { code: code.to_owned(), summary, detail, ..Diagnostic::default() }
+    pub fn error(code: &str, summary: impl Into<Message>, detail: Option<Message>) -> Self {
+        Diagnostic { code: code.to_owned(), summary: summary.into(), detail, ..Diagnostic::default() }
     }
 
     /// Creates a diagnostic that does not block the plan.
-    pub fn warning(code: &str, summary: String) -> Self {
+    pub fn warning(code: &str, summary: impl Into<Message>) -> Self {
         Diagnostic { severity: Severity::Warning, ..Diagnostic::error(code, summary, None) }
     }
 }

@@ -8,6 +8,7 @@ use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
     plan::{Blocked, Fact, Plan, Step, Tally, Warning, needed},
     report::unread,
+    value::message::Message,
 };
 
 /// The maximum number of list items to show.
@@ -146,8 +147,7 @@ pub fn blocked_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> Str
     }
     let unread = unread(plan);
     let total = count(plan.blocked.len() + unread.len(), "reason");
-    let reasons =
-        unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(format_blocked_reason));
+    let reasons = unread.iter().map(words).chain(plan.blocked.iter().map(format_blocked_reason));
     let headline = format!("**Blocked for {total}.** Nothing was changed.");
     alert(style, Severity::Caution, Some(headline), &truncate_list(reasons.collect(), max_items))
 }
@@ -156,16 +156,17 @@ fn format_blocked_reason(blocked: &Blocked) -> String {
     let Blocked { code: id, reason, facts, help, key: _, contested: _ } = blocked;
     let facts = facts.iter().map(|Fact { label, text }| {
         // Keep a flag and its value in one code span, so that they are easy to copy.
-        let text = if text.starts_with("--") { code(text) } else { words(text) };
+        let shown = text.text();
+        let text = if shown.starts_with("--") { code(&shown) } else { words(text) };
         format!("- {}: {text}", words(label))
     });
-    let help = help.as_ref().map(|help| format!("- help: {}", words(help)));
+    let help = help.as_ref().map(|help| format!("- help: {}", words(help.message())));
     let lines = std::iter::once(format!("{} ({})", bold(reason), code(id)));
     lines.chain(facts.take(20)).chain(help).collect::<Vec<_>>().join("\n")
 }
 
 /// Escapes the text and makes it bold. Empty text gets a placeholder, because `****` is a horizontal rule.
-fn bold(text: &str) -> String {
+fn bold(text: impl Into<Message>) -> String {
     let words = words(text);
     if words.is_empty() { "(no reason)".to_owned() } else { format!("**{words}**") }
 }
@@ -210,8 +211,12 @@ fn format_diagnostic(diagnostic: &Value) -> String {
         let column = start["column"].as_u64().unwrap_or(1);
         format!(" in {}", code(&format!("{}:{line}:{column}", text("file"))))
     });
-    let mut lines = vec![format!("{}{}", bold(text("summary")), place.unwrap_or_default())];
-    lines.extend((!text("detail").is_empty()).then(|| format!("- help: {}", words(text("detail")))));
+    let mut lines =
+        vec![format!("{}{}", bold(Message::from_rendered(text("summary"))), place.unwrap_or_default())];
+    lines.extend(
+        (!text("detail").is_empty())
+            .then(|| format!("- help: {}", words(Message::from_rendered(text("detail"))))),
+    );
     lines.extend((!text("code").is_empty()).then(|| format!("- {}", code(text("code")))));
     lines.join("\n")
 }

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::{escape::truncate_chars, levels::Level, masked::mask_env_values};
 use crate::{
+    output::render::style::escaped,
     output::render::{
         detail::Detail,
         field::{Line, format_as_tree, format_change, is_nested, is_server_allocated, parts},
@@ -45,15 +46,14 @@ fn explicit_field_changes(change: &Change) -> impl Iterator<Item = &FieldChange>
 }
 
 fn full_diff(change: &Change) -> Vec<String> {
-    let mut lines: Vec<String> =
-        change.notes.iter().flat_map(|note| note.lines()).map(|note| format!("  {note}")).collect();
+    let mut lines: Vec<String> = change.notes.iter().map(|note| format!("  {}", escaped(note))).collect();
     if change.verb == Verb::Create {
         lines.extend(describe(change.key.kind, &change.after, Detail::Listed).iter().flat_map(fact_lines));
     }
     for field in &change.fields {
         let remark = match field.source {
             _ if is_server_allocated(change, field) => {
-                lines.push(format!("+ {}  (chosen by the API server)", field.path));
+                lines.push(format!("+ {}  (chosen by the API server)", escaped(&field.path)));
                 continue;
             }
             Source::Admission => "  (set by the cluster, not by this stack)",
@@ -98,7 +98,7 @@ fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
         return vec![format!("{line}{remark}")];
     }
     let sign = diff_sign(field);
-    let mut lines = vec![format!("{sign} {}:{remark}", field.path)];
+    let mut lines = vec![format!("{sign} {}:{remark}", escaped(&field.path))];
     match (&field.before, &field.after) {
         (Some(before), Some(after)) => {
             let parts = parts("", before, after);

@@ -26,7 +26,11 @@
 
 use std::fmt::Write as _;
 
-use crate::value::shell::plain;
+use crate::output::render::style::escaped;
+use crate::value::{
+    message::{Message, unlike_a_command},
+    shell::plain,
+};
 
 /// The number of characters at which an inline name or sentence is truncated.
 const MAX_INLINE_CHARS: usize = 600;
@@ -45,11 +49,16 @@ fn to_single_line(text: &str) -> String {
     truncate_chars(&lines.join(" "), MAX_INLINE_CHARS)
 }
 
+/// Formats a name or a value as a code span.
+pub fn code(text: &str) -> String {
+    code_span(&unlike_a_command(&escaped(text)))
+}
+
 /// Formats the text as a code span.
 ///
 /// The delimiter has one more backtick than the longest run of backticks in the text.
 /// <https://github.github.com/gfm/#code-spans>
-pub fn code(text: &str) -> String {
+fn code_span(text: &str) -> String {
     let text = shorten_repeats(&to_single_line(text), '`');
     let text = text.trim();
     if text.is_empty() {
@@ -62,19 +71,24 @@ pub fn code(text: &str) -> String {
 
 /// Formats the text as an HTML `<code>` element.
 pub fn html_code(text: &str) -> String {
-    let mut escaped = String::new();
-    for c in to_single_line(text).chars() {
+    let mut encoded = String::new();
+    for c in to_single_line(&unlike_a_command(&escaped(text))).chars() {
         match c {
-            c if c.is_alphanumeric() || " -._/".contains(c) => escaped.push(c),
-            c => drop(write!(escaped, "&#{};", u32::from(c))),
+            c if c.is_alphanumeric() || " -._/".contains(c) => encoded.push(c),
+            c => drop(write!(encoded, "&#{};", u32::from(c))),
         }
     }
-    format!("<code>{escaped}</code>")
+    format!("<code>{encoded}</code>")
 }
 
 /// Escapes untrusted prose. Existing code spans and harmless words are kept, and all other words become code spans.
-pub fn words(text: &str) -> String {
-    let mut text = to_single_line(text);
+pub fn words(text: impl Into<Message>) -> String {
+    short_words(text, usize::MAX)
+}
+
+/// Like [`words`], but truncates the text to the given number of characters.
+pub fn short_words(text: impl Into<Message>, max_chars: usize) -> String {
+    let mut text = to_single_line(&truncate_chars(&text.into().text(), max_chars));
     // Truncation may have removed a closing backtick.
     if text.ends_with('…') && text.matches('`').count() % 2 == 1 {
         text.push('`');
@@ -120,7 +134,7 @@ fn escape_word(token: &str) -> String {
     let after = &inner[core.len()..];
     let quoted = core.strip_prefix('`').and_then(|core| core.strip_suffix('`'));
     match quoted.filter(|quoted| !quoted.contains('`')) {
-        Some(quoted) if !quoted.trim().is_empty() => format!("{before}{}{after}", code(quoted)),
+        Some(quoted) if !quoted.trim().is_empty() => format!("{before}{}{after}", code_span(quoted)),
         _ if core.is_empty() => code(token),
         _ if !is_safe_word(core) => format!("{before}{}{after}", code(core)),
         // Markdown reads `1.` at the start of a line as a list item.
@@ -237,7 +251,7 @@ mod tests {
             ("<b>x</b> [a](b) ![c](d)", "`<b>x</b>` `[a](b)` `![c](d)`"),
             ("one ` tick", "one `` ` `` tick"),
             ("a `b c` d `e", "a `b c` d `` `e ``"),
-            ("two\nlines", "two lines"),
+            ("two\nlines", "`two\\nlines`"),
             ("it's well-known (e.g.)", "it's well-known (`e.g`.)"),
             ("at 2026-11-20 18:25:21 UTC", "at 2026-11-20 18:25:21 UTC"),
             ("bell \u{7} \u{202e}", "bell `\\u{7}` `\\u{202e}`"),

@@ -10,12 +10,12 @@ use crate::{
         plan_file::Made,
         render::{
             flags::asked,
-            plan::command,
-            style::quoted,
+            plan::{apply_command, apply_label},
             volatile::{ON_BASE, SEPARATOR},
         },
     },
     plan::{Against, Confidence, Plan, helm, needed},
+    value::command::Target,
 };
 
 /// The length of an abbreviated commit ID.
@@ -91,6 +91,7 @@ pub fn apply_instructions(file: &str, made: &Made) -> Option<String> {
     let allowance_note =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
     let flags = [asked(intent), needs].concat();
-    let (introduction, command) = command(plan, &digest.0, &quoted(file), &flags);
+    let introduction = apply_label(plan);
+    let command = apply_command(plan, &digest.0, &Target::file(file), flags).line();
     Some(format!("{allowance_note}{introduction}\n\n{}\n", fenced_block("sh", &[command])))
 }

@@ -10,7 +10,7 @@ use super::{
     alerts::{is_error, shared_warnings_alert},
     alike::{DIFFERENCES, group_equivalent},
     by_danger,
-    escape::{code, html_code, truncate_chars, words},
+    escape::{code, html_code, short_words},
     footer,
     headline::{self, danger},
     limit::Limit,
@@ -29,6 +29,7 @@ use crate::{
     },
     plan::Warning,
     report::reasons,
+    value::message::Message,
 };
 
 /// The row limits to try for the overview table, in order, until the table fits.
@@ -133,8 +134,13 @@ fn overview_row(group: &[&Told<'_>]) -> String {
 /// Fills the table's last column with a status update, an error, the first blocking reason, or the plan's cost.
 fn cost_cell(told: &Told<'_>) -> String {
     const MAX_CELL_CHARS: usize = 160;
-    if let Some(detail) = told.news.as_ref().and_then(|news| news.detail.as_ref().or(news.lines.first())) {
-        return words(&truncate_chars(detail, MAX_CELL_CHARS));
+    if let Some(news) = &told.news {
+        if let Some(detail) = &news.detail {
+            return short_words(detail, MAX_CELL_CHARS);
+        }
+        if let Some(line) = news.lines.first() {
+            return short_words(Message::from_rendered(line), MAX_CELL_CHARS);
+        }
     }
     let made = match &told.saved.content {
         Content::NoPlan(diagnostics) => {
@@ -143,13 +149,13 @@ fn cost_cell(told: &Told<'_>) -> String {
                 .find(is_error)
                 .and_then(|error| error["summary"].as_str())
                 .unwrap_or_default();
-            return words(&truncate_chars(first, MAX_CELL_CHARS));
+            return short_words(Message::from_rendered(first), MAX_CELL_CHARS);
         }
         Content::Plan(made) => made,
     };
     let plan = &made.plan;
     match reasons(plan).into_iter().next() {
-        Some(reason) => words(&truncate_chars(&reason, MAX_CELL_CHARS)),
+        Some(reason) => short_words(reason, MAX_CELL_CHARS),
         None if plan.is_empty() => String::new(),
         None if danger(told) <= Danger::Restart => {
             format!("**{}**", summarize_impact(plan).trim_end_matches('.'))

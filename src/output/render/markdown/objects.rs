@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{
     alerts::{MaxItems, truncate_list},
-    escape::{code, truncate_chars, words},
+    escape::{code, short_words, truncate_chars, words},
     levels::select_by_priority,
     masked::mask_env_values,
 };
@@ -96,7 +96,7 @@ fn object_label(key: &ObjectKey) -> String {
 fn summarize_change(change: &Change) -> String {
     let verb = match change.verb {
         Verb::Create => return summarize_new_object(change),
-        Verb::Adopt => Some(format!("adopted from {}", words(&makers(&change.adopting)))),
+        Verb::Adopt => Some(format!("adopted from {}", words(makers(&change.adopting)))),
         Verb::Recreate => Some("recreated".to_owned()),
         Verb::Release => Some("released".to_owned()),
         Verb::Delete => {
@@ -138,11 +138,11 @@ fn summarize_cron_job_or_policy(change: &Change) -> Vec<String> {
     };
     let facts = |body| describe(kind, body, Detail::Counted).into_iter().map(|fact| fact.value);
     let is_new = |fact: &String| !facts(before).any(|old| old == *fact);
-    facts(&change.after).filter(is_new).map(|fact| words(&truncate_chars(&fact, MAX_CELL_CHARS))).collect()
+    facts(&change.after).filter(is_new).map(|fact| short_words(&fact, MAX_CELL_CHARS)).collect()
 }
 
 fn first_note(change: &Change) -> Option<String> {
-    change.notes.first().map(|note| words(&truncate_chars(note, MAX_CELL_CHARS)))
+    change.notes.first().map(|note| short_words(note, MAX_CELL_CHARS))
 }
 
 /// Summarizes a new object by its most important settings.
@@ -154,9 +154,9 @@ fn summarize_new_object(change: &Change) -> String {
         Kind::StatefulSet => parts
             .map(|fact| fact.value.split(", ").next().unwrap_or_default())
             .zip(["members: ", "", ""])
-            .map(|(value, name)| format!("{name}{}", words(&truncate_chars(value, MAX_CELL_CHARS))))
+            .map(|(value, name)| format!("{name}{}", short_words(value, MAX_CELL_CHARS)))
             .collect(),
-        _ => parts.map(|fact| words(&truncate_chars(&fact.value, MAX_CELL_CHARS))).collect(),
+        _ => parts.map(|fact| short_words(&fact.value, MAX_CELL_CHARS)).collect(),
     };
     join_cell_parts(&parts, change, "created")
 }

@@ -211,10 +211,10 @@ impl Page<'_> {
             .plan
             .etcd
             .as_ref()
-            .map(|etcd| words(&describe_etcd_state(&made.plan, etcd, PLAIN).join(SEPARATOR)));
+            .map(|etcd| words(describe_etcd_state(&made.plan, etcd, PLAIN).join(SEPARATOR)));
         let unfinished = made.unfinished.as_ref().map(|unfinished| {
             let (first, rest) = resumes(unfinished);
-            format!("⏯️ {}", words(&format!("{first}{rest}")))
+            format!("⏯️ {}", words(format!("{first}{rest}")))
         });
         etcd.into_iter().chain(unfinished).map(|line| format!("{line}\n\n")).collect()
     }
@@ -260,10 +260,8 @@ fn access_section(plan: &Plan, max_items: usize) -> String {
             None => "❕",
         };
         let (root, rest): (Vec<_>, Vec<_>) = detail.iter().partition(|part| gives_root(part));
-        let parts = alerts::truncate_list(
-            root.into_iter().chain(rest).map(|part| words(part)).collect(),
-            MaxItems(max_items),
-        );
+        let parts =
+            alerts::truncate_list(root.into_iter().chain(rest).map(words).collect(), MaxItems(max_items));
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
     let shown = select_by_priority(&plan.access, max_items, |change| {
@@ -292,7 +290,7 @@ fn cost_section(plan: &Plan, style: AlertStyle) -> String {
     } else {
         alert
     };
-    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(&rollback.describe()))).unwrap_or_default()
+    costs + &plan.rollback.map(|rollback| format!("{}.\n\n", words(rollback.describe()))).unwrap_or_default()
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {
@@ -411,7 +409,7 @@ fn checks_section(plan: &Plan) -> String {
     let passed_lines = with(Outcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
     let failed_lines = with(Outcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
     let open = open(&checks).into_iter();
-    let open = open.map(|(why, names)| format!("- ❔ {}: {}\n", words(&names.join(", ")), words(why)));
+    let open = open.map(|(why, names)| format!("- ❔ {}: {}\n", words(names.join(", ")), words(why)));
     let text: String = failed_lines.chain(passed_lines).chain(open).collect();
     let failed = with(Outcome::Fail).count();
     let failed = if failed > 0 { format!(", {failed} failed") } else { String::new() };

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{Desired, probe::Sender},
-    value::shell::quoted,
+    value::command::Command,
     world::rules::policies::{Client, NAMESPACE_NAME, is_client_blocked},
 };
 
@@ -35,7 +35,7 @@ pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Opti
 /// Returns the first `probe` command that is sure not to be refused, or `None`. Tries each application's identity,
 /// and then the stack's own namespace. Without TLS, a probe needs no Secret, so this also tries the namespaces in
 /// `allow_clients`.
-pub fn command(desired: &Desired) -> Option<String> {
+pub fn command(desired: &Desired) -> Option<Command> {
     let mut namespaces = vec![desired.names.namespace.as_str()];
     if !desired.uses_tls() {
         namespaces.extend(
@@ -54,7 +54,7 @@ pub fn command(desired: &Desired) -> Option<String> {
 
 /// Returns the command that probes with this user's identity. Returns `None` if the user has no application Secret,
 /// or the probe might be refused.
-pub fn command_for_user(desired: &Desired, name: &str) -> Option<String> {
+pub fn command_for_user(desired: &Desired, name: &str) -> Option<Command> {
     let user = desired.stack.tls.users.iter().find(|user| user.name == name)?;
     let namespace = user.mounted.as_ref()?.namespace.as_deref()?;
     command_with_allowed_labels(desired, &Sender { namespace, user: Some(user), labels: BTreeMap::new() })
@@ -64,7 +64,7 @@ pub fn command_for_user(desired: &Desired, name: &str) -> Option<String> {
 fn command_with_allowed_labels(
     desired: &Desired,
     &Sender { namespace, user, .. }: &Sender<'_>,
-) -> Option<String> {
+) -> Option<Command> {
     let admitted_labels = allowed_clients(desired)
         .filter_map(|peer| serde_json::from_value(peer["podSelector"]["matchLabels"].clone()).ok());
     // The namespace's labels are unknown, so the command must work whether or not they match the policy's selectors.
@@ -77,16 +77,19 @@ fn command_with_allowed_labels(
             !is_refused(desired, sender, None) && !is_refused(desired, sender, Some(&only_name))
         })?;
 
-    let mut command = format!("etcdctl-stack probe FILE --from {}", quoted(namespace));
+    let mut command = Command::tool("probe").args(["--from", namespace]);
     if let Some(user) = user
         && desired.users_with_secret_in(namespace).len() > 1
     {
         // After a space, a name that begins with a dash would be read as a flag.
-        let separator = if user.name.starts_with('-') { '=' } else { ' ' };
-        command += &format!(" --user{separator}{}", quoted(&user.name));
+        command = if user.name.starts_with('-') {
+            command.arg(format!("--user={}", user.name))
+        } else {
+            command.args(["--user", &user.name])
+        };
     }
     for (name, value) in &sender.labels {
-        command += &format!(" --label {}", quoted(&format!("{name}={value}")));
+        command = command.arg("--label").arg(format!("{name}={value}"));
     }
     Some(command)
 }

@@ -77,7 +77,7 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
         let fix =
             if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
         let mut warning = lost_authority::new_client_ca_warning(desired);
-        warning.message.push_str(fix);
+        warning.message.push(fix);
         Some(warning)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {

@@ -13,8 +13,9 @@
 use super::move_in_command;
 use crate::{
     desired::Desired,
-    plan::{Blocked, Command, Ending, Intent, data::folders},
+    plan::{Command, Ending, Help, Intent, data::folders},
     value::{
+        message::{Message, message},
         object::{Kind, Named},
         source::{Moving, Phase, SourceReading},
     },
@@ -23,8 +24,6 @@ use crate::{
         roster::Roster,
     },
 };
-
-pub(super) const DISARM_ADVICE: &str = "run `etcdctl alarm disarm` against the source to allow writes again";
 
 /// An unfinished move that may have blocked writes to its source cluster.
 #[derive(Clone, Copy)]
@@ -74,11 +73,12 @@ impl CopyWrites {
 }
 
 /// Explains how to return to the source cluster after the copied data was lost.
-pub fn lost_copy_advice(writes: CopyWrites) -> String {
-    format!(
-        "go back to the source: run {}, and start the source; then {DISARM_ADVICE}. Note that {}",
-        destroy_command(),
-        writes.describe_loss()
+pub fn lost_copy_advice(writes: CopyWrites) -> Message {
+    message!(
+        "go back to the source: run {destroy}, and start the source; then {disarm}. Note that {loss}",
+        destroy = destroy_command(),
+        disarm = disarm_advice(),
+        loss = writes.describe_loss(),
     )
 }
 
@@ -206,40 +206,48 @@ impl<'a> Unfinished<'a> {
 
     /// Explains how to finish or abandon the move. If each cluster may have writes that the other lacks, asks the
     /// user to choose between them.
-    pub fn finish_or_abandon_advice(self) -> String {
-        match self.stage {
-            Stage::BeforeTheStop => format!(
-                "set the source's ETCDCTL_ variables. Then finish the move with {} and the same flags as before, \
-                 or let the source accept writes again with {}",
-                move_in_command(),
-                Command::abandon()
+    pub fn finish_or_abandon_advice(self) -> Help {
+        let move_in = move_in_command();
+        let destroy = destroy_command();
+        let advice = match self.stage {
+            Stage::BeforeTheStop => message!(
+                "set the source's ETCDCTL_ variables. Then finish the move with {move_in} and the same flags \
+                 as before, or let the source accept writes again with {abandon}",
+                move_in,
+                abandon = Command::abandon(),
             ),
-            Stage::CopyLost(_) if !self.is_copy_dispensable() => self.recreated_pvc_advice(),
+            Stage::CopyLost(_) if !self.is_copy_dispensable() => return self.recreated_pvc_advice(),
             Stage::CopyLost(writes) => lost_copy_advice(writes),
-            Stage::Stopped if self.has_source_changed() => {
-                format!(
-                    "the copy is outdated. Run {} to discard it, then run {} to start the move again",
-                    destroy_command(),
-                    move_in_command()
-                )
-            }
-            Stage::MayServe | Stage::Serves if self.has_source_changed() => format!(
-                "choose which cluster to keep, because each may have writes that the other lacks. To keep this \
-                 stack's data, stop the source for good, and finish the move with {}. To keep the source's data, \
-                 run {} with `--delete` for every PVC, and move again",
-                move_in_command(),
-                destroy_command()
+            Stage::Stopped if self.has_source_changed() => message!(
+                "the copy is outdated. Run {destroy} to discard it, then run {move_in} to start the move \
+                 again",
+                destroy,
+                move_in,
+            ),
+            Stage::MayServe | Stage::Serves if self.has_source_changed() => message!(
+                "choose which cluster to keep, because each may have writes that the other lacks. To keep \
+                 this stack's data, stop the source for good, and finish the move with {move_in}. To keep \
+                 the source's data, run {destroy} with `--delete` for every PVC, and move again",
+                move_in,
+                destroy,
             ),
             Stage::Stopped | Stage::MayServe | Stage::Serves if self.source.is_some() => {
-                format!("stop the source for good, and finish the move with {}", move_in_command())
+                message!("stop the source for good, and finish the move with {move_in}", move_in)
             }
             Stage::Stopped | Stage::MayServe | Stage::Serves => {
-                format!("finish the move with {}", move_in_command())
+                message!("finish the move with {move_in}", move_in)
             }
-        }
+        };
+        advice.into()
     }
 
-    fn recreated_pvc_advice(self) -> String {
+    /// Explains how to finish the move, and how to return to a source cluster that has been stopped.
+    pub(super) fn finish_or_roll_back_advice(self) -> Message {
+        let finish = self.finish_or_abandon_advice().message();
+        message!("{finish}. {roll_back}", finish, roll_back = self.rollback_advice())
+    }
+
+    fn recreated_pvc_advice(self) -> Help {
         let named = |claim: &Claim| Named { kind: Kind::PersistentVolumeClaim, name: claim.name.clone() };
         let delete = self.claims.iter().map(named).collect();
         let destroy = Command::apply(Intent {
@@ -248,66 +256,87 @@ impl<'a> Unfinished<'a> {
             skip_snapshot: true,
             ..Intent::default()
         });
-        Blocked::with_last_resort(
-            &format!(
+        Help::with_last_resort(
+            format!(
                 "check whether the recreated PVC has the copy, because {}",
                 CopyWrites::Possible.describe_loss()
             ),
             "the recreated PVC is empty",
-            &format!("go back to the source. Run {destroy}, and start the source; then {DISARM_ADVICE}"),
+            message!(
+                "go back to the source. Run {destroy}, and start the source; then {disarm}",
+                destroy,
+                disarm = disarm_advice(),
+            ),
         )
     }
 
     /// Explains how to return to a source cluster that has been stopped.
-    pub(super) fn rollback_advice(self) -> String {
+    fn rollback_advice(self) -> Message {
         if self.stage == Stage::Stopped {
-            return format!("To go back instead, run {} first; then {DISARM_ADVICE}", destroy_command());
+            return message!(
+                "To go back instead, run {destroy} first; then {disarm}",
+                destroy = destroy_command(),
+                disarm = disarm_advice(),
+            );
         }
-        let revision = self.copied_revision().unwrap_or_default();
-        format!(
-            "Going back to the source would lose every write after revision {revision}. To do that anyway, first \
-             destroy this stack with `--delete` for every PVC"
+        message!(
+            "Going back to the source would lose every write after revision {revision}. To do that anyway, \
+             first destroy this stack with `--delete` for every PVC",
+            revision = self.copied_revision().unwrap_or_default(),
         )
     }
 
     /// Returns a warning about what destroying or releasing the stack means for the fenced source and the copied
     /// data.
-    pub fn after(self, ending: Ending) -> String {
+    pub fn after(self, ending: Ending) -> Message {
         let id = self.moving.fence.cluster_id;
+        let disarm = disarm_advice();
         match (self.stage, ending) {
-            (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
+            (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => message!(
                 "this abandons the move from cluster {id}. The copied data will never be used, and another \
                  `--move-in` starts over. The source has all the data, but its CORRUPT alarm still blocks \
-                 writes. Once the source is running, {DISARM_ADVICE}"
+                 writes. Once the source is running, {disarm}",
+                id,
+                disarm,
             ),
-            (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => format!(
-                "the move from cluster {id} stays unfinished until all of this stack's PVCs are deleted, because \
-                 {}",
-                writes.describe_loss()
+            (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => message!(
+                "the move from cluster {id} stays unfinished until all of this stack's PVCs are deleted, \
+                 because {loss}",
+                id,
+                loss = writes.describe_loss(),
             ),
-            (Stage::CopyLost(writes), _) => format!(
-                "this abandons the move from cluster {id}: {}. The source's CORRUPT alarm still blocks \
-                 writes. Once the source is running, {DISARM_ADVICE}",
-                writes.describe_loss()
+            (Stage::CopyLost(writes), _) => message!(
+                "this abandons the move from cluster {id}: {loss}. The source's CORRUPT alarm still blocks \
+                 writes. Once the source is running, {disarm}",
+                id,
+                loss = writes.describe_loss(),
+                disarm,
             ),
-            (Stage::BeforeTheStop, Ending::Release) => {
-                format!(
-                    "the move from cluster {id} is unfinished. The source has all the data, but its \
-                     CORRUPT alarm still blocks writes: {DISARM_ADVICE}"
-                )
-            }
-            (Stage::Stopped, Ending::Release) => format!(
+            (Stage::BeforeTheStop, Ending::Release) => message!(
+                "the move from cluster {id} is unfinished. The source has all the data, but its CORRUPT \
+                 alarm still blocks writes: {disarm}",
+                id,
+                disarm,
+            ),
+            (Stage::Stopped, Ending::Release) => message!(
                 "the move from cluster {id} stays unfinished. The source cluster and its copy both have a \
                  CORRUPT alarm, so neither accepts writes. Disarm the alarm on just one cluster, and keep the \
-                 other cluster stopped"
+                 other cluster stopped",
+                id,
             ),
-            (Stage::MayServe | Stage::Serves, _) => format!(
-                "this stack may have writes that are missing from the source cluster {id}, so keep the source \
-                 stopped. {}",
-                self.rollback_advice()
+            (Stage::MayServe | Stage::Serves, _) => message!(
+                "this stack may have writes that are missing from the source cluster {id}, so keep the \
+                 source stopped. {roll_back}",
+                id,
+                roll_back = self.rollback_advice(),
             ),
         }
     }
+}
+
+fn disarm_advice() -> Message {
+    let disarm = Command::fixed("etcdctl alarm disarm");
+    message!("run {disarm} against the source to allow writes again", disarm)
 }
 
 fn destroy_command() -> Command {

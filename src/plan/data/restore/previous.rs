@@ -14,7 +14,11 @@ use crate::{
     plan::{
         Blocked, Code, Command, Intent, Restore, data::folders, model::facts::foreign_folder_field_owners,
     },
-    value::{member::quorum, version::Version},
+    value::{
+        member::quorum,
+        message::{Message, message},
+        version::Version,
+    },
     world::{
         observed::{Claim, DormantCluster, Journal, Live},
         roster::Roster,
@@ -27,7 +31,7 @@ pub(super) fn previous_data_directory(
     live: &Live,
     roster: &Roster<'_>,
 ) -> Result<String, Blocked> {
-    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
+    let refuse = |reason: String, help: Message| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
     let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
     // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
@@ -39,7 +43,10 @@ pub(super) fn previous_data_directory(
         return refuse(
             "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
                 .to_owned(),
-            &format!("run {} to restart the members with their existing data", Command::abandon()),
+            message!(
+                "run {abandon} to restart the members with their existing data",
+                abandon = Command::abandon(),
+            ),
         );
     }
     let Some((folder, previous)) = journal.and_then(Journal::previous) else {
@@ -48,7 +55,7 @@ pub(super) fn previous_data_directory(
                 "the journal of stack `{}` records no restore, so there is no earlier data to return to",
                 desired.stack.name
             ),
-            "name a snapshot: `--restore SNAPSHOT`",
+            "name a snapshot: `--restore SNAPSHOT`".into(),
         );
     };
     match why_cannot_switch_back(desired, live, previous) {
@@ -56,7 +63,8 @@ pub(super) fn previous_data_directory(
         Some(why) => refuse(
             why,
             "restore a snapshot instead. Run `history` to see whether an earlier run saved a snapshot, \
-                and where",
+                and where"
+                .into(),
         ),
     }
 }

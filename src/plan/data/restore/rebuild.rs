@@ -19,6 +19,7 @@ use crate::{
         data::folders::reconciled_volume_record,
         model::{facts::is_scaled_to_zero, given::Given},
     },
+    value::message::{Message, message},
     world::{
         observed::{
             Intended, Journal, Live,
@@ -113,7 +114,8 @@ pub(super) fn check_preconditions(given: Given<'_>) -> Option<Blocked> {
         return None;
     }
     let refuse = |reason: String| {
-        Some(cannot_restore(reason, "`etcdctl-stack status FILE` shows the state of each member"))
+        let help = message!("{status} shows the state of each member", status = Command::tool("status"));
+        Some(cannot_restore(reason, help))
     };
     // A member that has crashed may have acknowledged writes that are only in its write-ahead log.
     if !roster.has_quorum() && !is_scaled_to_zero(desired, &observed.live) {
@@ -135,8 +137,11 @@ pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
     let gives_up = match source {
         Some(Source::Rebuild) => {
             if let Some(blocked) = plan.blocked.last_mut() {
-                let help = blocked.help.take().map(|help| format!("{help}. ")).unwrap_or_default();
-                blocked.help = Some(help + &describe_unraised_revision());
+                let unraised = describe_unraised_revision();
+                match blocked.help.as_mut().and_then(|help| help.messages_mut().last()) {
+                    Some(end_of_help) => end_of_help.push(message!(". {unraised}", unraised)),
+                    None => blocked.help = Some(unraised.into()),
+                }
             }
             return;
         }
@@ -156,12 +161,12 @@ pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
 }
 
 /// Says what clients need while the rebuild is outstanding, and how to end that state.
-pub fn describe_unraised_revision() -> String {
-    format!(
+pub fn describe_unraised_revision() -> Message {
+    message!(
         "`--restore previous` has switched back to the earlier data, but has not raised the revision, so \
-         watches may silently miss changes. Either restart every client that watches keys and run {}, or \
-         try again with {}, which needs `--allow-downtime`",
-        Command::abandon(),
-        Command::apply(Intent::default())
+         watches may silently miss changes. Either restart every client that watches keys and run \
+         {abandon}, or try again with {apply}, which needs `--allow-downtime`",
+        abandon = Command::abandon(),
+        apply = Command::plain_apply(),
     )
 }

@@ -17,14 +17,14 @@ use super::{
 };
 use crate::{
     plan::{
-        Blocked, Code, Command,
+        Blocked, Code, Command, Help,
         data::way_back,
-        model::{blocked::member_snapshot_command, facts::is_scaled_to_zero, given::Given},
+        model::{facts::is_scaled_to_zero, given::Given},
         trust::lost_authority,
     },
     value::{
         member::quorum,
-        shell::{backquoted, sanitize_untrusted},
+        message::{Message, message},
     },
     world::{
         observed::{
@@ -132,11 +132,10 @@ fn check_recovery_is_needed(
     when: RecoverWhen,
 ) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
     if !live.has_read_pvcs_pods_and_journal() {
         let reason = "the stack's PVCs, pods or journal could not be read, so this tool cannot tell whether any data is lost";
-        return not_yet(reason.to_owned(), "plan again once they can be read".to_owned());
+        return not_yet(reason, "plan again once they can be read");
     }
     if roster.has_quorum() {
         let help = if run.is_some_and(|run| run.intended.restore.is_some()) {
@@ -144,32 +143,29 @@ fn check_recovery_is_needed(
         } else {
             "run `status` to check each member, and use `--replace` to rebuild a broken member"
         };
-        return not_yet(
-            "the cluster has a quorum, so there is nothing to recover".to_owned(),
-            help.to_owned(),
-        );
+        return not_yet("the cluster has a quorum, so there is nothing to recover", help);
     }
     if let Some((pod, node)) =
         all_voters.iter().find_map(|member| Some((&member.name, member.not_ready_node_if_unresponsive()?)))
     {
         return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
-            Blocked::with_last_resort(
-                &format!("bring {node} back"),
+            Help::with_last_resort(
+                format!("bring {node} back"),
                 "it is gone for good",
-                &format!("run `kubectl delete node {node}`, and plan again"),
+                message!("run {delete}, and plan again", delete = Command::kubectl(["delete", "node", node])),
             ),
         );
     }
     if all_voters.len() < quorum(roster.voters()) {
         let member =
             roster.members().find(|member| member.answer().is_some()).map_or("NAME", |member| &member.name);
-        let help = format!(
-            "save a snapshot from a member that still answers: run {}, then use {}",
-            member_snapshot_command(member),
-            Command::restore_with_placeholder()
+        let help = message!(
+            "save a snapshot from a member that still answers: run {save}, then use {restore}",
+            save = Command::save_member_snapshot(member),
+            restore = Command::restore_with_placeholder(),
         );
-        return not_yet("the journal does not record enough members to form a quorum".to_owned(), help);
+        return not_yet("the journal does not record enough members to form a quorum", help);
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
@@ -200,6 +196,10 @@ fn check_recovery_is_needed(
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
+fn not_yet(reason: impl Into<Message>, help: impl Into<Help>) -> Option<Blocked> {
+    Some(Blocked::because(Code::CannotRecover, reason, help))
+}
+
 /// Blocks the recovery if a member's PVC is being deleted. No other pod can mount that PVC, and its data is deleted
 /// as soon as the member's pod stops. If there are `other_volumes`, the help offers to recover from those instead.
 fn check_terminating_pvcs(
@@ -216,19 +216,16 @@ fn check_terminating_pvcs(
     if kept.is_empty() {
         return None;
     }
-    let mut help =
-        "keep the member's pod, because deleting the pod also deletes the data. Follow \"Copying a member's \
-     database\" in docs/runbooks.md"
-            .to_owned();
-    if !other_volumes.is_empty() {
-        let pods: Vec<&str> = kept.iter().map(|member| member.name.as_str()).collect();
-        let give_up = format!(
-            "discard that data with `kubectl -n {} delete pod {}`, and recover from the other volumes",
-            given.desired.names.namespace,
-            pods.join(" ")
-        );
-        help = Blocked::with_last_resort(&help, "the database cannot be copied", &give_up);
-    }
+    let keep = "keep the member's pod, because deleting the pod also deletes the data. Follow \"Copying a \
+        member's database\" in docs/runbooks.md";
+    let help = if other_volumes.is_empty() {
+        Help::from(keep)
+    } else {
+        let pods = kept.iter().map(|member| &member.name);
+        let delete = Command::kubectl(["-n", &given.desired.names.namespace, "delete", "pod"]).args(pods);
+        let give_up = message!("discard that data with {delete}, and recover from the other volumes", delete);
+        Help::with_last_resort(keep, "the database cannot be copied", give_up)
+    };
     let reason = format!(
         "no member answers, and the PVC of {} is being deleted, so the data cannot be read: Kubernetes \
          does not let a new pod mount a terminating PVC",
@@ -248,11 +245,12 @@ fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
         [only] => format!("{}, the only member, has lost its data", only.name),
         _ => format!("all {} members have lost their data ({})", all_voters.len(), join_names(all_voters)),
     };
-    let help = saved_snapshot_help(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
-        format!(
-            "{}. If you have a snapshot elsewhere, restore it with {}",
-            live.snapshots.describe_none(),
-            Command::restore_with_placeholder()
+    let saved = saved_snapshot_help(given).map(Message::from);
+    let help = saved.or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
+        message!(
+            "{no_snapshot}. If you have a snapshot elsewhere, restore it with {restore}",
+            no_snapshot = live.snapshots.describe_none(),
+            restore = Command::restore_with_placeholder(),
         )
     });
     Blocked::because(Code::DataGone, reason, help)
@@ -293,10 +291,8 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
         Source::Snapshot { .. } | Source::Folder(_) | Source::Rebuild | Source::Cluster(_) => "",
     };
     Some(format!(
-        "{} saved the members' data to {}. To continue with that data, {resume}pass that file \
-         or a copy of it to `--restore`",
-        sanitize_untrusted(who),
-        backquoted(path)
+        "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \
+         or a copy of it to `--restore`"
     ))
 }
 
@@ -383,10 +379,10 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::NoQuorum,
         format!("the cluster has no quorum, because {} {what}", join_names(&lost)),
-        format!(
-            "{}. {} saves the remaining data and restores the cluster from it",
-            first.join("; "),
-            Command::recover()
+        message!(
+            "{first}. {recover} saves the remaining data and restores the cluster from it",
+            first = first.join("; "),
+            recover = Command::recover(),
         ),
     ))
 }

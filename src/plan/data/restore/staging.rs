@@ -13,15 +13,15 @@ use crate::{
         DISK, Desired, Staging, holder_pvc, pod_from_cron_job, restore_pod, restorer, with_disk, with_staging,
     },
     plan::{
-        Blocked, Code, Intent, Restore, Warning, WarningCode,
+        Blocked, Code, Command, Intent, Restore, Warning, WarningCode,
         data::{keys, way_back},
         model::{admission_help, facts::replicas, given::Given},
         objects::dry_runs::changed_cron_jobs,
     },
     value::{
+        message::message,
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
-        shell::quoted,
     },
     world::{
         observed::{Claim, Live, Observed, Proposal, journal::Source},
@@ -77,10 +77,10 @@ impl Delivery {
     pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<Warning> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
-            WarningCode::SnapshotVerifiedLate.warning(format!(
+            WarningCode::SnapshotVerifiedLate.warning(message!(
                 "the snapshot will not be downloaded and verified until the members have stopped. To \
-                 verify it before any downtime, run `etcdctl-stack drill FILE {}`",
-                quoted(path)
+                 verify it before any downtime, run {drill}",
+                drill = Command::tool("drill").arg(path),
             ))
         })
     }
@@ -105,7 +105,7 @@ impl Delivery {
             } else {
                 self.resource_limit_help(message)
             };
-            return Some(Blocked { help: Some(format!("{help}. {STOP_FIRST_HINT}")), ..refused });
+            return Some(Blocked { help: Some(format!("{help}. {STOP_FIRST_HINT}").into()), ..refused });
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);

@@ -6,10 +6,10 @@ use super::{
     recorded_cluster,
 };
 use crate::{
-    plan::{Blocked, Check, Code, Command, Warning, WarningCode, model::blocked::member_snapshot_command},
+    plan::{Blocked, Check, Code, Command, Warning, WarningCode},
     value::{
         member::quorum,
-        shell::{backquoted, sanitize_untrusted, without_commands},
+        message::{Message, message},
     },
     world::{
         observed::{
@@ -25,7 +25,7 @@ use crate::{
 struct Obstacle {
     reason: String,
     /// What the user should do first. `None` selects the default advice, which is to bring the members back.
-    first_step: Option<String>,
+    first_step: Option<Message>,
 }
 
 /// Returns true if the run saves a snapshot. If it cannot, a plan that deletes data is blocked unless an
@@ -67,13 +67,14 @@ pub fn snapshot(
 
 fn no_quorum_reason(reading: &EtcdReading) -> Blocked {
     let responding = reading.statuses.iter().find(|(_, status)| status.is_ok());
+    let save = responding.map(|(name, _)| Message::from(Command::save_member_snapshot(name)));
     Blocked::because(
         Code::NoSnapshot,
         "no snapshot can be saved, because the members have no quorum. If a member stops now, it may never \
          respond again",
-        format!(
-            "first save the remaining data with {}, then continue with `--skip-snapshot`",
-            responding.map(|(name, _)| member_snapshot_command(name)).unwrap_or_default()
+        message!(
+            "first save the remaining data with {save}, then continue with `--skip-snapshot`",
+            save = save.unwrap_or_default()
         ),
     )
 }
@@ -90,9 +91,9 @@ fn obstacle_to_disconnecting(
     let restartable =
         deletions.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
     let lost = roster.members().find_map(|known| Some((&known.name, known.pvc_problem_before_destroy()?)));
-    let cannot_restart = |problem: &str, first_step: &str| {
+    let cannot_restart = |problem: &str, first_step: Message| {
         let reason = format!("members have to restart to disconnect clients, but {problem}");
-        Some(Obstacle { reason, first_step: Some(first_step.to_owned()) })
+        Some(Obstacle { reason, first_step: Some(first_step) })
     };
     if has_clients && deletions.pods.is_empty() {
         Some(Obstacle {
@@ -101,17 +102,18 @@ fn obstacle_to_disconnecting(
         })
     } else if has_clients && restartable < quorum(roster.voters()) {
         let problem = format!("only {restartable} of {} could be scheduled again", deletions.pods.len());
-        cannot_restart(&problem, "make nodes schedulable first (`kubectl uncordon`)")
+        cannot_restart(&problem, message!("make nodes schedulable first (`kubectl uncordon`)"))
     } else if has_clients && let Some((name, doubt)) = lost {
         cannot_restart(
             &format!("the PVC of {name} {doubt}"),
-            &format!("first run {}", Command::replace(name)),
+            message!("first run {replace}", replace = Command::replace(name)),
         )
     } else if has_untested_template(desired, observed) {
         cannot_restart(
             "no responding member runs the current pod template",
             "revert any stack file change that failed to roll out. Then run `apply` before you destroy the \
-             stack",
+             stack"
+                .into(),
         )
     } else if !can_be_disconnected(desired, &observed.live) {
         // Without a StatefulSet, nothing can tell the members to listen elsewhere.
@@ -137,7 +139,7 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
 /// there is no such snapshot, its error holds advice for the user.
 fn block_or_warn_without_snapshot(
     plan: &mut Draft,
-    saved: Result<String, String>,
+    saved: Result<String, Message>,
     live: &Live,
     deletions: &Deletions,
     obstacle: Obstacle,
@@ -150,20 +152,18 @@ fn block_or_warn_without_snapshot(
         {
             plan.checks.push(Check::unconfirmed_snapshot(&path, why));
             plan.warnings.push(WarningCode::FinalSnapshotUnconfirmed.warning(format!(
-                "the final snapshot {} is not known to exist. `destroy` looks for it first, and is \
-                 blocked if it cannot find it",
-                backquoted(&path)
+                "the final snapshot `{path}` is not known to exist. `destroy` looks for it first, and is \
+                 blocked if it cannot find it"
             )));
         }
         (Ok(path), true) => plan.warnings.push(WarningCode::FinalSnapshotSaved.warning(format!(
-            "the data to be deleted was saved to {} after all clients were disconnected",
-            backquoted(&path)
+            "the data to be deleted was saved to `{path}` after all clients were disconnected"
         ))),
         (Err(default_help), true) => plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
             format!("no snapshot can be saved before the data is deleted: {reason}"),
             first_step.map_or(default_help, |first_step| {
-                format!("{first_step}, or delete the data without a snapshot: `--skip-snapshot`")
+                message!("{first_step}, or delete the data without a snapshot: `--skip-snapshot`", first_step)
             }),
         )),
         (Ok(_), false) => {}
@@ -204,50 +204,65 @@ fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
 
 /// Returns the path of an earlier run's snapshot. If that snapshot is incomplete or unavailable, the error has advice
 /// for the user.
-fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, String> {
+fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Message> {
     let restart_advice = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {
-            format!("remove `cluster.hibernate` and wake the members with {}", Command::abandon())
+            message!(
+                "remove `cluster.hibernate` and wake the members with {apply}",
+                apply = Command::abandon()
+            )
         }
-        Some(_) => format!("bring the members back with {}", Command::abandon()),
-        None => format!("bring the members back with {}", Command::apply(Intent::default())),
+        Some(_) => message!("bring the members back with {apply}", apply = Command::abandon()),
+        None => message!("bring the members back with {apply}", apply = Command::plain_apply()),
     };
     let Some((run, snapshot)) = last_destroy_snapshot(live) else {
-        return Err(format!(
-            "{restart_advice} first, or delete the data without a snapshot: `--skip-snapshot`"
+        return Err(message!(
+            "{restart_advice} first, or delete the data without a snapshot: `--skip-snapshot`",
+            restart_advice
         ));
     };
     let pods = live.pods.found();
     if pods.is_some_and(|pods| !pods.is_empty() && pods.iter().all(|pod| pod.terminating)) {
-        return Err("the members are stopping: run this again once their pods are gone".to_owned());
+        return Err("the members are stopping: run this again once their pods are gone".into());
     }
     let path = &snapshot.path;
-    let shown = backquoted(path);
     if complete_destroy_snapshot(desired, live).is_none() {
-        return Err(format!(
-            "clients may have written since {shown} was saved: {restart_advice} first, or delete the data \
-             without a newer snapshot: `--skip-snapshot`"
+        return Err(message!(
+            "clients may have written since `{path}` was saved: {restart_advice} first, or delete the data \
+             without a newer snapshot: `--skip-snapshot`",
+            path,
+            restart_advice
         ));
     }
-    let who = sanitize_untrusted(run.who.split('/').next().unwrap_or_default());
+    let who = run.who.split('/').next().unwrap_or_default();
     if live.has_snapshot {
         Ok(path.clone())
     } else if let Some(Lookup::Failed(reason)) = &live.saved_snapshot {
-        Err(format!(
-            "{who} saved a snapshot to {shown}, but it cannot be confirmed that the snapshot still exists: {}. Fix \
-             that, {restart_advice} first, or delete the data without checking that snapshot: `--skip-snapshot`",
-            without_commands(reason).trim_end_matches('.')
+        Err(message!(
+            "{who} saved a snapshot to `{path}`, but it cannot be confirmed that the snapshot still exists: \
+             {reason}. Fix that, {restart_advice} first, or delete the data without checking that snapshot: \
+             `--skip-snapshot`",
+            who,
+            path,
+            reason = reason.trim_end_matches('.'),
+            restart_advice
         ))
     } else if is_in_store(path) {
-        Err(format!(
-            "{who} saved a snapshot to {shown}, but it is no longer there: {restart_advice} first, or delete the data \
-             without a snapshot: `--skip-snapshot`"
+        Err(message!(
+            "{who} saved a snapshot to `{path}`, but it is no longer there: {restart_advice} first, or \
+             delete the data without a snapshot: `--skip-snapshot`",
+            who,
+            path,
+            restart_advice
         ))
     } else {
-        Err(format!(
-            "{who} saved a snapshot to {shown}, but this machine does not have that file. Run this \
+        Err(message!(
+            "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this \
              command on the machine that has the file. Alternatively, {restart_advice} so that a new \
-             snapshot can be saved, or delete the data without checking that snapshot: `--skip-snapshot`"
+             snapshot can be saved, or delete the data without checking that snapshot: `--skip-snapshot`",
+            who,
+            path,
+            restart_advice
         ))
     }
 }

@@ -13,8 +13,9 @@
 
 use super::{GuardContext, Need, Waits, health_obstacle, quorum_obstacle};
 use crate::{
-    plan::{Command, data::lost_in_pods},
+    plan::data::lost_in_pods,
     value::{
+        command::Command,
         policy_delay::may_be_filtered,
         repair::{EMPTY_VOLUME_RULE, Repair},
     },

@@ -13,11 +13,11 @@
 use super::{GuardContext, Need, health_obstacle, quorum_obstacle};
 use crate::{
     plan::{
-        Command, Intent, Plan, Precondition,
+        Intent, Plan, Precondition,
         data::unused::is_unused,
         model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
-    value::{field::Owned, object::Object, repair::Repair, shell::sanitize_untrusted},
+    value::{command::Command, field::Owned, object::Object, repair::Repair},
     world::roster::Known,
 };
 
@@ -86,8 +86,7 @@ fn old_pvc_needs(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
 
 /// Describes who set the replica count, and to what. Returns `None` if only this tool has set it.
 fn describe_external_scaling(set: &Object) -> Option<String> {
-    let manager =
-        foreign_replica_owners(set).into_iter().next().map(|scaler| sanitize_untrusted(&scaler.manager));
+    let manager = foreign_replica_owners(set).into_iter().next().map(|scaler| scaler.manager);
     let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }

@@ -6,14 +6,15 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, Code, Command, Ending, Intent, Restore, Warning, WarningCode,
+        Blocked, Code, Ending, Help, Intent, Restore, Warning, WarningCode,
         members::{cluster_health, procedures::due_for_restart},
-        model::{blocked::member_snapshot_command, given::Given},
+        model::given::Given,
         ownership::adopt_cluster,
     },
     value::{
+        command::Command,
         member::{Id, Role, quorum},
-        shell::{backquoted, sanitize_untrusted},
+        message::{Message, message},
     },
     world::{
         observed::{Claim, EtcdReading, Journal, Lookup},
@@ -28,12 +29,13 @@ pub fn block_if_cluster_id_differs(roster: &Roster<'_>, id: Id) -> Option<Blocke
         Blocked::because(
             Code::OtherCluster,
             format!("the pods belong to cluster {serves}, but the journal records cluster {id}"),
-            format!(
+            message!(
                 "a new cluster was bootstrapped in place of the recorded cluster. Do not write to the new \
                  cluster until you have located the recorded cluster's data. Save the new cluster's \
-                 data with `etcdctl-stack backup FILE`. You can then restore a snapshot of either \
-                 cluster by running {} with `--skip-snapshot`",
-                Command::restore_with_placeholder()
+                 data with {backup}. You can then restore a snapshot of either \
+                 cluster by running {restore} with `--skip-snapshot`",
+                backup = Command::tool("backup"),
+                restore = Command::restore_with_placeholder()
             ),
         )
     })
@@ -49,20 +51,25 @@ pub fn block_if_member_count_unknown(given: Given<'_>, id: Id, state: &State) ->
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
-            format!(
-                "there is no PVC to start from: restore a snapshot with {}",
-                Command::restore_with_placeholder()
+            message!(
+                "there is no PVC to start from: restore a snapshot with {restore}",
+                restore = Command::restore_with_placeholder()
             )
         }
-        [] => format!("keep the PVCs, and restore `{journal}` from a backup to recover the member list"),
+        [] => message!(
+            "keep the PVCs, and restore `{journal}` from a backup to recover the member list",
+            journal
+        ),
         // Offer an alternative to restoring the journal, because the journal might never have existed or might have no
         // backup.
-        others => format!(
+        others => message!(
             "keep the PVCs, and restore `{journal}` from a backup to recover the member list. If you have \
              no backup, annotate the PVCs that hold this cluster's data. Edit this command so that it \
-             lists only those PVCs, then run it: `kubectl annotate pvc -n {} {} {CLUSTER_ID}={id}`",
-            desired.names.namespace,
-            others.join(" ")
+             lists only those PVCs, then run it: {annotate}",
+            journal,
+            annotate = Command::kubectl(["annotate", "pvc", "-n", &desired.names.namespace])
+                .args(others)
+                .arg(format!("{CLUSTER_ID}={id}"))
         ),
     };
     Some(Blocked::because(
@@ -101,13 +108,16 @@ pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
         .unknown()
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
-            let urls = sanitize_untrusted(&member.peer_urls.join(", "));
-            if let Some(known) = roster.members().find(|known| roster.entry_with_changed_peer_url(known) == Some(member)) {
+            let urls = member.peer_urls.join(", ");
+            if let Some(known) =
+                roster.members().find(|known| roster.entry_with_changed_peer_url(known) == Some(member))
+            {
                 let url = desired.names.peer_url(known.ordinal);
-                let help = format!(
-                    "`etcdctl-stack connect FILE -- etcdctl member update {} --peer-urls={url}` restores the URL",
-                    member.id
-                );
+                let update = Command::tool("connect")
+                    .syntax("-- etcdctl member update")
+                    .arg(member.id)
+                    .arg(format!("--peer-urls={url}"));
+                let help = message!("{update} restores the URL", update);
                 return Blocked::because(
                     Code::ForeignMember,
                     format!("the peer URL of {} was changed to {urls}", known.name),
@@ -117,22 +127,25 @@ pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
             Blocked::because(
                 Code::ForeignMember,
                 format!(
-                    "etcd lists member {} {} at {urls}, which does not belong to this stack",
-                    member.id,
-                    backquoted(&member.name)
+                    "etcd lists member {} `{}` at {urls}, which does not belong to this stack",
+                    member.id, member.name
                 ),
                 if member.peer_urls.iter().any(|url| desired.names.ordinal_of(url).is_some()) {
-                    format!(
-                        "run `etcdctl member update {} --peer-urls=URL` with that member's own peer URL",
-                        member.id
+                    message!(
+                        "run {update} with that member's own peer URL",
+                        update =
+                            Command::fixed("etcdctl member update").arg(member.id).arg("--peer-urls=URL")
                     )
                 } else if roster.has_quorum() {
-                    format!(
-                        "{} removes it",
-                        Command::apply(Intent { remove: [member.id].into(), ..Intent::default() })
+                    message!(
+                        "{remove} removes it",
+                        remove = Command::apply(Intent { remove: [member.id].into(), ..Intent::default() })
                     )
                 } else {
-                    format!("this member cannot be removed without a quorum: start its etcd process at {urls}")
+                    message!(
+                        "this member cannot be removed without a quorum: start its etcd process at {urls}",
+                        urls
+                    )
                 },
             )
         })
@@ -172,10 +185,11 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
 pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
-        WarningCode::MemberDataLost.warning(format!(
-            "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
-             from their data",
-            Command::replace(&member)
+        WarningCode::MemberDataLost.warning(message!(
+            "{member} cannot restart with its data: once the other members are running, {replace} \
+             rebuilds it from their data",
+            member,
+            replace = Command::replace(&member)
         ))
     };
     state.lost.iter().map(warning).collect()
@@ -216,17 +230,17 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
                 match what {
                     Doubt::Recreated if are_all_recreated => {
                         let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
-                        format!("if a backup tool has restored the PVCs, run {adopt} to use them")
+                        message!("if a backup tool has restored the PVCs, run {adopt} to use them", adopt)
                     }
-                    Doubt::Recreated if !state.has_pods => format!(
-                        "if every PVC holds its member's latest data, delete `{}` and apply. Deleting the \
-                     journal also deletes the history of past runs, and `--restore previous` will no \
-                     longer work",
-                        names.journal()
+                    Doubt::Recreated if !state.has_pods => message!(
+                        "if every PVC holds its member's latest data, delete `{journal}` and apply. Deleting \
+                         the journal also deletes the history of past runs, and `--restore previous` will no \
+                         longer work",
+                        journal = names.journal()
                     ),
                     Doubt::Another if !state.has_pods => {
                         "if the PVC is empty, delete it so that the cluster can start without this member"
-                            .to_owned()
+                            .into()
                     }
                     _ => lost_data_advice(given.roster, state, member),
                 },
@@ -236,7 +250,7 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 }
 
 /// Returns the advice for a member that has lost its data.
-fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String {
+fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message {
     let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::describe_logged_data_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     let is_mostly_lost =
@@ -249,33 +263,34 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
         && is_mostly_lost
         && are_all_seen
     {
-        return format!(
+        return message!(
             "the cluster cannot regain its quorum, because too many members have lost their data: save the \
-             data of {} with {}, then restore that snapshot with {}",
-            survivor.name,
-            member_snapshot_command(&survivor.name),
-            Command::restore_with_placeholder()
+             data of {survivor} with {save}, then restore that snapshot with {restore}",
+            survivor = survivor.name,
+            save = Command::save_member_snapshot(&survivor.name),
+            restore = Command::restore_with_placeholder()
         );
     }
     match state.voters() {
-        1 => format!(
+        1 => message!(
             "no other member has a copy of the data. If this member is still running, save a snapshot with \
-             {}. Otherwise, restore an earlier snapshot with {}",
-            member_snapshot_command(member),
-            Command::restore_with_placeholder()
+             {save}. Otherwise, restore an earlier snapshot with {restore}",
+            save = Command::save_member_snapshot(member),
+            restore = Command::restore_with_placeholder()
         ),
-        _ if !state.quorum && may_revive => format!(
+        _ if !state.quorum && may_revive => message!(
             "this member cannot be replaced without a quorum. If your changes to the stack file fix the \
-             other members, run {}. That run only restarts those members, so apply again afterwards to \
-             replace {member}",
-            Command::replace(member)
+             other members, run {replace}. That run only restarts those members, so apply again afterwards \
+             to replace {member}",
+            replace = Command::replace(member),
+            member
         ),
         _ if !state.quorum => {
-            "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
+            "bring the other members back first; this member cannot be replaced without a quorum".into()
         }
-        _ => format!(
-            "{} removes the member and lets it rejoin with a copy of the other members' data",
-            Command::replace(member)
+        _ => message!(
+            "{replace} removes the member and lets it rejoin with a copy of the other members' data",
+            replace = Command::replace(member)
         ),
     }
 }
@@ -298,11 +313,11 @@ pub fn block_if_restart_loses_data(
                  is being deleted",
                 names.join(", ")
             ),
-            format!(
-                "do not delete the pods yet. Stop the clients, and save a snapshot with {}. If that fails, \
-                 follow \"Copying a member's database\" in docs/runbooks.md. Then delete the pods, and \
-                 restore the saved file",
-                member_snapshot_command(first)
+            message!(
+                "do not delete the pods yet. Stop the clients, and save a snapshot with {save}. If that \
+                 fails, follow \"Copying a member's database\" in docs/runbooks.md. Then delete the pods, \
+                 and restore the saved file",
+                save = Command::save_member_snapshot(first)
             ),
         ));
     }
@@ -357,7 +372,7 @@ fn ordinal_gap_blockers(desired: &Desired, roster: &Roster<'_>, state: &State) -
             format!(
                 "someone removed {member} from etcd's member list, and it cannot rejoin with its old data"
             ),
-            format!("{} lets it rejoin on an empty volume", Command::replace(&member)),
+            message!("{replace} lets it rejoin on an empty volume", replace = Command::replace(&member)),
         )
     };
     let is_removed = |ordinal: &usize| {
@@ -375,12 +390,15 @@ fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
         let member = desired.names.member(*ordinal);
         let url = desired.names.peer_url(*ordinal);
         let help = if state.quorum {
-            format!("{} removes the voter from etcd and adds it back as a learner", Command::replace(&member))
+            message!(
+                "{replace} removes the voter from etcd and adds it back as a learner",
+                replace = Command::replace(&member)
+            )
         } else {
-            format!(
+            message!(
                 "the cluster lost its quorum when this voter was added, and cannot regain it until the \
-                 voter starts. Run {} to start the voter's pod",
-                Command::replace(&member)
+                 voter starts. Run {replace} to start the voter's pod",
+                replace = Command::replace(&member)
             )
         };
         let reason =
@@ -396,10 +414,10 @@ fn block_replacing_only_member(desired: &Desired, state: &State) -> Option<Block
     Some(Blocked::because(
         Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
-        format!(
+        message!(
             "first raise `cluster.members` to 3 and apply, without `--replace` and with a `[placement]` that \
-             still allows this member's node. If its volume is lost, restore a snapshot with {}",
-            Command::restore_with_placeholder()
+             still allows this member's node. If its volume is lost, restore a snapshot with {restore}",
+            restore = Command::restore_with_placeholder()
         ),
     ))
 }
@@ -440,30 +458,34 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
                 "PVC `{first}` was deleted or recreated after the bootstrap began, and the original volume \
                  may have held the cluster's data"
             ),
-            Blocked::with_last_resort(
-                "look for the original volume with `kubectl get pv`",
+            Help::with_last_resort(
+                message!("look for the original volume with {list}", list = Command::kubectl(["get", "pv"])),
                 "you do not need that data",
-                &format!("delete the StatefulSet, the PVC and `{}`, then plan again", names.journal()),
+                format!("delete the StatefulSet, the PVC and `{}`, then plan again", names.journal()),
             ),
         ));
     }
     let adoption = adopt_cluster::adoption_of_deleted_set(desired, &observed.live);
     let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
-        Some(saved) => format!(
+        Some(saved) => message!(
             "keep this data: the cluster was deleted during its adoption. Recreate the cluster with the \
-             tool that used to manage it, or restore the snapshot that the adoption saved: {}",
-            Command::restore(&saved.path)
+             tool that used to manage it, or restore the snapshot that the adoption saved: {restore}",
+            restore = Command::restore(&saved.path)
         ),
-        None if observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) => format!(
-            "the PVC is left over from an abandoned move. To start the move again, run {}. To create an \
-             empty cluster instead, delete the PVC first",
-            Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
+        None if observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) => message!(
+            "the PVC is left over from an abandoned move. To start the move again, run {move_in}. To create \
+             an empty cluster instead, delete the PVC first",
+            move_in = Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
-        None if names.data_in_pods => format!(
-            "if you do not need the pod's data, run {} to delete the pod, then start over",
-            Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
+        None if names.data_in_pods => message!(
+            "if you do not need the pod's data, run {destroy} to delete the pod, then start over",
+            destroy = Command::apply(Intent {
+                end: Some(Ending::Destroy),
+                skip_snapshot: true,
+                ..Intent::default()
+            })
         ),
-        None => "delete the PVC if its data is not needed, or choose another stack name".to_owned(),
+        None => "delete the PVC if its data is not needed, or choose another stack name".into(),
     };
     let holder = if names.data_in_pods { "pod" } else { "PVC" };
     let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
@@ -473,13 +495,16 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
             return Blocked::because(
                 Code::ClaimExists,
                 format!("PVC `{name}` exists without a volume, but no cluster is recorded"),
-                format!("delete it with `kubectl -n {} delete pvc {name}`, then plan again", names.namespace),
+                message!(
+                    "delete it with {delete}, then plan again",
+                    delete = Command::kubectl(["-n", &names.namespace, "delete", "pvc", name])
+                ),
             );
         }
         let reason = format!(
             "{holder} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
         );
-        Blocked::because(Code::ClaimExists, reason, help.as_str())
+        Blocked::because(Code::ClaimExists, reason, &help)
     }));
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
     if listed > 1 {
@@ -506,7 +531,7 @@ pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &Etcd
                     known.describe_why_down().or_else(|| known.pod.is_none().then(|| "no pod".to_owned()));
                 silent.push(why.map_or(known.name.clone(), |why| format!("{} ({why})", known.name)));
             }
-            None => silent.push(format!("{} (no pod)", sanitize_untrusted(&member.peer_urls.join(", ")))),
+            None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
     }
     let voters = answer.len() + silent.len();
@@ -519,11 +544,13 @@ pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &Etcd
     }
     let (with, holder) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
-    let meanwhile = format!(
-        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}: a \
-         member that restarts without a quorum stops answering. Save a snapshot with {}",
-        answer.join(" or "),
-        answer.first().map(|name| member_snapshot_command(name)).unwrap_or_default(),
+    let meanwhile = message!(
+        "Until then, do not delete any {holder} whose data may still be usable, and do not restart \
+         {members}: a member that restarts without a quorum stops answering. Save a snapshot with {save}",
+        holder,
+        members = answer.join(" or "),
+        save =
+            answer.first().map(|name| Message::from(Command::save_member_snapshot(name))).unwrap_or_default()
     );
     if answer.len() >= quorum(voters) {
         let cuts: Vec<String> = links::confirmed_failures(reading).iter().map(ToString::to_string).collect();
@@ -532,13 +559,18 @@ pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &Etcd
         return Blocked::because(
             Code::NoQuorum,
             format!("the cluster has no quorum, although {} of {voters} members answer: {why}", answer.len()),
-            format!("the cluster recovers by itself once the members can reach each other. {meanwhile}"),
+            message!(
+                "the cluster recovers by itself once the members can reach each other. {meanwhile}",
+                meanwhile
+            ),
         );
     }
-    let help = format!(
-        "bring members back {with}: once at least {} members are responding, the cluster recovers by \
+    let help = message!(
+        "bring members back {with}: once at least {quorum} members are responding, the cluster recovers by \
          itself. {meanwhile}",
-        quorum(voters),
+        with,
+        quorum = quorum(voters),
+        meanwhile
     );
     Blocked::because(
         Code::NoQuorum,

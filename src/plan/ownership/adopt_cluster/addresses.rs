@@ -13,10 +13,11 @@ use crate::{
     desired::Desired,
     plan::{Action, Step},
     value::{
+        command::Command,
         member::Member,
+        message::{Message, message},
         object::selects,
         options::{Refusal, port_of},
-        shell::quoted,
     },
     world::{
         observed::{Live, Lookup, Members, Observed},
@@ -72,37 +73,32 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     if spec.filter(resolves).is_none() {
         let name = &service.name;
         let port = names.ports.peer;
-        let create = format!(
-            "`kubectl --namespace {namespace} create service clusterip {name} --clusterip=None --tcp={port}`, then "
-        );
+        let kubectl = Command::kubectl(["--namespace", namespace]);
+        let create = kubectl.clone().args(["create", "service", "clusterip", name, "--clusterip=None"]);
+        let create = spec.is_none().then(|| create.arg(format!("--tcp={port}")));
         let add = |field: &str, value: Value| json!({ "op": "add", "path": format!("/spec/{field}"), "value": value });
         let patch =
             json!([add("selector", json!(names.selector())), add("publishNotReadyAddresses", json!(true))]);
+        let patch = kubectl.args(["patch", "service", name, "--type=json", "--patch"]).arg(patch);
+        let commands = Message::join(create.into_iter().chain([patch]), ", then ");
         return Some(Refusal {
             why: format!(
                 "{why}. For that DNS name to resolve, Service `{name}` must select all of the pods and \
                  set `publishNotReadyAddresses`"
             ),
-            help: format!(
-                "run {}`kubectl --namespace {namespace} patch service {name} --type=json --patch {}`. That restarts nothing",
-                if spec.is_none() { &create } else { "" },
-                quoted(&patch.to_string())
-            ),
+            help: message!("run {commands}. That restarts nothing", commands),
         });
     }
     let update = |(known, member): &(&Known<'_>, &Member)| {
-        format!(
-            "`etcdctl member update {} --peer-urls {}`",
-            member.id,
-            quoted(&pod_peer_url(desired, known.ordinal, member))
-        )
+        let url = pod_peer_url(desired, known.ordinal, member);
+        Command::fixed("etcdctl member update").arg(member.id).args(["--peer-urls", &url])
     };
     misaddressed.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
         why: format!("{why}, and its certificate may not be valid for that name"),
-        help: format!(
+        help: message!(
             "give the members certificates that are valid for their pods' DNS names, then run these \
-             commands one at a time: {}",
-            misaddressed.iter().map(update).collect::<Vec<_>>().join(", ")
+             commands one at a time: {commands}",
+            commands = Message::join(misaddressed.iter().map(update), ", ")
         ),
     })
 }

@@ -6,10 +6,11 @@
 
 use serde_json::Value;
 
-use super::INTO_A_NEW_STACK;
+use super::new_stack_advice;
 use crate::{
     desired::Desired,
     value::{
+        message::message,
         object::{Object, items},
         options::{Refusal, data_outside, data_path, data_volume_name, debug_shell_commands},
     },
@@ -26,10 +27,11 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
         return Some(Refusal {
             why: format!("its data is in `{path}`, which is not on the volume of its first claim template"),
             help: match data_host_path(set, etcd) {
-                Some(_) => INTO_A_NEW_STACK.to_owned(),
-                None => format!(
+                Some(_) => new_stack_advice(),
+                None => message!(
                     "do not delete or restart its pods, because they may hold the only copy of the \
-                     cluster's data. Instead, {INTO_A_NEW_STACK}"
+                     cluster's data. Instead, {new_stack}",
+                    new_stack = new_stack_advice()
                 ),
             },
         });
@@ -46,11 +48,12 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
             "{pod} writes to the relative path `{path}` and its working directory cannot be read, so its \
              data may not be on its volume"
         ),
-        help: format!(
+        help: message!(
             "do not delete or restart its pods, because they may hold the only copy of the cluster's data. \
-             To locate the data, add a debug container, which needs no restart: {}. Then plan again with \
-             the permissions in deploy/adopt.yaml. Alternatively, {INTO_A_NEW_STACK}",
-            debug_shell_commands(&desired.names.namespace, container, &pods)
+             To locate the data, add a debug container, which needs no restart: {debug}. Then plan again \
+             with the permissions in deploy/adopt.yaml. Alternatively, {new_stack}",
+            debug = debug_shell_commands(&desired.names.namespace, container, &pods),
+            new_stack = new_stack_advice()
         ),
     })
 }

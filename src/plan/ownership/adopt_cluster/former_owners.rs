@@ -12,10 +12,11 @@ use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
     plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::given::Given},
     value::{
+        command::Command,
         git_ops::{ARGO_INSTANCE, Applier, KEPT_FROM_FLUX, Mark, TRACKING_ID, is_written_by_argo},
+        message::{Message, message},
         object::Object,
         references,
-        shell::{backquoted, quoted, sanitize_untrusted},
     },
     world::observed::{GitOps, HelmRelease, Live, Observed},
 };
@@ -25,7 +26,7 @@ pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
     let HelmRelease { namespace, name: release, part, .. } = live.former_helm_release()?.clone();
     let Some(part) = part else {
         let title =
-            format!("hide release `{release}` from Helm, so that `helm uninstall` cannot delete the cluster");
+            format!("hide release `{release}` from Helm, so that uninstalling it cannot delete the cluster");
         return Some(Step::new(title, vec![Action::SetAside { namespace, release }]));
     };
     let hooks = if part.hooks.is_empty() {
@@ -45,7 +46,7 @@ pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
 }
 
 fn join_names(objects: &BTreeSet<String>) -> String {
-    Vec::from_iter(objects.iter().map(|object| sanitize_untrusted(object))).join(", ")
+    Vec::from_iter(objects.iter().map(String::as_str)).join(", ")
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
@@ -55,10 +56,11 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<War
     let is_release_missing = live.former_helm_release().is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
-        WarningCode::HelmReleaseNotFound.warning(format!(
-            "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to list. \
-             If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
-            backquoted(name)
+        WarningCode::HelmReleaseNotFound.warning(message!(
+            "Helm release `{name}` was not found in the Secrets and ConfigMaps that you have permission to \
+             list. If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the \
+             cluster",
+            name
         ))
     });
     let from_git = Mark::of(set).map(|mark| {
@@ -96,8 +98,7 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     let upgrade = part.is_current.then(|| {
         if is_standalone_etcd_chart(release) {
             WarningCode::HelmUpgradeRefused.warning(format!(
-                "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
-                backquoted(name)
+                "after the adoption, Helm refuses any upgrade of release `{name}` that includes etcd"
             ))
         } else {
             WarningCode::ParentChartNeedsValues.warning(parent_charts::describe_helm_upgrade(
@@ -109,24 +110,23 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
         }
     });
     let shared = (!part.shared.is_empty()).then(|| {
-        WarningCode::ObjectsStayInHelmRelease.warning(format!(
-            "the members need objects that stay in Helm release {} after the adoption. `helm uninstall` \
-             would delete those objects. To stop upgrades and rollbacks from deleting them, run `kubectl \
-             --namespace {} annotate {} {}={}`",
-            backquoted(name),
-            desired.names.namespace,
-            Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
-            KEPT_FROM_HELM.0,
-            KEPT_FROM_HELM.1
+        WarningCode::ObjectsStayInHelmRelease.warning(message!(
+            "the members need objects that stay in Helm release `{name}` after the adoption. `helm \
+             uninstall` would delete those objects. To stop upgrades and rollbacks from deleting them, run \
+             {annotate}",
+            name,
+            annotate = Command::kubectl(["--namespace", &desired.names.namespace, "annotate"])
+                .args(part.shared.iter().map(|object| object.to_lowercase()))
+                .arg(format!("{}={}", KEPT_FROM_HELM.0, KEPT_FROM_HELM.1))
         ))
     });
     let hooks = (!part.other_hooks.is_empty()).then(|| {
-        WarningCode::HelmHooksRemain.warning(format!(
-            "Helm release {} still has hooks that run on `helm uninstall` or `helm rollback`: {}. If one \
-             of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
+        WarningCode::HelmHooksRemain.warning(message!(
+            "Helm release `{name}` still has hooks that run on `helm uninstall` or `helm rollback`: {hooks}. \
+             If one of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
              `--no-hooks` to those commands",
-            backquoted(name),
-            join_names(&part.other_hooks)
+            name,
+            hooks = join_names(&part.other_hooks)
         ))
     });
     upgrade.into_iter().chain(shared).chain(hooks).collect()
@@ -147,7 +147,7 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
     }
     let who = match git_ops_state {
         Some(GitOps::Applies(holder)) if mark.name.is_none() => {
-            format!("Argo CD application {}", backquoted(holder))
+            format!("Argo CD application `{holder}`")
         }
         _ => mark.to_string(),
     };
@@ -163,14 +163,13 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
     let mut steps = detach_instructions(desired, observed, set, &mark);
     steps.extend(unknown.map(|why| {
         let what = format!(
-            "this tool cannot verify the previous steps, because {}. To confirm that you have completed \
-             them, remove the tracking metadata",
-            sanitize_untrusted(why)
+            "this tool cannot verify the previous steps, because {why}. To confirm that you have completed \
+             them, remove the tracking metadata"
         );
-        (what, untrack_commands(desired, set, &mark))
+        (what.into(), untrack_commands(desired, set, &mark))
     }));
     let facts = steps.into_iter().zip(1..).flat_map(|((text, commands), number)| {
-        let commands = commands.into_iter().map(|command| Fact::new(Fact::COMMAND, command));
+        let commands = commands.into_iter().map(Fact::command);
         [Fact::new(&format!("step {number}"), text)].into_iter().chain(commands)
     });
     let risk = if is_detached {
@@ -203,21 +202,19 @@ fn detach_instructions(
     observed: &Observed,
     set: &Object,
     mark: &Mark,
-) -> Vec<(String, Vec<String>)> {
+) -> Vec<(Message, Vec<Command>)> {
     let live = &observed.live;
-    let annotations = match mark.applier {
-        Applier::Application => PROTECTION.map(|(name, value)| format!("{name}={value}")).join(" "),
+    let annotate = Command::kubectl(["--namespace", &desired.names.namespace, "annotate", "--overwrite"])
+        .args(objects_to_protect(desired, live, set, mark.applier));
+    let annotation = |(name, value): (&str, &str)| format!("{name}={value}");
+    let keep = match mark.applier {
+        Applier::Application => annotate.args(PROTECTION.map(annotation)),
         // Flux removes fields that kubectl sets under its usual field managers.
         Applier::Kustomization => {
-            format!("{}={} --field-manager=flux-client-side-apply", KEPT_FROM_FLUX.0, KEPT_FROM_FLUX.1)
+            annotate.arg(annotation(KEPT_FROM_FLUX)).arg("--field-manager=flux-client-side-apply")
         }
-        Applier::HelmRelease => format!("{}={}", KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
+        Applier::HelmRelease => annotate.arg(annotation(KEPT_FROM_HELM)),
     };
-    let objects = objects_to_protect(desired, live, set, mark.applier).join(" ");
-    let keep = format!(
-        "kubectl --namespace {} annotate --overwrite {objects} {annotations}",
-        desired.names.namespace
-    );
     let policies = match live.former.found().and_then(|former| former.policies.as_ref()) {
         Some(_) => "",
         None => {
@@ -230,21 +227,19 @@ fn detach_instructions(
          needs, such as a Certificate.{policies} If a manifest in Git already sets this annotation, \
          change the value in Git"
     );
-    let without_commands = |text: &str| (text.to_owned(), Vec::new());
+    let commit = || (parent_charts::describe_git_ops_commit(desired, observed, None), Vec::new());
+    let instruction = |text: &str| (Message::from(text), Vec::new());
     let rest = match mark.applier {
         Applier::Application => vec![
-            without_commands(&parent_charts::describe_git_ops_commit(desired, observed, None)),
-            without_commands(
+            commit(),
+            instruction(
                 "wait until Argo CD has synced that commit. If the Application has no other objects, delete it",
             ),
         ],
-        Applier::Kustomization => vec![
-            without_commands(&parent_charts::describe_git_ops_commit(desired, observed, None)),
-            without_commands("wait until Flux has applied that commit"),
-        ],
+        Applier::Kustomization => vec![commit(), instruction("wait until Flux has applied that commit")],
         Applier::HelmRelease => helm_release_instructions(desired, observed, mark),
     };
-    [vec![(first, vec![keep])], rest].concat()
+    [vec![(first.into(), vec![keep])], rest].concat()
 }
 
 /// Returns the instructions that detach the cluster from a Flux HelmRelease. The HelmRelease must be suspended before
@@ -253,34 +248,36 @@ fn helm_release_instructions(
     desired: &Desired,
     observed: &Observed,
     mark: &Mark,
-) -> Vec<(String, Vec<String>)> {
+) -> Vec<(Message, Vec<Command>)> {
     let release = observed.live.former_helm_release();
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = parent_charts::describe_git_ops_commit(desired, observed, key);
     let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
-    let suspend = format!(
-        "kubectl --namespace {} patch helmrelease {} --type=merge --patch '{{\"spec\":{{\"suspend\":true}}}}'",
-        quoted(mark.namespace.as_ref().unwrap_or(&desired.names.namespace)),
-        quoted(mark.name.as_deref().unwrap_or_default())
-    );
+    let namespace = mark.namespace.as_ref().unwrap_or(&desired.names.namespace);
+    let suspend = Command::kubectl(["--namespace", namespace, "patch", "helmrelease"])
+        .arg(mark.name.as_deref().unwrap_or_default())
+        .args(["--type=merge", "--patch", r#"{"spec":{"suspend":true}}"#]);
     let suspend_advice = "suspend the HelmRelease, so that Flux does not uninstall etcd when you delete \
          it. If the HelmRelease is defined in Git, suspend it there too";
     let delete = "delete the HelmRelease, and wait until it is gone. If the HelmRelease is defined in \
          Git, delete it from Git";
     match release {
         Some(release) if is_standalone_etcd_chart(release) => {
-            vec![(suspend_advice.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]
+            vec![(suspend_advice.into(), vec![suspend]), (delete.into(), Vec::new())]
         }
-        Some(_) => vec![(switch_off, Vec::new()), (wait.to_owned(), Vec::new())],
+        Some(_) => vec![(switch_off, Vec::new()), (wait.into(), Vec::new())],
         None => vec![
-            (format!("if the chart also installs an application, {switch_off}"), Vec::new()),
-            (format!("in that case, {wait}"), Vec::new()),
-            (format!("if the chart installs only etcd, {suspend_advice}. Then {delete}"), vec![suspend]),
+            (message!("if the chart also installs an application, {switch_off}", switch_off), Vec::new()),
+            (format!("in that case, {wait}").into(), Vec::new()),
+            (
+                format!("if the chart installs only etcd, {suspend_advice}. Then {delete}").into(),
+                vec![suspend],
+            ),
         ],
     }
 }
 
-/// Returns the objects to protect from pruning, as shell-quoted `kind/name` arguments for kubectl.
+/// Returns the objects to protect from pruning, as `kind/name` arguments for kubectl.
 fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Vec<String> {
     let names = &desired.names;
     let keys = [names.stateful_set(), names.peer_service(), names.client_service(), names.budget()];
@@ -297,22 +294,23 @@ fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: App
         let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
         objects.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
     }
-    objects.iter().map(|name| quoted(&name.to_lowercase())).collect()
+    objects.iter().map(|name| name.to_lowercase()).collect()
 }
 
 /// Returns the commands that remove Argo CD's or Flux's tracking metadata from the StatefulSet.
-fn untrack_commands(desired: &Desired, set: &Object, mark: &Mark) -> Vec<String> {
-    let kubectl = |verb: &str, rest: &str| {
-        format!("kubectl --namespace {} {verb} statefulset {} {rest}", desired.names.namespace, set.key.name)
+fn untrack_commands(desired: &Desired, set: &Object, mark: &Mark) -> Vec<Command> {
+    let kubectl = |verb: &str| {
+        Command::kubectl(["--namespace", &desired.names.namespace, verb, "statefulset", &set.key.name])
     };
     if mark.applier != Applier::Application {
-        return vec![kubectl("label", &format!("{0}/name- {0}/namespace-", mark.applier.group()))];
+        let group = mark.applier.group();
+        return vec![kubectl("label").args([format!("{group}/name-"), format!("{group}/namespace-")])];
     }
+    let patch = r#"{"metadata":{"managedFields":[{}]}}"#;
     let commands = [
-        set.annotation(TRACKING_ID).map(|_| kubectl("annotate", &format!("{TRACKING_ID}-"))),
-        set.label(ARGO_INSTANCE).map(|_| kubectl("label", &format!("{ARGO_INSTANCE}-"))),
-        is_written_by_argo(set)
-            .then(|| kubectl("patch", r#"--type=merge --patch '{"metadata":{"managedFields":[{}]}}'"#)),
+        set.annotation(TRACKING_ID).map(|_| kubectl("annotate").arg(format!("{TRACKING_ID}-"))),
+        set.label(ARGO_INSTANCE).map(|_| kubectl("label").arg(format!("{ARGO_INSTANCE}-"))),
+        is_written_by_argo(set).then(|| kubectl("patch").args(["--type=merge", "--patch", patch])),
     ];
     commands.into_iter().flatten().collect()
 }

@@ -12,7 +12,8 @@ use crate::{
     desired::Desired,
     value::{
         certificate::Side,
-        shell::{backquoted, quoted, sanitize_untrusted},
+        command::Command,
+        message::{Message, message},
     },
     world::observed::{HelmRelease, Members, Observed},
 };
@@ -117,9 +118,14 @@ impl<'a> ParentValues<'a> {
     }
 
     /// Returns a line that ends with the advice `compare`, or nothing if the values were checked on this version.
-    fn unchecked_version_note(&self, compare: &str) -> String {
-        self.last_checked.map_or_else(String::new, |(major, minor)| {
-            format!("\nThese values were last checked on version {major}.{minor} of the chart. {compare}")
+    fn unchecked_version_note(&self, compare: &Message) -> Message {
+        self.last_checked.map_or_else(Message::default, |(major, minor)| {
+            message!(
+                "\nThese values were last checked on version {major}.{minor} of the chart. {compare}",
+                major,
+                minor,
+                compare
+            )
         })
     }
 
@@ -129,12 +135,11 @@ impl<'a> ParentValues<'a> {
         for (key, value) in &self.values {
             *key.split('.').fold(&mut document, |table, name| &mut table[name]) = value.clone();
         }
-        sanitize_untrusted(&document.to_string())
+        document.to_string()
     }
 
-    fn helm_flags(&self) -> String {
-        let flag = |(key, value): &(&str, Value)| format!("--set-json {}", quoted(&format!("{key}={value}")));
-        Vec::from_iter(self.values.iter().map(flag)).join(" ")
+    fn helm_flags(&self) -> impl Iterator<Item = String> {
+        self.values.iter().flat_map(|(key, value)| ["--set-json".to_owned(), format!("{key}={value}")])
     }
 }
 
@@ -165,58 +170,68 @@ pub fn describe_helm_upgrade(
     observed: &Observed,
     release: &HelmRelease,
     switch: Option<&str>,
-) -> String {
-    let helm = format!("helm --namespace {}", quoted(&release.namespace));
-    let name = quoted(&release.name);
+) -> Message {
+    let helm = || Command::fixed("helm").args(["--namespace", &release.namespace]);
+    let name = &release.name;
     let rule = format!(
-        "after the adoption, Helm refuses to upgrade release {} until you switch etcd off",
-        backquoted(&release.name)
+        "after the adoption, Helm refuses to upgrade release `{}` until you switch etcd off",
+        release.name
     );
-    let compare = format!(
-        "Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with those in \
-         `{helm} template {name} CHART --values NEW-VALUES`"
+    let compare = message!(
+        "Before you upgrade, compare the application's settings in {current} with those in \
+         {new}",
+        current = helm().args(["get", "manifest", name]),
+        new = helm().args(["template", name, "CHART", "--values", "NEW-VALUES"])
     );
     match ParentValues::of(desired, observed) {
-        Some(parent) => format!(
-            "{rule}. This command does that, and keeps the application connected (replace CHART): `{helm} upgrade \
-             {name} CHART --version {} --reuse-values {}`\n\
-             For later upgrades, merge the same values into your values file: {}{}",
-            quoted(&parent.version.replace('_', "+")),
-            parent.helm_flags(),
-            parent.to_values_json(),
-            parent.unchecked_version_note(&compare)
+        Some(parent) => message!(
+            "{rule}. This command does that, and keeps the application connected (replace CHART): {upgrade}\n\
+             For later upgrades, merge the same values into your values file: {values}{note}",
+            rule,
+            upgrade = helm()
+                .args(["upgrade", name, "CHART", "--version", &parent.version.replace('_', "+")])
+                .arg("--reuse-values")
+                .args(parent.helm_flags()),
+            values = parent.to_values_json(),
+            note = parent.unchecked_version_note(&compare)
         ),
-        None => format!(
-            "{rule}{}. {} {compare}",
-            format_switch_suffix(switch),
-            address_warning(desired, observed)
+        None => message!(
+            "{rule}{switch}. {addresses} {compare}",
+            rule,
+            switch = format_switch_suffix(switch),
+            addresses = address_warning(desired, observed),
+            compare
         ),
     }
 }
 
 /// Describes the commit that makes Argo CD or Flux stop applying etcd.
-pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
-    let compare = "Before you commit, render the chart with the old and the new values, and compare the \
-                   application's settings: `helm template RELEASE CHART --values VALUES`";
+pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: Option<&str>) -> Message {
+    let compare = message!(
+        "Before you commit, render the chart with the old and the new values, and compare the application's \
+         settings: {template}",
+        template = Command::fixed("helm template RELEASE CHART --values VALUES")
+    );
     match ParentValues::of(desired, observed) {
-        Some(parent) => format!(
+        Some(parent) => message!(
             "in a single commit, switch etcd off in the chart and give the application the cluster's \
-             address. Merge this into the values of chart {0} (under the key `{0}`, if your own chart \
-             wraps it): {1}{2}",
-            parent.chart,
-            parent.to_values_json(),
-            parent.unchecked_version_note(compare)
+             address. Merge this into the values of chart {chart} (under the key `{chart}`, if your own \
+             chart wraps it): {values}{note}",
+            chart = parent.chart,
+            values = parent.to_values_json(),
+            note = parent.unchecked_version_note(&compare)
         ),
-        None => format!(
-            "remove etcd from Git, or switch it off in the chart's values{}. {} {compare}",
-            format_switch_suffix(switch),
-            address_warning(desired, observed)
+        None => message!(
+            "remove etcd from Git, or switch it off in the chart's values{switch}. {addresses} {compare}",
+            switch = format_switch_suffix(switch),
+            addresses = address_warning(desired, observed),
+            compare
         ),
     }
 }
 
 fn format_switch_suffix(switch: Option<&str>) -> String {
-    switch.map(|key| format!(" (with {})", backquoted(key))).unwrap_or_default()
+    switch.map(|key| format!(" (with `{key}`)")).unwrap_or_default()
 }
 
 fn address_warning(desired: &Desired, observed: &Observed) -> String {

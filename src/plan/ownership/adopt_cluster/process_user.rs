@@ -73,6 +73,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
             "{}. To use another user, give that user access to the data on each volume, and set \
              `pod.run_as_user` to that user's ID",
             how_to_keep_user(live, set)
-        ),
+        )
+        .into(),
     })
 }

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    INTO_A_NEW_STACK, addresses, data_dir_of, data_location, former_owners, process_user, running_options,
+    addresses, data_dir_of, data_location, former_owners, new_stack_advice, process_user, running_options,
     stateful_set_to_adopt, uses_peer_auto_tls,
 };
 use crate::{
@@ -12,12 +12,13 @@ use crate::{
     value::{
         access::{Auth, REFUSED},
         certificate::Side,
+        command::Command,
         hook,
         member::Role,
+        message::{Message, message},
         object::{Object, etcd_container, items},
         options::{Refusal, data_folder, port_of},
         quantity::count,
-        shell::{backquoted, quoted, sanitize_untrusted, without_commands},
         version::Version,
     },
     world::{
@@ -70,12 +71,10 @@ pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent
 }
 
 pub fn refusal_to_blocker(set: &Object, Refusal { why, help }: Refusal) -> Blocked {
-    // The reason quotes the other tool's objects. Only the help suggests commands.
-    let why = without_commands(&why);
     Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", set.key), help)
 }
 
-fn refusal(why: impl Into<String>, help: impl Into<String>) -> Refusal {
+fn refusal(why: impl Into<String>, help: impl Into<Message>) -> Refusal {
     Refusal { why: why.into(), help: help.into() }
 }
 
@@ -108,8 +107,11 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
     let budgets = former.budgets.iter().map(|name| {
         refusal(
             format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
-            format!("delete that budget: `kubectl --namespace {namespace} delete pdb {}`. The stack \
-                 creates its own PodDisruptionBudget", quoted(name)),
+            message!(
+                "delete that budget: {delete}. The stack \
+                 creates its own PodDisruptionBudget",
+                delete = Command::kubectl(["--namespace", namespace, "delete", "pdb", name])
+            ),
         )
     });
     release.into_iter().chain(budgets).collect()
@@ -137,10 +139,7 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
         let actual = actual.filter(|actual| *actual != wanted)?;
         Some((
             key,
-            refusal(
-                format!("{what} is `{actual}`, not `{wanted}`"),
-                format!("set `{key}` to \"{}\"", sanitize_untrusted(&actual)),
-            ),
+            refusal(format!("{what} is `{actual}`, not `{wanted}`"), format!("set `{key}` to \"{actual}\"")),
         ))
     };
     comparisons.into_iter().filter_map(differs).chain(hidden).collect()
@@ -181,7 +180,7 @@ fn member_refusals(
     if found.claim_template().is_none() && uses_peer_auto_tls(found, &observed.live) {
         let why = "its members have no volumes, so each must rejoin as a new member. New members cannot \
              join, because the cluster uses self-signed peer certificates";
-        return vec![refusal(why, INTO_A_NEW_STACK)];
+        return vec![refusal(why, new_stack_advice())];
     }
     let mut why = Vec::new();
     let replicas = found.replicas().unwrap_or(1);
@@ -189,7 +188,7 @@ fn member_refusals(
     if let Some(claim) = directly_mounted_pvc(found) {
         why.push(refusal(
             format!("its data is on PVC `{claim}`, which does not come from a claim template"),
-            INTO_A_NEW_STACK,
+            new_stack_advice(),
         ));
     } else if found.claim_template().is_none() {
         why.extend(move_to_pvcs_refusal(desired, &observed.live, roster, found));
@@ -236,15 +235,11 @@ fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
 fn stop_hook_refusal(namespace: &str, pod: &Pod) -> Option<Refusal> {
     let Armed::Unknown { command } = how_to_disarm(pod)? else { return None };
     Some(refusal(
-        format!(
-            "{} has a preStop hook ({}) that may remove the member from etcd",
-            pod.name,
-            backquoted(command)
-        ),
-        format!(
+        format!("{} has a preStop hook (`{command}`) that may remove the member from etcd", pod.name),
+        message!(
             "use the tool that deployed the cluster to restart the pods without that `preStop` hook. To see the \
-             whole hook, run {}",
-            hook::command_to_show(namespace, &pod.name)
+             whole hook, run {show}",
+            show = hook::command_to_show(namespace, &pod.name)
         ),
     ))
 }
@@ -273,7 +268,7 @@ fn no_quorum_refusal(observed: &Observed) -> Refusal {
         ),
         _ => RETRY_HELP.to_owned(),
     };
-    Refusal { why, help }
+    refusal(why, help)
 }
 
 /// Refuses the adoption if this tool cannot authenticate as `root`.
@@ -295,6 +290,7 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
             "check `inherited.root_password`",
         ),
         // The member has already reported its status over this connection, so a refusal is not about TLS.
+        // Recordings store a failed read only as text, so the prefix is all that identifies a refusal.
         Lookup::Failed(reason) if !reason.starts_with(REFUSED) => {
             (format!("its members are reachable, but requests to them fail: {reason}"), RETRY_HELP)
         }
@@ -337,7 +333,7 @@ fn move_to_pvcs_refusal(
                 "{location}. With fewer than 3 members, the cluster would lose its quorum while a member \
                  moves to a new volume"
             ),
-            INTO_A_NEW_STACK,
+            new_stack_advice(),
         ));
     }
     // Adding a learner to etcd 3.3 silently adds a voter.
@@ -348,8 +344,10 @@ fn move_to_pvcs_refusal(
                 "{location}. To move to volumes they must rejoin as learners, but etcd {version} does \
                  not support learners"
             ),
-            "upgrade the cluster to 3.4 with the tool that deployed it, or copy its keys to a new stack \
-             with `etcdctl make-mirror`",
+            message!(
+                "upgrade the cluster to 3.4 with the tool that deployed it, or copy its keys to a new stack \
+                 with `etcdctl make-mirror`"
+            ),
         ));
     }
     let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;

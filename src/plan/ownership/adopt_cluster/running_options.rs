@@ -3,16 +3,16 @@
 
 use serde_json::Value;
 
-use super::{INTO_A_NEW_STACK, data_dir_of};
+use super::{data_dir_of, new_stack_advice};
 use crate::{
     desired::Desired,
     value::{
+        message::message,
         object::{NOT_SHOWN, Object},
         options::{
             LIMITS_ON_ACCESS, Refusal, data_path, option, separate_log, sources_elsewhere, unseen,
             wal_directory_on_volume,
         },
-        shell::sanitize_untrusted,
     },
     world::observed::{Live, Lookup},
 };
@@ -40,7 +40,7 @@ fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
             "`{source}` may set etcd options that the StatefulSet does not show. Checking them requires \
              the configuration of the running members, and it was not read"
         ),
-        help: "plan against the cluster, or against a new recording".to_owned(),
+        help: "plan against the cluster, or against a new recording".into(),
     })
 }
 
@@ -70,7 +70,8 @@ pub fn dropped_access_limit_refusals(desired: &Desired, set: &Object) -> Vec<Ref
         help: format!(
             "set `{name}` under `[etcd.extra_args]`, and mount any file that it names. If you no longer need \
              the option, set it to \"\", or first remove it with the tool that deployed the cluster"
-        ),
+        )
+        .into(),
     };
     dropped_access_limits(desired, set).into_iter().filter(keeps_ca).map(refusal).collect()
 }
@@ -91,7 +92,7 @@ pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> 
             path(set),
             path(member_set)
         ),
-        help: INTO_A_NEW_STACK.to_owned(),
+        help: new_stack_advice(),
     });
     log.into_iter().chain(folders).collect()
 }
@@ -104,7 +105,7 @@ fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -
             why: format!("a member has its write-ahead log in the default location instead of `{wanted}`"),
             help: "remove `inherited.wal_dir`, but first check that no other member keeps its write-ahead \
                  log in that directory"
-                .to_owned(),
+                .into(),
         });
     };
     let why = match path.as_str() {
@@ -113,16 +114,16 @@ fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -
     };
     match claim.and_then(|claim| wal_directory_on_volume(etcd, claim)) {
         Some(folder) if Some(&folder) == wanted => None,
-        Some(folder) => Some(Refusal {
-            why,
-            help: format!("set `inherited.wal_dir` to \"{}\"", sanitize_untrusted(&folder)),
-        }),
+        Some(folder) => {
+            Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{folder}\"").into() })
+        }
         None => Some(Refusal {
             why: format!(
                 "{why}, but a stack requires the log to be next to the data directory, on the same volume"
             ),
-            help: format!(
-                "do not just remove `wal-dir`: a member cannot work without its log. Instead, {INTO_A_NEW_STACK}"
+            help: message!(
+                "do not just remove `wal-dir`: a member cannot work without its log. Instead, {new_stack}",
+                new_stack = new_stack_advice()
             ),
         }),
     }

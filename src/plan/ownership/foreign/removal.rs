@@ -8,7 +8,6 @@ use crate::{
     value::{
         field::{self, OURS, Owned, is_in},
         object::Object,
-        shell::{backquoted, sanitize_untrusted},
     },
 };
 
@@ -41,7 +40,7 @@ pub fn check_removal(
     request: &Owned,
 ) -> Result<(), Blocked> {
     let refuse = |reason: &str, help: String| {
-        let reason = format!("{} of `{}` {reason}", backquoted(&request.field), live.key);
+        let reason = format!("`{}` of `{}` {reason}", request.field, live.key);
         Err(Blocked::because(Code::NothingToTake, reason, help))
     };
     let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&request.field, &whole.field);
@@ -68,7 +67,7 @@ pub fn check_removal(
         Some(other) => {
             let also = Owned { manager: other.clone(), ..request.clone() };
             refuse(
-                &format!("is also set by {}", sanitize_untrusted(&other)),
+                &format!("is also set by {other}"),
                 format!("take it from both: add {}", also.to_take_flag()),
             )
         }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{AccessChange, Changes, DISTRUSTED, GAINED, ROLE_LABEL, Subject, passwords::PLACEHOLDER_UID};
+use super::{AccessChange, Changes, GAINED, ROLE_LABEL, Subject, passwords::PLACEHOLDER_UID};
 use crate::{
     plan::{Action, Cost, Verb},
     value::{
@@ -26,6 +26,8 @@ pub(super) struct SubjectChanges {
     pub is_deletion: bool,
     /// Whether a password that the user may have had stops working.
     pub ends_password: bool,
+    /// Whether an existing user is recreated because any client could have set its password.
+    is_distrusted: bool,
     details: Vec<String>,
 }
 
@@ -61,6 +63,9 @@ impl AuthComparison<'_> {
         let mut add = |of: Subject, verb: Option<Verb>, edits: SubjectChanges, changes: &mut Changes| {
             if verb.is_none() || !edits.details.is_empty() {
                 changes.shown.push(AccessChange { of: of.clone(), verb, detail: edits.details.clone() });
+            }
+            if edits.is_distrusted && edits.details.len() == 1 {
+                changes.precautions.insert(of.clone());
             }
             all.push((of, edits));
         };
@@ -210,9 +215,10 @@ fn compare_user(
         }
         if let Some(existing) = existing {
             edits.ends_password = recorded != Some(&None);
+            edits.is_distrusted = is_distrusted;
             let how = if secret.is_some() { "with a password" } else { "without a password" };
             let why = if is_distrusted {
-                DISTRUSTED
+                ", because any client can set a password while auth is disabled"
             } else if is_restored {
                 ", because the snapshot may have a different password: its clients are briefly refused"
             } else {

@@ -11,8 +11,9 @@ use crate::{
     },
     value::{
         access::{Auth, Change, ROOT},
+        command::Command,
+        message::{Message, message},
         safeguard::Safeguard,
-        shell::{backquoted, quoted},
     },
     world::observed::{Live, Members, Observed},
 };
@@ -32,12 +33,12 @@ fn check_disabling(plan: &mut Draft, desired: &Desired, live: &Live) {
     // If only a failed run has enabled auth, reverting that run needs no consent.
     let had_auth = last_applied_settings(live).is_none_or(|applied| applied.has_auth);
     let needs_consent = had_auth && !desired.stack.disables_auth;
-    let mut message =
-        "the stack file no longer enables auth: every client with a certificate will be able to \
-                       read and write everything"
-            .to_owned();
+    let mut message = message!(
+        "the stack file no longer enables auth: every client with a certificate will be able to read and \
+         write everything"
+    );
     if needs_consent {
-        message.push_str(". To keep auth, restore `[auth]` with `enabled = true`");
+        message.push(". To keep auth, restore `[auth]` with `enabled = true`");
     }
     plan.give_up(GivenUp { safeguard: Safeguard::Auth, step: Some(step), needs_consent, message });
 }
@@ -61,15 +62,15 @@ fn check_enabling(plan: &mut Draft, desired: &Desired, live: &Live, current: &Au
         return;
     }
     let command = |name: &&str| {
-        let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
-        format!("`etcdctl user delete {end_of_flags}{}`", quoted(name))
+        let end_of_flags = name.starts_with('-').then_some("--");
+        Command::fixed("etcdctl user delete").args(end_of_flags).arg(name)
     };
-    let message = format!(
-        "someone else created the {} {}, and may know a password that will work once auth is enabled. If you \
-         did not expect a user, first run {}",
-        if names.len() == 1 { "user" } else { "users" },
-        Vec::from_iter(names.iter().map(|name| backquoted(name))).join(", "),
-        Vec::from_iter(names.iter().map(command)).join(" or ")
+    let message = message!(
+        "someone else created the {noun} {names}, and may know a password that will work once auth is \
+         enabled. If you did not expect a user, first run {delete}",
+        noun = if names.len() == 1 { "user" } else { "users" },
+        names = Vec::from_iter(names.iter().map(|name| format!("`{name}`"))).join(", "),
+        delete = Message::join(names.iter().map(command), " or ")
     );
     let needs_consent = !reverts_failed_disabling(live);
     plan.give_up(GivenUp { safeguard: Safeguard::AuthUsers, step: Some(step), needs_consent, message });

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use super::{AccessChange, Changes, ROLE_LABEL, Subject};
 use crate::{
     plan::WarningCode,
-    value::{access::Auth, shell::backquoted},
+    value::access::Auth,
     world::observed::{
         Journal,
         journal::{Account, Made},
@@ -71,12 +71,11 @@ fn created_by_others(current: &Auth, made: &Made) -> BTreeSet<Account> {
 /// Names a role, or a user and its roles.
 fn describe(account: &Account, current: &Auth) -> String {
     match account {
-        Account::Role(name) => format!("the role {}", backquoted(name)),
+        Account::Role(name) => format!("the role `{name}`"),
         Account::User(name) => {
-            let roles =
-                current.users[name].roles.iter().map(|role| format!("{ROLE_LABEL}{}", backquoted(role)));
+            let roles = current.users[name].roles.iter().map(|role| format!("{ROLE_LABEL}`{role}`"));
             let roles = roles.reduce(|list, role| format!("{list}, {role}"));
-            format!("the user {} ({})", backquoted(name), roles.as_deref().unwrap_or("no role"))
+            format!("the user `{name}` ({})", roles.as_deref().unwrap_or("no role"))
         }
     }
 }

@@ -6,10 +6,7 @@ use super::Changes;
 use crate::{
     desired::Desired,
     plan::{Blocked, Code, WarningCode, trust::bindings},
-    value::{
-        access::{Auth, SecretVersion},
-        shell::backquoted,
-    },
+    value::access::{Auth, SecretVersion},
     world::observed::{Live, Lookup, Password, Unread, journal::Made},
 };
 
@@ -66,19 +63,16 @@ impl Changes {
             Lookup::Absent => "does not exist",
         };
         if may_keep_password {
-            self.warnings.push(WarningCode::OldPasswordKept.warning(format!(
-                "`Secret/{name}` {lacks}, so the user {} keeps its old password",
-                backquoted(user)
-            )));
+            self.warnings
+                .push(WarningCode::OldPasswordKept.warning(format!(
+                    "`Secret/{name}` {lacks}, so the user `{user}` keeps its old password"
+                )));
             return None;
         }
         self.blocked.push(
             Blocked::because(
                 Code::NoPassword,
-                format!(
-                    "`Secret/{name}` {lacks}, but the user {} needs a password from it",
-                    backquoted(user)
-                ),
+                format!("`Secret/{name}` {lacks}, but the user `{user}` needs a password from it"),
                 "store the password under `password` in that Secret, then plan again",
             )
             .with_stack_key("auth.users"),

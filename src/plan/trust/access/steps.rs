@@ -1,14 +1,14 @@
 //! Groups the changes to roles and users into steps.
 
 use super::{Changes, Subject, compare::SubjectChanges};
-use crate::{plan::Step, value::shell::sanitize_untrusted};
+use crate::plan::Step;
 
 impl Changes {
     /// Builds the steps in this order: grant access, disable auth, change passwords, revoke access, enable auth.
     pub(super) fn add_steps(&mut self, edits: Vec<(Subject, SubjectChanges)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
-            format!("{verb} {}", sanitize_untrusted(&names.join(", ")))
+            format!("{verb} {}", names.join(", "))
         };
         let gives: Vec<_> = edits.iter().filter(|(_, edits)| !edits.gives.is_empty()).collect();
         if !gives.is_empty() {
@@ -19,10 +19,7 @@ impl Changes {
         let passwords = edits.iter().filter_map(|(of, edits)| Some((of, edits.password.clone()?)));
         self.gives.extend(passwords.map(|(of, action)| {
             Step::new(
-                format!(
-                    "change the password of {}: the old password stops working immediately",
-                    sanitize_untrusted(&of.to_string())
-                ),
+                format!("change the password of {of}: the old password stops working immediately"),
                 vec![action],
             )
         }));

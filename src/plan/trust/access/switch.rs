@@ -7,7 +7,6 @@ use crate::{
     value::{
         access::{Auth, Change},
         certificate::Side,
-        shell::backquoted,
     },
     world::observed::{Journal, Observed, Pod, journal::Made},
 };
@@ -87,7 +86,7 @@ pub(super) fn all_members_request_certificates(observed: &Observed) -> bool {
 /// which API a client uses, so the warning lists every such user.
 pub(super) fn http_warning(desired: &Desired) -> Option<Warning> {
     let tls = &desired.stack.tls;
-    let named = tls.users.iter().filter_map(|user| user.common_name()).map(backquoted);
+    let named = tls.users.iter().filter_map(|user| user.common_name()).map(|name| format!("`{name}`"));
     let named = named
         .reduce(|list, name| format!("{list}, {name}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;

@@ -14,7 +14,7 @@ use crate::{
     plan::{Command, Warning, WarningCode},
     value::{
         access::{Access, Auth, Keys, ROOT},
-        shell::backquoted,
+        message::message,
     },
 };
 
@@ -64,7 +64,8 @@ pub enum Holders {
 
 /// Says what happens to the open watches of `users`. Returns `None` if there are no such users.
 pub fn warning(users: &BTreeSet<String>, holders: Holders) -> Option<Warning> {
-    let names = users.iter().map(|name| backquoted(name)).reduce(|list, name| format!("{list}, {name}"))?;
+    let names =
+        users.iter().map(|name| format!("`{name}`")).reduce(|list, name| format!("{list}, {name}"))?;
     let Holders::KeptRunning { voters } = holders else {
         return Some(WarningCode::RestartClosesWatches.warning(format!(
             "the members restart to close the watches of {names}, because etcd checks permissions and \
@@ -72,12 +73,17 @@ pub fn warning(users: &BTreeSet<String>, holders: Holders) -> Option<Warning> {
         )));
     };
     let fix = if voters > 1 {
-        format!("run {} afterwards, which replaces the members one at a time", Command::restart())
+        message!(
+            "run {restart} afterwards, which replaces the members one at a time",
+            restart = Command::restart()
+        )
     } else {
-        "kill the etcd process on its node afterwards. Its container then restarts with the data".to_owned()
+        "kill the etcd process on its node afterwards. Its container then restarts with the data".into()
     };
-    Some(WarningCode::OpenWatchesKeepAccess.warning(format!(
+    Some(WarningCode::OpenWatchesKeepAccess.warning(message!(
         "the open watches of {names} keep receiving changes, because the members have no PVCs and a restart \
-         would delete their data. To close those watches, {fix}"
+         would delete their data. To close those watches, {fix}",
+        names,
+        fix
     )))
 }

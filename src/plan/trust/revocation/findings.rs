@@ -9,11 +9,11 @@ use super::{
 };
 use crate::{
     desired::{Desired, parse_applied_stack, revocation as list},
-    plan::{Blocked, Code, Command, Draft, Intent, Verb, Warning, WarningCode, trust::access::Subject},
+    plan::{Blocked, Code, Command, Draft, Help, Intent, Verb, Warning, WarningCode, trust::access::Subject},
     value::{
         certificate::Side,
+        message::{Message, message},
         revocation::{ClientCertificate, RECORD_KEY},
-        shell::backquoted,
     },
     world::observed::Live,
 };
@@ -26,10 +26,10 @@ pub fn add_to_plan(plan: &mut Draft, desired: &Desired, live: &Live, now: Timest
     let unknown = unknown.chain(describe_clients_without_serials(desired, live));
     plan.warnings.extend(unknown.map(|text| WarningCode::SerialNumbersUnknown.warning(text)));
     let not_enforced = [
-        describe_optional_certificates(desired, &due),
+        describe_optional_certificates(desired, &due).map(Message::from),
         describe_own_list(desired, live, &due),
-        describe_other_issuer(plan, desired),
-        describe_immutable_record(desired, live, &due),
+        describe_other_issuer(plan, desired).map(Message::from),
+        describe_immutable_record(desired, live, &due).map(Message::from),
     ];
     plan.warnings.extend(
         not_enforced.into_iter().flatten().map(|text| WarningCode::RevocationIncomplete.warning(text)),
@@ -66,7 +66,11 @@ pub fn describe_missing_list(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// Says until when the unrecorded certificates of clients that are already revoked may work.
-pub fn describe_unrecorded_revoked_clients(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
+pub fn describe_unrecorded_revoked_clients(
+    desired: &Desired,
+    live: &Live,
+    now: Timestamp,
+) -> Option<Message> {
     let revoked: Vec<ClientCertificate> = recorded_revocations(desired, live).cloned().collect();
     describe_earlier_certificates(desired, live, &revoked, now)
 }
@@ -77,7 +81,7 @@ fn describe_earlier_certificates(
     live: &Live,
     revoked: &[ClientCertificate],
     now: Timestamp,
-) -> Option<String> {
+) -> Option<Message> {
     let authority = client_ca(desired, live)?;
     let may_have_valid_predecessor = |certificate: &&ClientCertificate| {
         certificate.was_unrecorded
@@ -86,18 +90,18 @@ fn describe_earlier_certificates(
     };
     let found: Vec<&ClientCertificate> = revoked.iter().filter(may_have_valid_predecessor).collect();
     let until = found.iter().map(|certificate| certificate.not_after).max()?;
-    Some(format!(
-        "an earlier release recorded no serial numbers, so any earlier certificate of {} is not revoked. It may work \
-         until {}, or longer if you have lowered `leaf_days`. {}",
-        describe_clients(found),
-        until.strftime("%Y-%m-%d"),
-        describe_replacing_ca(desired)
+    Some(message!(
+        "an earlier release recorded no serial numbers, so any earlier certificate of {clients} is not \
+         revoked. It may work until {until}, or longer if you have lowered `leaf_days`. {replace_ca}",
+        clients = describe_clients(found),
+        until = until.strftime("%Y-%m-%d"),
+        replace_ca = describe_replacing_ca(desired)
     ))
 }
 
 /// Names the clients that this plan removes, and of which no certificate is known. Their Secrets are gone or hold a
 /// certificate from another issuer.
-fn describe_clients_without_serials(desired: &Desired, live: &Live) -> Option<String> {
+fn describe_clients_without_serials(desired: &Desired, live: &Live) -> Option<Message> {
     let applied = parse_applied_stack(&live.journal.found()?.run.as_ref()?.stack)?;
     let until = client_ca(desired, live)?.certificate.as_ref()?.as_ref().ok()?.not_after;
     let known: Vec<ClientCertificate> = known_certificates(desired, live).collect();
@@ -107,23 +111,25 @@ fn describe_clients_without_serials(desired: &Desired, live: &Live) -> Option<St
         .iter()
         .filter(|old| desired.stack.tls.users.iter().all(|user| user.name != old.name));
     let unknown = removed.filter(|old| !known.iter().any(|certificate| belongs_to(certificate, old)));
-    let names = unknown.map(|old| backquoted(&old.name)).reduce(|list, name| format!("{list}, {name}"))?;
-    Some(format!(
+    let names =
+        unknown.map(|old| format!("`{}`", old.name)).reduce(|list, name| format!("{list}, {name}"))?;
+    Some(message!(
         "no certificate of {names} is known, so none is revoked. A certificate from this stack's CA may work until that \
-         CA expires on {}. {}",
-        until.strftime("%Y-%m-%d"),
-        describe_replacing_ca(desired)
+         CA expires on {until}. {replace_ca}",
+        names,
+        until = until.strftime("%Y-%m-%d"),
+        replace_ca = describe_replacing_ca(desired)
     ))
 }
 
-fn describe_replacing_ca(desired: &Desired) -> String {
+fn describe_replacing_ca(desired: &Desired) -> Message {
     let how = if desired.names.imported().is_some() || desired.stack.tls.existing.client.is_some() {
-        "see docs/tls.md#rotating-your-own-ca".to_owned()
+        "see docs/tls.md#rotating-your-own-ca".into()
     } else {
         let rotate = Command::apply(Intent { rotate: [Side::Client].into(), ..Intent::default() });
-        format!("begin with {rotate}, and see docs/tls.md#the-client-ca")
+        message!("begin with {rotate}, and see docs/tls.md#the-client-ca", rotate)
     };
-    format!("To end it sooner, replace the client CA: {how}")
+    message!("To end it sooner, replace the client CA: {how}", how)
 }
 
 fn describe_optional_certificates(desired: &Desired, due: &[ClientCertificate]) -> Option<String> {
@@ -137,17 +143,17 @@ fn describe_optional_certificates(desired: &Desired, due: &[ClientCertificate]) 
 }
 
 /// Lists the serial numbers that the user's own list has to contain, if the plan adds any or drops this tool's list.
-fn describe_own_list(desired: &Desired, live: &Live, due: &[ClientCertificate]) -> Option<String> {
+fn describe_own_list(desired: &Desired, live: &Live, due: &[ClientCertificate]) -> Option<Message> {
     if !list::has_own_list(&desired.stack) || due.is_empty() && live_list(desired, live).is_none() {
         return None;
     }
     let serials: Vec<String> = all_serials(desired, live).iter().map(ToString::to_string).collect();
-    Some(format!(
-        "the stack file sets its own `{}`, which this tool does not manage. Removed clients can connect until you add \
-         these serial numbers to that list and run {}: {}",
-        list::OPTION,
-        Command::restart(),
-        serials.join(", ")
+    Some(message!(
+        "the stack file sets its own `{option}`, which this tool does not manage. Removed clients can \
+         connect until you add these serial numbers to that list and run {restart}: {serials}",
+        option = list::OPTION,
+        restart = Command::restart(),
+        serials = serials.join(", ")
     ))
 }
 
@@ -155,7 +161,7 @@ fn describe_own_list(desired: &Desired, live: &Live, due: &[ClientCertificate]) 
 fn describe_other_issuer(plan: &Draft, desired: &Desired) -> Option<String> {
     desired.stack.tls.existing.client.as_ref()?;
     let deleted = plan.access.iter().filter_map(|change| match (&change.of, change.verb) {
-        (Subject::User(name), Some(Verb::Delete)) => Some(backquoted(name)),
+        (Subject::User(name), Some(Verb::Delete)) => Some(format!("`{name}`")),
         _ => None,
     });
     let names = deleted.reduce(|list, name| format!("{list}, {name}"))?;
@@ -180,17 +186,18 @@ fn describe_immutable_record(desired: &Desired, live: &Live, due: &[ClientCertif
 fn unreadable_record_blocker(desired: &Desired, live: &Live) -> Option<Blocked> {
     let why = client_ca(desired, live)?.clients.as_ref()?.as_ref().err()?;
     let key = desired.names.client_authority();
+    let delete = Command::kubectl(["-n", &desired.names.namespace, "patch", "secret", &key.name]).args([
+        "--type=merge",
+        "-p",
+        &format!(r#"{{"data":{{"{RECORD_KEY}":null}}}}"#),
+    ]);
     Some(Blocked::because(
         Code::AuthorityBroken,
         format!("`{RECORD_KEY}` in `{key}` records the revoked clients, but cannot be read: {why}"),
-        Blocked::with_last_resort(
+        Help::with_last_resort(
             "use the version of etcdctl-stack that wrote the record, or restore the Secret from a backup",
             "you have no backup",
-            &format!(
-                "delete the record with `kubectl -n {} patch secret {} --type=merge -p '{{\"data\":{{\"{RECORD_KEY}\":null}}}}'`. \
-                 An existing revocation list is kept",
-                desired.names.namespace, key.name
-            ),
+            message!("delete the record with {delete}. An existing revocation list is kept", delete),
         ),
     ))
 }

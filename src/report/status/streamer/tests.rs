@@ -48,7 +48,7 @@ fn stopped_streamer_only_gets_a_date_that_is_known_to_be_when_it_stopped() {
         });
         let key = desired.streamer.as_ref().unwrap().key.clone();
         live.objects.insert(key.clone(), Lookup::Found(Object { key, body }));
-        state(&desired, live, at("11:30:00")).trouble.unwrap()
+        state(&desired, live, at("11:30:00")).trouble.unwrap().text()
     };
     assert!(trouble(&mut live, 1, 1, "False").contains("11:02:00"));
     for (replicas, generation, available) in [(0, 2, "True"), (1, 1, "True"), (1, 3, "False")] {
@@ -63,7 +63,7 @@ fn stopped_streamer_only_gets_a_date_that_is_known_to_be_when_it_stopped() {
 #[test]
 fn gap_is_noted_while_it_is_inside_the_window() {
     let (desired, mut live) = streamed_stack();
-    let note = |live: &Live, now: &str| gap_note(&desired, live, at(now));
+    let note = |live: &Live, now: &str| gap_note(&desired, live, at(now)).as_ref().map(Message::text);
     add_timeline(&mut live, Origin::First, (1, "11:02:00"), (23, "11:15:52"));
     assert_eq!(note(&live, "11:16:00"), None);
     add_timeline(&mut live, Origin::Gap("11:02:00".to_owned()), (78, "11:16:44"), (90, "12:00:00"));

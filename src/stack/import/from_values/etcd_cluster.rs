@@ -8,7 +8,7 @@ use super::{
     transfer::Transfer,
     typed::{text, unchanged},
 };
-use crate::value::shell::quoted;
+use crate::value::{command::Command, message::message};
 
 pub const CHART: Chart = Chart {
     name: "etcd-cluster",
@@ -72,15 +72,13 @@ fn convert_custom_ca(values: &mut Transfer) {
     match (certificate, key) {
         (Some(_), Some(_)) => {
             let secret = format!("{}-ca", values.name());
-            let create = format!(
-                "`kubectl --namespace {} create secret tls {} --cert=ca.crt --key=ca.key`",
-                quoted(&values.namespace()),
-                quoted(&secret)
-            );
+            let create =
+                Command::kubectl(["--namespace", &values.namespace(), "create", "secret", "tls", &secret])
+                    .syntax("--cert=ca.crt --key=ca.key");
             values.set("tls.ca.secret", secret, "tls.ca.cert, tls.ca.key", "create this Secret first");
             values.report_not_carried_over(
                 "tls.ca.cert, tls.ca.key",
-                &format!("put them into a Secret with {create}"),
+                &message!("put them into a Secret with {create}", create).text(),
             );
         }
         (None, None) => {}

@@ -7,7 +7,7 @@ use super::{
     path::ValuePath,
     refusal::{join_list, values_path_help},
 };
-use crate::value::{object::items, shell};
+use crate::value::{message::message, object::items};
 
 /// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
 pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
@@ -24,7 +24,7 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
                     .enumerate()
                     .map(|(position, item)| (format!("{place}[{position}]"), item));
                 for (place, value) in all.chain([(place.clone(), &release[field])]) {
-                    files.extend(value.as_str().map(shell::backquoted));
+                    files.extend(value.as_str().map(|file| format!("`{file}`")));
                     if value.is_object() {
                         inline.extend(ValuePath::parse(&place));
                     }
@@ -38,13 +38,12 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
     );
     let help = match (files.is_empty(), inline.is_empty()) {
         (true, true) => return None,
-        (true, false) => values_path_help(&inline, ""),
-        (false, true) => in_files,
-        (false, false) => {
+        (true, false) => values_path_help(&inline, "").into(),
+        (false, true) => in_files.into(),
+        (false, false) => message!(
             "run `helm get values RELEASE` to get the release's values files and inline values merged \
              into one file"
-                .to_owned()
-        }
+        ),
     };
-    Some(UnusableValues::new("it lists releases, and has no values at its top level".to_owned(), help))
+    Some(UnusableValues::new("it lists releases, and has no values at its top level", help))
 }

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::{UnusableValues, ValuesFile, resources, yaml};
+use crate::value::message::message;
 
 /// An etcd configuration file is recognised by having at least one of these options.
 const CONFIG_FILE_OPTIONS: [&str; 5] =
@@ -27,8 +28,10 @@ pub fn wrong_file_type_error(file: &ValuesFile) -> Option<UnusableValues> {
         Err(_) if file.text.lines().any(is_etcd_variable) => "the environment of an etcd member",
         Err(_) => return None,
     };
-    let help = "write a stack file with `etcdctl-stack init`, and bring the data in with `--move-in`, as docs/moving.md \
-                describes";
+    let help = message!(
+        "write a stack file with `etcdctl-stack init`, and bring the data in with `--move-in`, as \
+         docs/moving.md describes"
+    );
     Some(UnusableValues {
         file: Some(file.name.clone()),
         ..UnusableValues::new(format!("it is {what}, not the values of a chart"), help)

@@ -5,8 +5,6 @@ use std::fmt;
 
 use serde_json::{Map, Value};
 
-use crate::value::shell;
-
 /// A path into a tree of values. The empty path is the top level, and is written `.`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ValuePath(Vec<Step>);
@@ -104,7 +102,7 @@ impl ValuePath {
 impl fmt::Display for ValuePath {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let step = |step: &Step| match step {
-            Step::Key(key) => format!(".{}", shell::plain(&key.replace('.', r"\."))),
+            Step::Key(key) => format!(".{}", key.replace('.', r"\.")),
             Step::Index(index) => format!("[{index}]"),
         };
         let text: String = self.0.iter().map(step).collect();

@@ -14,7 +14,6 @@ use super::{
     switched_off,
     values::{at, is_yaml_anchor_key},
 };
-use crate::value::shell;
 
 /// Well-known etcd charts whose values cannot be imported, each after the word that identifies it in a name.
 const UNSUPPORTED_CHARTS: [(&str, &str); 3] = [
@@ -136,10 +135,7 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         if !known.is_etcd_specific(table) {
             return None;
         }
-        Some(format!(
-            "{} has options for etcd {place}, but {chart} does not read them there",
-            shell::backquoted(name)
-        ))
+        Some(format!("`{name}` has options for etcd {place}, but {chart} does not read them there"))
     })
 }
 
@@ -168,11 +164,7 @@ pub fn describe_unused_storage(known: &KnownValues, path: &ValuePath, name: &str
 /// the table is named after etcd.
 fn other_chart_count_key(known: &KnownValues, path: &ValuePath, table: &Value) -> Option<String> {
     let nested = || if is_etcd_name(path.name()) { known.nested_count_key(table) } else { None };
-    known
-        .other_chart_count_key(table)
-        .map(str::to_owned)
-        .or_else(nested)
-        .map(|key| shell::sanitize_untrusted(&key))
+    known.other_chart_count_key(table).map(str::to_owned).or_else(nested)
 }
 
 fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<ValuePath, SearchFailure> {

@@ -7,20 +7,25 @@ use super::{
     place::{self, Rejection, SearchFailure},
     releases::Release,
 };
-use crate::value::{quantity::join_with_conjunction, shell};
+use crate::value::{
+    message::{Message, message},
+    quantity::join_with_conjunction,
+    shell,
+};
 
 /// Advice for values stored outside the given files. The user must pass those values first, because a resource's inline
 /// values override them.
 pub const UNREAD_VALUES_HELP: &str =
     "save those values to a file, and add that file as the first --from argument";
 
-/// Advice on how to include a parent chart's defaults.
-pub const PARENT_DEFAULTS_HELP: &str =
-    "save the defaults to a file with `helm show values`, and pass that file as the first --from";
-
 /// Advice for values that belong to a different etcd chart.
 const ADOPT_HELP: &str = "to generate a stack file from the running cluster, use `--from NAMESPACE/NAME` \
     without --chart";
+
+/// Advice on how to include a parent chart's defaults.
+pub fn parent_defaults_help() -> Message {
+    message!("save the defaults to a file with `helm show values`, and pass that file as the first --from")
+}
 
 /// Explains why etcd's values were not found in a release. `flags` selects that release, and is prepended to
 /// each suggested `--values-path`.
@@ -36,10 +41,10 @@ pub fn search_error(
                 "the values of etcd could be {}",
                 join_list(places.iter().map(ValuePath::describe), "or")
             ),
-            format!(
-                "choose one with {}{}",
-                suggest_path_flags(places, flags),
-                find_wrapper(places)
+            message!(
+                "choose one with {choices}{nesting}",
+                choices = suggest_path_flags(places, flags),
+                nesting = find_wrapper(places)
                     .map(|wrapper| format!(". {}", nesting_help(&wrapper)))
                     .unwrap_or_default()
             ),
@@ -56,28 +61,29 @@ pub fn search_error(
             };
             (
                 format!("etcd is switched off: {cause}"),
-                format!("use the values of the release that runs etcd, or {otherwise}"),
+                message!("use the values of the release that runs etcd, or {otherwise}", otherwise),
             )
         }
         SearchFailure::NotFound { why, guesses } => {
             let hint = match why {
-                Rejection::OtherChart if release.unread.is_empty() => {
-                    format!("if that chart runs etcd with its defaults, {PARENT_DEFAULTS_HELP}. Otherwise, ")
-                }
+                Rejection::OtherChart if release.unread.is_empty() => message!(
+                    "if that chart runs etcd with its defaults, {save}. Otherwise, ",
+                    save = parent_defaults_help()
+                ),
                 Rejection::MostlyUnknownKeys(path) => suggest_other_chart(known, release, path)
                     .unwrap_or_else(|| suggest_parent_defaults(release)),
                 Rejection::OtherEtcdChart(path, _) | Rejection::UnusedStorage(path, _) => {
                     suggest_other_chart(known, release, path).unwrap_or_default()
                 }
                 Rejection::ParentKey(_) | Rejection::OtherImage => suggest_parent_defaults(release),
-                Rejection::OtherChart => String::new(),
+                Rejection::OtherChart => Message::default(),
             };
             let last = if matches!(why, Rejection::OtherEtcdChart(..) | Rejection::UnusedStorage(..)) {
                 ADOPT_HELP.to_owned()
             } else {
                 values_path_help(guesses, flags)
             };
-            (describe_rejection(known, release, why), format!("{hint}{last}"))
+            (describe_rejection(known, release, why), message!("{hint}{last}", hint, last))
         }
     };
     if let Some(resource) = &release.resource {
@@ -85,7 +91,11 @@ pub fn search_error(
     }
     if !release.unread.is_empty() {
         reason = format!("{reason}. {}", describe_unread(release));
-        help = format!("if the unread values configure etcd, {UNREAD_VALUES_HELP}. Otherwise, {help}");
+        help = message!(
+            "if the unread values configure etcd, {UNREAD_VALUES_HELP}. Otherwise, {help}",
+            UNREAD_VALUES_HELP,
+            help
+        );
     }
     UnusableValues::new(reason, help)
 }
@@ -102,8 +112,8 @@ fn find_wrapper(places: &[ValuePath]) -> Option<ValuePath> {
 /// Advice on how to combine a chart's defaults with the values of a chart that includes it at `wrapper`.
 pub fn nesting_help(wrapper: &ValuePath) -> String {
     format!(
-        "If a file has the defaults of the chart {}, first nest its contents {}",
-        shell::backquoted(wrapper.name()),
+        "If a file has the defaults of the chart `{}`, first nest its contents {}",
+        wrapper.name(),
         wrapper.describe()
     )
 }
@@ -121,10 +131,7 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
             format!("etcd's values were not found, and the top-level values are for the chart `{name}`")
         }
         Rejection::ParentKey(name) => {
-            format!(
-                "the top-level values may belong to a parent chart: {chart} has no {}",
-                shell::backquoted(name)
-            )
+            format!("the top-level values may belong to a parent chart: {chart} has no `{name}`")
         }
         Rejection::OtherImage => {
             "the top-level values may belong to a parent chart: they set an image other than etcd".to_owned()
@@ -140,7 +147,7 @@ pub fn describe_unknown_keys(known: &KnownValues, release: &Release, path: &Valu
     else {
         return format!("there are no values {place}");
     };
-    let unknown = join_list(keys.unknown.iter().map(|name| shell::backquoted(name)), "or");
+    let unknown = join_list(keys.unknown.iter().map(|name| format!("`{name}`")), "or");
     let how_many = if keys.known.is_empty() { "none" } else { "hardly any" };
     let has_dots = keys.unknown.iter().any(|name| name.contains('.'));
     let dots = if has_dots {
@@ -152,7 +159,7 @@ pub fn describe_unknown_keys(known: &KnownValues, release: &Release, path: &Valu
 }
 
 /// Suggests another chart that accepts all keys of the table at `path`.
-fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath) -> Option<String> {
+fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath) -> Option<Message> {
     let table = path.get(&release.values)?;
     let fits = |other: &KnownValues| {
         other.chart.name != known.chart.name
@@ -160,17 +167,19 @@ fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath)
             && place::find_values_path(other, &release.values, &release.chart).is_ok()
     };
     let other = CHARTS.into_iter().map(KnownValues::of).find(fits)?;
-    Some(format!("if the values are for a different chart, try `--chart {}`. Otherwise, ", other.chart.name))
+    let name = other.chart.name;
+    Some(message!("if the values are for a different chart, try `--chart {name}`. Otherwise, ", name))
 }
 
 /// Returns the start of the advice for a parent chart's values that do not mention etcd, where no `--values-path` can
 /// work. Empty if the release has unread values, which may mention etcd, or if it is not a Helm release.
-pub fn suggest_parent_defaults(release: &Release) -> String {
+pub fn suggest_parent_defaults(release: &Release) -> Message {
     if release.is_other_object || !release.unread.is_empty() {
-        return String::new();
+        return Message::default();
     }
-    format!(
-        "if these values are for a parent chart that runs etcd with its defaults, {PARENT_DEFAULTS_HELP}. Otherwise, "
+    message!(
+        "if these values are for a parent chart that runs etcd with its defaults, {save}. Otherwise, ",
+        save = parent_defaults_help()
     )
 }
 

@@ -6,12 +6,13 @@
 use serde_json::{Map, Value};
 
 use super::{
-    NOT_VALUES_HELP, UnusableValues, ValuesFile,
+    UnusableValues, ValuesFile,
     path::ValuePath,
     resources::{self, InFile, Resource, are_equal_or_unset},
     values::{is_empty, merge},
     yaml,
 };
+use crate::value::message::Message;
 
 /// One installation of a chart.
 pub struct Release {
@@ -83,8 +84,8 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     Ok(releases)
 }
 
-fn file_error(file: &str, reason: String) -> UnusableValues {
-    UnusableValues { file: Some(file.to_owned()), ..UnusableValues::new(reason, NOT_VALUES_HELP) }
+fn file_error(file: &str, reason: Message) -> UnusableValues {
+    UnusableValues { file: Some(file.to_owned()), ..UnusableValues::unparsable(reason) }
 }
 
 /// Returns the resources and plain documents that hold values, from lowest to highest precedence.
@@ -92,7 +93,7 @@ fn collect_value_sources(
     files: &[ValuesFile],
     documents: &[InFile<Value>],
 ) -> Result<Vec<InFile<Resource>>, UnusableValues> {
-    let read = |in_object: &dyn Fn(&Value) -> Result<Vec<Resource>, String>| {
+    let read = |in_object: &dyn Fn(&Value) -> Result<Vec<Resource>, Message>| {
         let mut parts = Vec::new();
         for InFile { file, content } in documents {
             let found = if resources::is_kubernetes_object(content) {

@@ -9,7 +9,7 @@ use super::{
     values::{at, is_empty},
     yaml::parse_embedded_values,
 };
-use crate::value::shell;
+use crate::value::message::{Message, message};
 
 /// A document or a resource, together with the file that it came from.
 pub struct InFile<T> {
@@ -60,20 +60,20 @@ impl Resource {
         format!("{} `{}{slash}{}`", self.kind, self.namespace, self.name)
     }
 
-    fn add_embedded_values(&mut self, table: &Value, field: &str) -> Result<(), String> {
+    fn add_embedded_values(&mut self, table: &Value, field: &str) -> Result<(), Message> {
         self.values.push(parse_embedded_values(&table[field], field)?);
         Ok(())
     }
 
-    fn add_set_value(&mut self, name: &str, value: &Value) -> Result<(), String> {
+    fn add_set_value(&mut self, name: &str, value: &Value) -> Result<(), Message> {
         let path = ValuePath::parse(name).filter(|path| path.depth() > 0);
-        let path = path.ok_or_else(|| format!("{} is not the path of a value", shell::backquoted(name)))?;
+        let path = path.ok_or_else(|| format!("`{name}` is not the path of a value"))?;
         self.settings.push((path, value.as_str().map_or_else(|| value.clone(), parse_set_value)));
         Ok(())
     }
 
     fn record_unread_files<'v>(&mut self, names: impl Iterator<Item = &'v Value>, field: &str) {
-        self.unread.extend(names.map(|name| format!("{} (`{field}`)", shell::backquoted(&text(name)))));
+        self.unread.extend(names.map(|name| format!("`{}` (`{field}`)", text(name))));
     }
 }
 
@@ -96,7 +96,7 @@ pub fn flatten_list(mut document: Value) -> Vec<Value> {
 
 /// Returns the chart installations that an object describes. References to other objects are resolved in
 /// `all`.
-pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, String> {
+pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, Message> {
     let resource = Resource::of(object);
     let spec = &object["spec"];
     let name = resource.describe();
@@ -111,18 +111,18 @@ pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<
         }
         _ => Ok(Vec::new()),
     };
-    found.map_err(|reason| format!("{name}: {reason}"))
+    found.map_err(|reason| message!("{name}: {reason}", name, reason))
 }
 
 /// Reads the `values.yaml` key of a standalone ConfigMap. Returns `None` for any other object.
-pub fn read_values_config_map(object: &Value) -> Result<Option<Resource>, String> {
+pub fn read_values_config_map(object: &Value) -> Result<Option<Resource>, Message> {
     let mut resource = Resource::of(object);
     if resource.kind != "ConfigMap" || !object["data"][DEFAULT_VALUES_KEY].is_string() {
         return Ok(None);
     }
     resource
         .add_embedded_values(&object["data"], DEFAULT_VALUES_KEY)
-        .map_err(|why| format!("{}: {why}", resource.describe()))?;
+        .map_err(|why| message!("{name}: {why}", name = resource.describe(), why))?;
     Ok(Some(resource))
 }
 
@@ -133,7 +133,7 @@ fn read_flux_helm_release(
     mut release: Resource,
     spec: &Value,
     all: &[InFile<Value>],
-) -> Result<Resource, String> {
+) -> Result<Resource, Message> {
     let source = resolve_reference(&spec["chartRef"], &release, all);
     release.referenced_files.extend(source.map(|source| source.file));
     release.chart = match source {
@@ -190,7 +190,7 @@ fn resolve_reference<'a>(
 }
 
 /// <https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-value-precedence>
-fn read_argo_cd_application(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
+fn read_argo_cd_application(application: &Resource, spec: &Value) -> Result<Vec<Resource>, Message> {
     // With `sources`, Argo CD ignores `source`.
     let sources = at(spec, "sources").or(at(spec, "source"));
     let mut sources: Vec<(usize, &Value)> =
@@ -215,7 +215,7 @@ fn read_argo_cd_application(application: &Resource, spec: &Value) -> Result<Vec<
     sources.into_iter().map(read).collect()
 }
 
-fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, String> {
+fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, Message> {
     release.record_unread_files(non_null_items(&helm["valueFiles"]), "valueFiles");
     release.record_unread_files(
         non_null_items(&helm["fileParameters"]).map(|file| &file["path"]),
@@ -241,7 +241,7 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
 }
 
 /// <https://docs.k3s.io/add-ons/helm>
-fn read_k3s_helm_chart(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
+fn read_k3s_helm_chart(mut chart: Resource, spec: &Value) -> Result<Resource, Message> {
     chart.chart = first_text_at_paths(spec, &["chart"]);
     chart.chart_version = first_text_at_paths(spec, &["version"]);
     chart.add_embedded_values(spec, "valuesContent")?;
@@ -260,10 +260,10 @@ pub fn are_equal_or_unset(left: &str, right: &str) -> bool {
     left == right || left.is_empty() || right.is_empty()
 }
 
-/// Returns the first of `paths` that is set, as text that is safe to print. Empty if none is set.
+/// Returns the first of `paths` that is set, as text. Empty if none is set.
 fn first_text_at_paths(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
-    value.map(|value| shell::sanitize_untrusted(&text(value))).unwrap_or_default()
+    value.map(text).unwrap_or_default()
 }
 
 /// Iterates over a list's non-null items. Any other value is treated as a single item, so that it is not

@@ -9,13 +9,16 @@ use super::{
     lists,
     path::ValuePath,
     place::{self, Rejection, SearchFailure},
-    refusal::{self, PARENT_DEFAULTS_HELP, UNREAD_VALUES_HELP, join_list},
+    refusal::{self, UNREAD_VALUES_HELP, join_list},
     releases::{self, Release},
     switched_off,
     values::{Values, at, is_empty, is_within},
     yaml,
 };
-use crate::value::shell;
+use crate::value::{
+    message::{Message, message},
+    shell,
+};
 
 /// etcd's values, and where they were found.
 pub struct EtcdValues {
@@ -30,7 +33,7 @@ pub struct EtcdValues {
     /// The version of etcd's chart, if the input states it.
     pub chart_version: Option<StatedVersion>,
     /// Notes for the user, as complete sentences.
-    pub notes: Vec<String>,
+    pub notes: Vec<Message>,
 }
 
 /// Finds etcd's values. Fails if they are missing or their location is ambiguous.
@@ -84,7 +87,9 @@ pub fn find_etcd_values(
     }
     let in_files = join_list(used.into_iter(), "and");
     let mut notes = collect_notes(&known, release, &path, &table);
-    notes.extend(ignored.iter().map(|file| format!("There are no values {} in {file}.", path.describe())));
+    for file in ignored {
+        notes.push(message!("There are no values {place} in {file}.", place = path.describe(), file));
+    }
     notes.extend(chart_version_note(chart, release, &path));
     Ok(EtcdValues {
         place: format!("The values were found {}{resource} in {in_files}.", path.describe()),
@@ -104,7 +109,7 @@ fn filter_by_name<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r 
         release.id == name || release.id.rsplit_once(':').is_some_and(|(shared, _)| shared == name)
     };
     let found: Vec<&Release> = all.iter().copied().filter(has_name).collect();
-    let reason = format!("no resource is named {}", shell::backquoted(name));
+    let reason = format!("no resource is named `{name}`");
     if !found.is_empty() {
         Ok(found)
     } else if all.iter().all(|release| release.resource.is_none()) {
@@ -122,7 +127,7 @@ fn release_with_path<'r>(
 ) -> Result<(&'r Release, ValuePath), UnusableValues> {
     let Some(path) = ValuePath::parse(path_argument) else {
         let help = "write a dot-separated path, such as `milvus.etcd`, or `.` for the top level";
-        return Err(UnusableValues::new(format!("{} is not a path", shell::backquoted(path_argument)), help));
+        return Err(UnusableValues::new(format!("`{path_argument}` is not a path"), help));
     };
     let matching: Vec<&Release> =
         releases.iter().copied().filter(|release| path.get(&release.values).is_some()).collect();
@@ -143,11 +148,11 @@ fn release_with_path<'r>(
 
 /// Returns advice to pass `--values-path`, suggesting the paths that a search finds. If the search finds no nested
 /// values, the advice starts with the parent chart's defaults.
-fn values_path_help(known: &KnownValues, release: &Release) -> String {
+fn values_path_help(known: &KnownValues, release: &Release) -> Message {
     let paths = suggested_paths(known, release);
     let has_nested_values = paths.iter().any(|path| path.depth() > 0);
-    let hint = if has_nested_values { String::new() } else { refusal::suggest_parent_defaults(release) };
-    format!("{hint}{}", refusal::values_path_help(&paths, ""))
+    let hint = if has_nested_values { Message::default() } else { refusal::suggest_parent_defaults(release) };
+    message!("{hint}{last}", hint, last = refusal::values_path_help(&paths, ""))
 }
 
 fn suggested_paths(known: &KnownValues, release: &Release) -> Vec<ValuePath> {
@@ -217,13 +222,14 @@ fn find_etcd_release<'r>(
 fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Release]) -> UnusableValues {
     let objects = join_list(all.iter().filter_map(|object| object.resource.clone()), "and");
     let help = if all.iter().any(|object| object.values["kind"] == "StatefulSet") {
-        "to adopt a running cluster, use `--from NAMESPACE/NAME` without --chart".to_owned()
+        message!("to adopt a running cluster, use `--from NAMESPACE/NAME` without --chart")
     } else if all.len() == 1 {
-        format!("if it holds values, {}", values_path_help(known, first))
+        message!("if it holds values, {help}", help = values_path_help(known, first))
     } else {
-        "if one of these objects contains Helm values, select the object with --values-of and the path of \
-         the values with --values-path"
-            .to_owned()
+        message!(
+            "if one of these objects contains Helm values, select the object with --values-of and the path \
+             of the values with --values-path"
+        )
     };
     UnusableValues::new(
         format!("it has no values, HelmRelease, Application or HelmChart, only {objects}"),
@@ -231,7 +237,7 @@ fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Rele
     )
 }
 
-fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table: &Value) -> Vec<String> {
+fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table: &Value) -> Vec<Message> {
     let mut notes = release.notes.clone();
     let keys = known.keys(table);
     if !release.unread.is_empty() {
@@ -260,20 +266,23 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
                 .to_owned(),
         );
     }
+    let mut notes = Vec::from_iter(notes.into_iter().map(Message::from));
     if path.depth() > 0 && (!release.is_other_object || path.parents().any(|parent| parent.name() == "etcd"))
     {
         if !known.has_member_count(table) {
-            notes.push(format!(
-                "The number of members is not set at that path, so the default of {} is used.",
-                known.chart.name
+            notes.push(message!(
+                "The number of members is not set at that path, so the default of {chart} is used.",
+                chart = known.chart.name
             ));
         }
         let wrapper = path.parents().filter(|parent| parent.depth() > 0).max_by_key(ValuePath::depth);
         let nest =
             wrapper.map(|wrapper| format!(" {}.", refusal::nesting_help(&wrapper))).unwrap_or_default();
-        notes.push(format!(
+        notes.push(message!(
             "A parent chart may have its own defaults for etcd. If those defaults are missing from this \
-             stack file, {PARENT_DEFAULTS_HELP}.{nest}"
+             stack file, {save}.{nest}",
+            save = refusal::parent_defaults_help(),
+            nest
         ));
     }
     notes
@@ -286,14 +295,15 @@ fn etcd_chart_version<'r>(release: &'r Release, path: &ValuePath) -> Option<&'r 
 }
 
 /// Points out a chart version whose defaults are not the ones that were used.
-fn chart_version_note(chart: &Chart, release: &Release, path: &ValuePath) -> Option<String> {
+fn chart_version_note(chart: &Chart, release: &Release, path: &ValuePath) -> Option<Message> {
     let stated = etcd_chart_version(release, path)?;
     let used = chart.defaults_version?;
     (!is_within(stated.trim_start_matches(['v', '=', '~']), used)).then(|| {
-        format!(
-            "The chart version is {}, but this file has the defaults of version {used}. Check the settings \
-             that come from a default, and set `cluster.version` to the etcd version that you run.",
-            shell::backquoted(stated)
+        message!(
+            "The chart version is `{stated}`, but this file has the defaults of version {used}. Check the \
+             settings that come from a default, and set `cluster.version` to the etcd version that you run.",
+            stated,
+            used
         )
     })
 }

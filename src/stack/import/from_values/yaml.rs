@@ -3,8 +3,14 @@
 use serde_json::{Map, Value};
 use serde_saphyr::DuplicateKeyPolicy;
 
-use super::{NOT_VALUES_HELP, UnusableValues, values::merge};
-use crate::{stack::invisible, value::limit};
+use super::{UnusableValues, values::merge};
+use crate::{
+    stack::invisible,
+    value::{
+        limit,
+        message::{Message, message},
+    },
+};
 
 /// A parsed YAML file.
 pub struct Yaml {
@@ -39,13 +45,14 @@ pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     // YAML treats a no-break space as part of a key, so text indented with it can parse without an error.
     let is_well_formed = |document: &Value| document.is_object() && !has_invisible_in_key(document);
     let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_well_formed));
-    if let Some(cause) = find_paste_artifact(text).or_else(|| find_template_syntax(text))
+    if let Some(cause) = find_paste_artifact(text).map(Message::from).or_else(|| find_template_syntax(text))
         && is_misread
     {
-        return Err(UnusableValues::new(cause, NOT_VALUES_HELP));
+        return Err(UnusableValues::unparsable(cause));
     }
     let mut documents = documents.map_err(|error| {
-        let help = "correct the YAML at that position, or pass the output of `helm get values RELEASE`";
+        let help =
+            message!("correct the YAML at that position, or pass the output of `helm get values RELEASE`");
         // Omit the source snippet, because it could show a password.
         UnusableValues::new(error.without_snippet().to_string(), help)
     })?;
@@ -55,7 +62,7 @@ pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     };
     let which = if documents.len() == 1 { "it".to_owned() } else { format!("document {}", index + 1) };
     let what = if documents[index].is_array() { "a list" } else { "a single value" };
-    Err(UnusableValues::new(format!("{which} is {what}, not a table of values"), NOT_VALUES_HELP))
+    Err(UnusableValues::unparsable(format!("{which} is {what}, not a table of values")))
 }
 
 /// Explains which limit the YAML exceeds. Returns `None` if `error` has another cause.
@@ -68,7 +75,7 @@ fn limit_error(error: &serde_saphyr::Error) -> Option<UnusableValues> {
 }
 
 /// Parses plain values, merging all documents into one table.
-pub fn parse_merged_table(text: &str) -> Result<Value, String> {
+pub fn parse_merged_table(text: &str) -> Result<Value, Message> {
     let mut table = Value::from(Map::new());
     let yaml = parse(text).map_err(|error| error.reason)?;
     yaml.documents.into_iter().for_each(|document| merge(&mut table, document));
@@ -76,14 +83,13 @@ pub fn parse_merged_table(text: &str) -> Result<Value, String> {
 }
 
 /// Reads Helm values from a field that holds a table or a YAML string. `field` is the field's name, for errors.
-pub fn parse_embedded_values(value: &Value, field: &str) -> Result<Value, String> {
+pub fn parse_embedded_values(value: &Value, field: &str) -> Result<Value, Message> {
     match value {
         Value::Null => Ok(Map::new().into()),
         Value::Object(_) => Ok(value.clone()),
-        Value::String(text) => {
-            parse_merged_table(text).map_err(|reason| format!("in the text of `{field}`, {reason}"))
-        }
-        _ => Err(format!("`{field}` is not a table of values")),
+        Value::String(text) => parse_merged_table(text)
+            .map_err(|reason| message!("in the text of `{field}`, {reason}", field, reason)),
+        _ => Err(message!("`{field}` is not a table of values", field)),
     }
 }
 
@@ -113,7 +119,7 @@ fn find_paste_artifact(text: &str) -> Option<String> {
 }
 
 /// Describes the first line that looks like Terraform or an unrendered template.
-fn find_template_syntax(text: &str) -> Option<String> {
+fn find_template_syntax(text: &str) -> Option<Message> {
     let lines = (1..).zip(text.lines().map(str::trim_start)).filter(|(_, line)| !line.starts_with('#'));
     lines.into_iter().find_map(|(number, line)| {
         let is_template = [": {{", "- {{"].iter().any(|marker| line.contains(marker))
@@ -126,7 +132,7 @@ fn find_template_syntax(text: &str) -> Option<String> {
         } else {
             return None;
         };
-        Some(format!("line {number} {what}; use the output of `helm get values RELEASE`"))
+        Some(message!("line {number} {what}; use the output of `helm get values RELEASE`", number, what))
     })
 }
 
@@ -135,7 +141,7 @@ mod tests {
     use super::*;
 
     fn count_documents(text: &str) -> Result<usize, String> {
-        parse(text).map(|yaml| yaml.documents.len()).map_err(|error| error.reason)
+        parse(text).map(|yaml| yaml.documents.len()).map_err(|error| error.reason.text())
     }
 
     #[test]

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::founded_with;
 use crate::harness::{
+    leaked::LeakedText as _,
     warnings::warns_of,
     worlds::{World, codes, stack},
 };
@@ -47,7 +48,7 @@ fn disk_limit_added_by_admission_blocks_the_plan_until_the_advice_is_followed() 
         for _ in 0..rounds {
             let plan = admitted(&rest, change).plan();
             assert_eq!(codes(&plan), ["plan::pod_refused"], "{rest}");
-            let advice = plan.blocked[0].help.as_ref().and_then(|help| help.split('`').nth(1));
+            let advice = plan.blocked[0].help_message().leaked_text().split('`').nth(1);
             rest = format!("{rest}{}\n", advice.expect("a line to add"));
         }
         assert_eq!(codes(&admitted(&rest, change).plan()), [""; 0], "{rest}");
@@ -58,7 +59,7 @@ fn disk_limit_added_by_admission_blocks_the_plan_until_the_advice_is_followed() 
 fn plan_is_blocked_if_admission_adds_a_size_limit_to_the_empty_dir() {
     assert_eq!(codes(&admitted("", |_| {}).plan()), [""; 0]);
     let plan = admitted("", |spec| spec["volumes"][2]["emptyDir"]["sizeLimit"] = json!("100Mi")).plan();
-    assert!(plan.blocked[0].reason.contains("a `sizeLimit` of 100Mi"), "{:?}", plan.blocked);
+    assert!(plan.blocked[0].reason.text().contains("a `sizeLimit` of 100Mi"), "{:?}", plan.blocked);
 }
 
 #[test]

@@ -126,7 +126,7 @@ fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent()
     ] {
         let plan = uninstalling(karpenter_api).applicable_plan();
         assert_eq!(needed(&plan).at_risk, at_risk, "{check}");
-        assert!(plan.checks.iter().any(|found| found.detail.contains(check)), "{:?}", plan.checks);
+        assert!(plan.checks.iter().any(|found| found.detail.text().contains(check)), "{:?}", plan.checks);
     }
 }
 

@@ -37,6 +37,10 @@ fn ip_addresses_in_peer_urls_block_adoption_if_tls_is_on_or_no_peer_service_exis
     {
         let plan = world.plan();
         assert_eq!((plan.blocked.len(), plan.steps.len()), (1, 0), "{:?}", reasons(&plan));
-        assert!(plan.blocked[0].help.as_ref().is_some_and(|it| it.contains(help)), "{:?}", plan.blocked);
+        assert!(
+            plan.blocked[0].help.as_ref().is_some_and(|it| it.text().contains(help)),
+            "{:?}",
+            plan.blocked
+        );
     }
 }

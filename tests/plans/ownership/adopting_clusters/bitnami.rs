@@ -109,10 +109,10 @@ fn old_chart_network_policy_is_recognized_by_its_pod_selector_and_blocks_the_pla
     let by_expression = json!({ "matchExpressions": [{ "key": "app", "operator": "Exists" }] });
     for selector in [by_label, by_expression] {
         world.body(&key)["spec"]["podSelector"] = selector;
-        assert!(world.plan().blocked[0].reason.contains("its existing NetworkPolicy"));
+        assert!(world.plan().blocked[0].reason.text().contains("its existing NetworkPolicy"));
     }
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
-    assert!(world.plan().blocked[0].reason.contains("exists and does not belong"));
+    assert!(world.plan().blocked[0].reason.text().contains("exists and does not belong"));
 }
 
 /// Plans the adoption of members that run as `user`, with these keys under `[pod]`.
@@ -148,7 +148,7 @@ fn adoption_requires_a_user_id_if_another_user_owns_the_host_path_volumes() {
     let pvcs = ["datadir-orders-1"];
     for (user, fix) in [(Some(1001), "run_as_user = 1001"), (Some(0), "run_as_user = 0"), (None, "the owner")]
     {
-        assert!(adoption(user, "", &pvcs).blocked[0].help.as_ref().unwrap().contains(fix));
+        assert!(adoption(user, "", &pvcs).blocked[0].help.as_ref().unwrap().text().contains(fix));
         assert_eq!(reasons(&adoption(user, "run_as_user = 65532", &pvcs)), []);
     }
     assert_eq!(reasons(&adoption(Some(65532), "", &pvcs)), []);

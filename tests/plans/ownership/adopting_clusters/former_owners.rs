@@ -42,7 +42,7 @@ fn kept(mut world: World) -> World {
 /// The steps and commands that the plan asks people for.
 pub fn told(world: &World) -> String {
     let plan = world.plan();
-    plan.blocked.iter().flat_map(|stop| &stop.facts).map(|fact| format!("{}\n", fact.text)).collect()
+    plan.blocked.iter().flat_map(|stop| &stop.facts).map(|fact| format!("{}\n", fact.text.text())).collect()
 }
 
 #[test]

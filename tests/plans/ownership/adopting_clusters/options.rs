@@ -47,7 +47,7 @@ fn unasked() -> Result<Started, Unseen> {
 fn refusal(world: &World) -> String {
     let plan = world.plan();
     assert_eq!((plan.blocked.len(), plan.steps.len()), (1, 0), "{:?}", reasons(&plan));
-    format!("{}; {}", plan.blocked[0].reason, plan.blocked[0].help.as_deref().unwrap_or_default())
+    format!("{}; {}", plan.blocked[0].reason.text(), plan.blocked[0].help_message().text())
 }
 
 #[test]

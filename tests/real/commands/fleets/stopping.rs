@@ -106,8 +106,7 @@ fn child_runs_stop_after_their_step_when_the_parent_is_killed_or_interrupted() {
     // The step may have ended first.
     assert!(!said.contains("stays down"), "{said}");
     wait_until("the member is back by itself", 90, || fleet.place.is_ready("orders-0"));
-    for next in after(&said, "Next: etcdctl-stack ") {
-        let line = next.trim_end_matches("to resume").trim();
+    for line in after(&said, "Next: etcdctl-stack ") {
         assert!(line.ends_with(" --allow-downtime"), "{said}");
         fleet.tool(&format!("{line} --auto-approve")).expect(0);
     }

@@ -17,6 +17,7 @@ use crate::{
     clients::kubernetes::Error,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
     plan::{Caller, Intent},
+    value::message::message,
 };
 
 /// Runs `apply`. Unlike on the command line, `--expect` also accepts any empty plan.
@@ -46,7 +47,7 @@ pub async fn apply(
         let Some(idle) = idle else {
             output.error(
                 "another run still holds the lock",
-                Some("nothing was changed; retry the Helm upgrade when the other run has finished"),
+                Some(message!("nothing was changed; retry the Helm upgrade when the other run has finished")),
             );
             return Err(Exit::Locked);
         };

@@ -15,6 +15,7 @@ use crate::{
     },
     output::plan_file::Saved,
     plan::Plan,
+    value::message::message,
 };
 
 /// Decides which stacks are applied, and with which digests.
@@ -41,7 +42,7 @@ impl<'a> Approver<'a> {
         let ready = if files.is_empty() { Vec::new() } else { self.plan(files).await? };
         if self.needs_prompt() && !ready.is_empty() {
             let plans: Vec<&Plan> = ready.iter().map(|(_, planned)| planned.outline()).collect();
-            if !consent::prompt_for_answer(&consent::prompt_for_several_plans(&plans), "yes", self.output) {
+            if !consent::prompt_for_answer(consent::prompt_for_several_plans(&plans), "yes", self.output) {
                 self.output.say("None of these stacks was changed.");
                 return Err(Exit::Error);
             }
@@ -74,7 +75,7 @@ impl<'a> Approver<'a> {
     async fn plan<'s>(&self, stacks: Vec<&'s Stack>) -> Result<Vec<(&'s Stack, PlanOfFile<'s>)>, Exit> {
         let Approver { arguments, global, output, .. } = *self;
         if self.needs_prompt() && !can_prompt() {
-            let help = "pass --auto-approve or --approved, or apply plans saved with `plan --out`";
+            let help = message!("pass --auto-approve or --approved, or apply plans saved with `plan --out`");
             return Err(
                 output.error("apply asks for approval, but there is no terminal for the prompt", Some(help))
             );
@@ -113,7 +114,7 @@ impl<'a> Approver<'a> {
                 "These stacks will be planned again once their new namespaces exist: {}.",
                 deferred.join(", ")
             );
-            output.say(&output.progress.wrap("", 0, &what));
+            output.say_wrapped("", 0, what);
         }
         Ok(ready)
     }

@@ -18,11 +18,14 @@ use tokio::{
 use unicode_width::UnicodeWidthStr as _;
 
 use super::stacks::Terms;
-use crate::cli::{
-    arguments::{Applies as Arguments, Global},
-    exit::Exit,
-    process,
-    terminal::output::Output,
+use crate::{
+    cli::{
+        arguments::{Applies as Arguments, Global},
+        exit::Exit,
+        process,
+        terminal::output::Output,
+    },
+    value::message::message,
 };
 
 /// The work for one child process.
@@ -105,9 +108,11 @@ pub async fn apply(
     output: &Output,
     on_event: impl FnMut(String),
 ) -> io::Result<Exit> {
-    let columns = output.progress.width.saturating_sub(label.width() + 2);
+    let prefix = message!("{label}  ", label).text();
+    let columns = output.progress.width.saturating_sub(prefix.width());
     let mut child = command?.env("COLUMNS", columns.to_string()).spawn()?;
-    let progress = for_each_line(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
+    // The child has already escaped its lines, and they may have colours.
+    let progress = for_each_line(child.stderr.take(), |line| output.say_rendered(&format!("{prefix}{line}")));
     let events = for_each_line(child.stdout.take(), on_event);
     // Keep stdin open until the child exits. `wait` would close it, which the child treats as a request to stop.
     let mut requests = child.stdin.take().expect("it is piped");

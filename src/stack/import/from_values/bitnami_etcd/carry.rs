@@ -2,16 +2,13 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::{
-    stack::import::from_values::{
-        chart_version::Minor,
-        image,
-        pods::{convert_affinity, keep_memory_unlimited, use_volume_storage, variables},
-        tls::{Certificates, clients, convert_existing_certificates},
-        transfer::{Transfer, WRONG_FORM},
-        typed::{secret_names, text, unchanged},
-    },
-    value::shell::backquoted,
+use crate::stack::import::from_values::{
+    chart_version::Minor,
+    image,
+    pods::{convert_affinity, keep_memory_unlimited, use_volume_storage, variables},
+    tls::{Certificates, clients, convert_existing_certificates},
+    transfer::{Transfer, WRONG_FORM},
+    typed::{secret_names, text, unchanged},
 };
 
 /// The last chart version that renamed values.
@@ -38,9 +35,9 @@ pub fn point_out_old_names(values: &mut Transfer) {
             return None;
         };
         Some(format!(
-            "Chart {} {verdict} `{older}`, which was renamed to `{newer}`. That value was converted anyway, so \
+            "Chart `{}` {verdict} `{older}`, which was renamed to `{newer}`. That value was converted anyway, so \
              this file may differ from the cluster that you run.",
-            backquoted(&stated.text)
+            stated.text
         ))
     };
     let notes = Vec::from_iter(values.old_value_names().iter().filter_map(note));
@@ -189,9 +186,9 @@ fn take_password_auth_setting(values: &mut Transfer) -> Option<&'static str> {
             Some(stated) if stated.newest < LAST_RENAMING => {}
             Some(stated) if stated.oldest >= LAST_RENAMING => {
                 let note = format!(
-                    "`{older}` is false, but chart {} only turns password authentication off when `{newer}` is \
+                    "`{older}` is false, but chart `{}` only turns password authentication off when `{newer}` is \
                      also false. This file therefore has authentication on.",
-                    backquoted(&stated.text)
+                    stated.text
                 );
                 values.notes.push(note);
                 return Some(newer);

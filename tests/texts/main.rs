@@ -3,7 +3,10 @@
 //! The messages are extracted from the source files that format them. `make texts` prints them all as
 //! one page for review.
 
-use std::{fs, io::Write as _, path::Path, process::Command, sync::LazyLock};
+mod commands;
+mod golden;
+
+use std::{fs, io::Write as _, path::Path, sync::LazyLock};
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
@@ -185,37 +188,6 @@ fn commands_in_messages_include_the_program_name_and_use_the_command_builder() {
         lacks_program || is_spelt_out
     });
     assert!(wrong.is_empty(), "{wrong:#?}");
-}
-
-/// What someone would type for a word of a command. No file can be below `/dev/null`.
-fn typed(word: &str) -> &str {
-    match word {
-        "KIND/NAME" => "Secret/orders",
-        "ID" | "{revision}" => "7",
-        "CHART" => "bitnami/etcd",
-        "{verb}" => "destroy",
-        "{next}" => "history",
-        _ if word.contains(['{', '.']) || word == "FILE" => "/dev/null/orders",
-        _ => word,
-    }
-}
-
-#[test]
-fn cli_accepts_every_command_quoted_in_a_message() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let is_refused = |line: &str| {
-        let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-        // A single word only names a command.
-        tool.args(line.split(' ').map(typed)).args((!line.contains(' ')).then_some("--help"));
-        tool.current_dir(&folder).env_clear().env("ESTACK_KUBECONFIG", "/dev/null/kubeconfig");
-        String::from_utf8_lossy(&tool.output().expect("the tool starts").stderr).contains("try '--help'")
-    };
-    assert!(["plot", "status FILE --recover", "apply FILE --prefix a"].into_iter().all(is_refused));
-    let mut commands = quoted();
-    commands.retain(|(_, words)| words.starts_with("etcdctl-stack "));
-    assert!(commands.len() > 80, "{commands:?}");
-    commands.retain(|(_, words)| is_refused(&words["etcdctl-stack ".len()..]));
-    assert!(commands.is_empty(), "{commands:#?}");
 }
 
 #[test]

@@ -1,0 +1,34 @@
+//! Why no connection to a pod could be opened.
+
+use std::{io, time::Duration};
+
+use thiserror::Error;
+
+use super::{object::ObjectKey, policy_delay::NO_CONNECTION};
+
+/// How far an attempt to connect got.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum Unreached {
+    /// A port-forward failed before the API server responded.
+    #[error("cannot get `{pod}` from the API server: {cause}")]
+    ApiServer {
+        /// The pod whose port was to be forwarded.
+        pod: ObjectKey,
+        /// The error of the connection to the API server.
+        cause: String,
+    },
+    /// The attempt timed out, somewhere on the way.
+    #[error("{NO_CONNECTION} {} s", .0.as_secs())]
+    Timeout(Duration),
+    /// Any other failure, with its description.
+    #[error("{0}")]
+    Other(String),
+}
+
+/// Recovers the value that a dialer has wrapped in an I/O error. Any other error becomes `Other`.
+impl From<&io::Error> for Unreached {
+    fn from(error: &io::Error) -> Self {
+        let wrapped = error.get_ref().and_then(|inner| inner.downcast_ref::<Unreached>());
+        wrapped.cloned().unwrap_or_else(|| Unreached::Other(error.to_string()))
+    }
+}
