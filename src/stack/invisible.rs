@@ -56,6 +56,10 @@ impl OddCharacter {
     /// Tells the user how to remove or replace the character.
     pub fn help(self) -> String {
         match self.plain {
+            // UTF-16 without a byte order mark is read as UTF-8, with this character after each letter.
+            None if self.character == '\0' => {
+                "delete it, or save the file as UTF-8 if it has many of these".to_owned()
+            }
             None => "delete it, or type the line again".to_owned(),
             Some(' ') => "replace it with a plain space, or delete it".to_owned(),
             Some(plain) => format!("replace it with a plain `{plain}`"),
