@@ -232,7 +232,11 @@ impl Comparison {
         if let (Some(found), None) = (found, adopted)
             && let Some(whose) = others(found, &desired.stack.name)
         {
-            return self.blocked.push(adopt::foreign_object_reason(given, object, found, &whose));
+            let reason = adopt::foreign_object_reason(given, object, found, &whose);
+            if !self.blocked.contains(&reason) {
+                self.blocked.push(reason);
+            }
+            return;
         }
         self.compare_owned_object(given, object, found, adopted);
     }

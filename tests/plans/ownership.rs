@@ -3,6 +3,7 @@
 pub mod adopting;
 pub mod adopting_clusters;
 pub mod adopting_tls;
+pub mod coming_back;
 pub mod drift;
 pub mod foreign;
 pub mod occupied;

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    desired::{Desired, FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
+    desired::{CLUSTER_ID, Desired, FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
     value::{
         field::takeover,
         git_ops::Mark,
         object::{Kind, Object, ObjectKey},
     },
-    world::observed::Inventory,
+    world::observed::{Inventory, Live},
 };
 
 /// Explains why an object's labels do not match this stack. Returns `None` if they match.
@@ -25,6 +25,17 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
         (None, _) => missing_label(STACK_LABEL),
         (Some(_), _) => missing_label(MANAGED_BY),
     }
+}
+
+/// Returns true if the object has neither of the labels that `release` removes, so no stack or chart claims it.
+pub(crate) fn is_unclaimed(found: &Object) -> bool {
+    found.label(STACK_LABEL).is_none() && found.label(MANAGED_BY).is_none()
+}
+
+/// Returns the StatefulSet if it is as `release` leaves it: unclaimed, but with this tool's cluster ID annotation.
+pub(crate) fn released_stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
+    let set = live.object(&desired.names.stateful_set())?;
+    (is_unclaimed(set) && set.annotation(CLUSTER_ID).is_some()).then_some(set)
 }
 
 /// Whether the stack file describes an object.

@@ -20,7 +20,7 @@ use crate::{
             self, Owner,
             takeover::{self, NOBODY, Predecessor},
         },
-        object::{Kind, Object, ObjectKey, selector::selects_labels},
+        object::{Kind, Named, Object, ObjectKey, selector::selects_labels},
     },
     world::observed::{Live, Lookup, journal::Adopted},
 };
@@ -79,6 +79,7 @@ pub fn resolve(
         }
     }
     adopt.extend(objects_adopted_with_stateful_set(desired, live, adopt));
+    adopt.extend(released_objects_to_adopt(desired, live, adopt));
     if intent.adopt_restored {
         let adopt_restored = |object: &Object| {
             Some(Adopted { uid: adoptable_uid(desired, live, object).ok()?, object: object.key.clone() })
@@ -109,6 +110,49 @@ fn objects_adopted_with_stateful_set(
         Some(Adopted { object: object.key.clone(), uid })
     });
     adopted.collect()
+}
+
+/// Returns the objects that are adopted along with a released StatefulSet.
+fn released_objects_to_adopt(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
+    let released = object_owner::released_stateful_set(desired, live);
+    if !released.is_some_and(|set| is_adoption_requested(adopt, set)) {
+        return Vec::new();
+    }
+    let adopted = desired.objects().into_iter().filter_map(|wanted| {
+        live.object(&wanted.key).filter(|found| is_as_released(desired, live, wanted, found))?;
+        Some(Adopted { object: wanted.key.clone(), uid: adoptable_uid(desired, live, wanted).ok()? })
+    });
+    adopted.collect()
+}
+
+/// Returns true if the stack has released this object, and nobody has taken it over since.
+///
+/// `release` deletes the journal, so the evidence is on the object. It still has the stack's `instance` label, and no
+/// field manager owns any field that the stack sets. Whoever creates an object with that label owns the label.
+fn is_as_released(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> bool {
+    const INSTANCE: &str = "app.kubernetes.io/instance";
+    object_owner::is_unclaimed(found)
+        && found.label(INSTANCE).is_some_and(|instance| wanted.label(INSTANCE) == Some(instance))
+        && describe_deployment_tool(found).is_none()
+        && predecessors(desired, live, wanted, found).iter().all(|previous| previous.manager == NOBODY)
+}
+
+/// Reports a released stack, if adopting its StatefulSet would also adopt `found`. The reason is the same for all such
+/// objects, so that the plan shows it only once.
+fn released_stack_reason(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<Blocked> {
+    let set = object_owner::released_stateful_set(desired, live)?;
+    let is_included = found.key == set.key || is_as_released(desired, live, wanted, found);
+    let is_refused = adoption_refusal(desired, live, &desired.stateful_set, set).is_some()
+        || adoption_refusal(desired, live, wanted, found).is_some();
+    if !is_included || is_refused {
+        return None;
+    }
+    let reason = format!("`{}` has been released, so this stack no longer manages it", set.key);
+    let help = "to manage the stack again, adopt its StatefulSet. That also adopts the other released objects that \
+                the stack file describes";
+    let flag = Fact::new("adopt it", format!("--adopt {}", Named::from(&set.key)));
+    let facts = describe_deployment_tool(set).into_iter().chain([flag]);
+    Some(Blocked::because(Code::ForeignObject, reason, help).with_facts(facts))
 }
 
 /// Why an object is not adopted.
@@ -202,6 +246,9 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 /// Reports that an object belongs to someone else, with its origin and what the user can do.
 pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
     let Given { desired, observed, .. } = given;
+    if let Some(reason) = released_stack_reason(desired, &observed.live, wanted, found) {
+        return reason;
+    }
     let key = &wanted.key;
     let (can_adopt, adoption_fact) = match adoption_refusal(desired, &observed.live, wanted, found) {
         None => (true, Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),

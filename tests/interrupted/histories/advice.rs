@@ -190,9 +190,10 @@ impl Person {
             let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
             let help = help.as_ref().map(|help| help.text()).unwrap_or_default();
             let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
+            let says_to_adopt = help.starts_with("adopt it") || help.contains("adopt its StatefulSet");
             if QUESTIONS.contains(&code.as_str()) {
                 return Ok(Some(code.clone()));
-            } else if help.starts_with("adopt it") && intent.adopt.is_empty() {
+            } else if says_to_adopt && intent.adopt.is_empty() {
                 intent.adopt = self.released();
             } else if code.starts_with("plan::foreign_") && self.has_released_half_a_stack {
                 return Ok(Some(code.clone()));

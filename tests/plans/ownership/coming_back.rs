@@ -1,0 +1,84 @@
+//! Adopting a stack again after `release`.
+//!
+//! These plans are not compared with a recording, because the test harness records this tool as the manager of every
+//! field.
+
+use etcdctl_stack::{
+    desired::{CLUSTER_ID, MANAGED_BY, STACK_LABEL},
+    plan::{Plan, Verb},
+    value::object::{Kind, ObjectKey},
+    world::observed::Lookup,
+};
+use serde_json::json;
+
+use crate::harness::{
+    edits::sets,
+    worlds::{Change, World, codes, reasons},
+};
+
+/// Changes the objects and the journal as `release` does.
+fn released(mut world: World) -> World {
+    for key in stack_keys(&world) {
+        let labels = world.body(&key)["metadata"]["labels"].as_object_mut().expect("labels");
+        labels.retain(|name, _| name != STACK_LABEL && name != MANAGED_BY);
+    }
+    world.live.journal = Lookup::Absent;
+    world
+}
+
+fn stack_keys(world: &World) -> Vec<ObjectKey> {
+    let keys = world.desired.objects().into_iter().map(|object| object.key.clone());
+    keys.filter(|key| key.kind != Kind::Namespace).collect()
+}
+
+fn coming_back(world: World) -> World {
+    let mut world = released(world);
+    world.intent.adopt = ["StatefulSet/orders".parse().expect("an object")].into();
+    world
+}
+
+fn adopted(plan: &Plan) -> Vec<ObjectKey> {
+    let changes = plan.changes.iter().filter(|change| change.verb == Verb::Adopt);
+    changes.map(|change| change.key.clone()).collect()
+}
+
+#[test]
+fn released_stack_is_blocked_for_one_reason() {
+    let reason = "`StatefulSet/etcd-orders/orders` has been released, so this stack no longer manages it";
+    assert_eq!(reasons(&released(World::founded()).plan()), [("plan::foreign_object", reason)]);
+}
+
+#[test]
+fn adopting_the_stateful_set_adopts_every_released_object() {
+    let world = coming_back(World::applied("[[tls.users]]\nname = 'app'\n"));
+    let plan = world.unchecked_plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(adopted(&plan), stack_keys(&world));
+    assert_eq!((plan.needs(), plan.restarts().len()), (Default::default(), 0));
+}
+
+#[test]
+fn object_that_someone_has_taken_over_needs_its_own_flag() {
+    let key = World::founded().desired.names.budget();
+    let takeovers: [Change<'_>; 4] = [
+        &|world| world.body(&key)["metadata"]["labels"][MANAGED_BY] = json!("Helm"),
+        &|world| world.body(&key)["metadata"]["labels"] = json!({}),
+        &|world| world.body(&key)["metadata"]["annotations"]["meta.helm.sh/release-name"] = json!("other"),
+        &|world| sets(world, &key, "kubectl-create", json!({ "f:spec": { "f:minAvailable": {} } })),
+    ];
+    for take_over in takeovers {
+        let mut world = coming_back(World::founded());
+        take_over(&mut world);
+        let plan = world.unchecked_plan();
+        assert_eq!(codes(&plan), ["plan::foreign_object"]);
+        assert!(!adopted(&plan).contains(&key));
+    }
+}
+
+#[test]
+fn stateful_set_of_another_cluster_adopts_nothing() {
+    let mut world = coming_back(World::founded());
+    world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("bad");
+    let plan = world.unchecked_plan();
+    assert_eq!((plan.is_applicable(), adopted(&plan)), (false, vec![]));
+}
