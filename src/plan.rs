@@ -53,7 +53,7 @@ use crate::{
     world::observed::{
         Intended, Inventory, Observed, Target, Unread,
         guard::GuardRecord,
-        journal::{Account, Snapshot},
+        journal::{Account, Made, Snapshot},
     },
 };
 
@@ -183,6 +183,10 @@ pub struct Draft {
     /// The etcd users and roles of others, as the journal will list them. `None` if they are unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_accounts: Option<BTreeSet<Account>>,
+    /// The etcd users and roles of a released stack, which the journal will list as the stack's own. A saved plan
+    /// names them in a warning.
+    #[serde(skip)]
+    pub adopted_accounts: Option<Made>,
     /// How the live keys differ from the keys to restore, if they were compared. Not part of the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<KeyChanges>,

@@ -28,6 +28,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         foreign: Vec::new(),
         access: Vec::new(),
         kept_accounts: live.journal.found().and_then(|journal| journal.accounts.kept.clone()),
+        adopted_accounts: None,
         keys: None,
         steps: Vec::new(),
         blocked: Vec::new(),

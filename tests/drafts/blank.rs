@@ -33,6 +33,7 @@ pub fn blank() -> Draft {
         saved: None,
         guard: Default::default(),
         kept_accounts: None,
+        adopted_accounts: None,
         keys: None,
         inventory: Default::default(),
         complete: true,

@@ -89,6 +89,9 @@ impl<W: World> Run<'_, W> {
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
         self.journal.accounts.kept.clone_from(&plan.kept_accounts);
+        if let Some(adopted) = &plan.adopted_accounts {
+            self.journal.auth.clone_from(adopted);
+        }
         self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await

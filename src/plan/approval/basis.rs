@@ -60,10 +60,14 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
         let set: Vec<Value> = on_object.map(foreign_field_input).collect();
         (!set.is_empty()).then(|| (key.clone(), sha256(&json!(set))))
     };
+    let mut operations = operations_input(&plan.intended, &observed.live);
+    if let Some(accounts) = &plan.adopted_accounts {
+        operations["adopted_accounts"] = json!(accounts);
+    }
     Basis {
         semantics: PLAN_SEMANTICS,
         stack: sha256(&json!(desired.stack)),
-        asked_for: sha256(&operations_input(&plan.intended, &observed.live)),
+        asked_for: sha256(&operations),
         cluster: sha256(&cluster_identity(observed)),
         objects: keys()
             .chain(&imported)

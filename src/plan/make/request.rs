@@ -179,6 +179,7 @@ impl Parts<'_> {
             foreign,
             access: access.shown,
             kept_accounts: access.kept,
+            adopted_accounts: access.adopted,
             keys: observed.live.keys.clone().and_then(Result::ok),
             steps,
             blocked,

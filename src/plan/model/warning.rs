@@ -429,6 +429,8 @@ warning_codes! {
         WaitsForAutoscaler: FailsVisibly,
     }
     Info {
+        /// A released stack manages the users and roles in its stack file again.
+        AccountsAdopted: Informs,
         /// The adopted members run as another user, and can still read their data.
         AdoptionChangesUser: Informs,
         CaRotationInProgress: Informs,

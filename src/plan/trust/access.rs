@@ -18,13 +18,17 @@ use crate::{
     desired::{Desired, parse_applied_stack},
     plan::{Blocked, Intent, Step, Verb, Warning, model::facts::certificate_in},
     value::access::{Auth, ROOT, User},
-    world::observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread, journal::Account},
+    world::observed::{
+        EtcdReading, Journal, Live, Lookup, Members, Observed, Unread,
+        journal::{Account, Made},
+    },
 };
 
 mod compare;
 pub mod consent;
 mod others;
 mod passwords;
+mod released;
 mod steps;
 mod switch;
 pub mod watches;
@@ -96,6 +100,8 @@ pub struct Changes {
     pub disconnected: BTreeSet<String>,
     /// The users and roles of others, as the journal will list them. `None` if they are unknown.
     pub kept: Option<BTreeSet<Account>>,
+    /// The users and roles of a released stack, which the journal will list as the stack's own.
+    pub adopted: Option<Made>,
     /// The users and roles that others have created since the last apply, and that the plan leaves alone.
     pub appeared: Vec<AccessChange>,
     /// Why the plan cannot be applied.
@@ -127,7 +133,8 @@ pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
         && journal.and_then(Journal::unfinished_restore).is_none()
     {
         let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
-        changes.track_others(current, &wanted, journal);
+        let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
+        changes.track_others(current, &wanted, &made, journal);
     }
     changes
 }
@@ -146,11 +153,15 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
     }
     // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
     let journal = if cluster == Cluster::Existing { observed.live.journal.found() } else { None };
-    let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
+    let adopted = released::accounts_to_adopt(desired, &observed.live, intent);
+    let made = adopted.clone().or_else(|| Some(journal?.auth.clone())).unwrap_or_default();
     if desired.stack.auth.is_none() && !journal.is_some_and(Journal::manages_auth) {
         return Changes::default();
     }
-    let mut changes = Changes { kept: recorded_others(&observed.live), ..Changes::default() };
+    let mut changes = Changes { kept: recorded_others(&observed.live), adopted, ..Changes::default() };
+    if changes.adopted.is_some() {
+        changes.warnings.extend(released::warning(desired));
+    }
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     match live_auth(desired, observed, cluster) {
         Ok(Some(current)) if enables && !current.enabled && !all_members_request_certificates(observed) => {
@@ -179,7 +190,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
                 &passwords_with_placeholders(desired, &observed.live, &current, &made),
                 &mut changes,
             );
-            changes.track_others(&current, &wanted, journal);
+            changes.track_others(&current, &wanted, &made, journal);
             let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
             let stays_enabled = current.enabled && (enables || !made.enabled);
             // Hibernation closes every watch by itself.

@@ -7,13 +7,18 @@ use etcdctl_stack::{
     desired::{CLUSTER_ID, MANAGED_BY, STACK_LABEL},
     plan::{Plan, Verb},
     value::object::{Kind, ObjectKey},
-    world::observed::Lookup,
+    world::observed::{Lookup, journal::Account},
 };
 use serde_json::json;
 
-use crate::harness::{
-    edits::sets,
-    worlds::{Change, World, codes, reasons},
+use crate::{
+    harness::{
+        edits::sets,
+        records::run,
+        warnings::warns_of,
+        worlds::{Change, World, codes, reasons},
+    },
+    trust::access::{ORDERS, after, changes, there},
 };
 
 /// Changes the objects and the journal as `release` does.
@@ -81,4 +86,28 @@ fn stateful_set_of_another_cluster_adopts_nothing() {
     world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("bad");
     let plan = world.unchecked_plan();
     assert_eq!((plan.is_applicable(), adopted(&plan)), (false, vec![]));
+}
+
+#[test]
+fn listed_users_are_managed_again_and_the_others_are_kept() {
+    let mut world = coming_back(after(ORDERS));
+    there(&mut world).users.insert("extra".into(), Default::default());
+    let plan = world.unchecked_plan();
+    assert_eq!(reasons(&plan), []);
+    let made = plan.adopted_accounts.clone().unwrap();
+    assert!(made.enabled && made.roles.contains("orders"));
+    assert_eq!(Vec::from_iter(made.users.keys()), ["app", "root"]);
+    assert!(plan.kept_accounts.as_ref().unwrap().contains(&Account::User("extra".into())));
+    // Only the user whose password is unknown is recreated.
+    assert!(changes(&plan).iter().all(|change| change.contains("legacy")), "{:?}", changes(&plan));
+    warns_of(&plan, "the stack manages these again: role orders, user app, user legacy.");
+}
+
+#[test]
+fn adoption_keeps_the_record_of_users_if_the_journal_survived() {
+    let mut journal = after(ORDERS).journal().clone();
+    journal.run = Some(run(Default::default(), None));
+    let mut world = coming_back(after(ORDERS));
+    world.live.journal = Lookup::Found(journal);
+    assert_eq!(world.unchecked_plan().adopted_accounts, None);
 }

@@ -229,6 +229,23 @@ fn released_stack_keeps_serving_with_unchanged_pods() {
     assert!(place.kubectl(&["get", "configmap", "handed-journal"]).code == 1);
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_released_stack_comes_back_with_one_flag_and_manages_its_users() {
+    let file = |users: &str| format!("[cluster]\nmembers = 1\n[auth]\nenabled = true\nusers = [{users}]\n");
+    let place = Place::new("returned", &file("{ name = 'listed', roles = [] }"));
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    place.tool("connect", &["--", "etcdctl", "user", "add", "unlisted", "--no-password"]).expect(0);
+    let pods = place.pods();
+    place.tool("release", &["--auto-approve"]).expect(0);
+    place.apply(&["--adopt", "StatefulSet/returned"]);
+    assert_eq!(place.pods(), pods);
+    place.write(&file(""));
+    place.apply(&[]);
+    let users = place.tool("connect", &["--", "etcdctl", "user", "list"]).expect(0);
+    assert_eq!(users.stdout, "root\nunlisted\n");
+}
+
 /// Nobody is asked for the loss of data that a plan says it keeps.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]

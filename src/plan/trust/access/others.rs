@@ -29,10 +29,16 @@ pub(super) fn revived(journal: &Journal) -> BTreeSet<Account> {
 
 impl Changes {
     /// Sets the users and roles of others that the journal will list, and warns about those that it does not list yet.
-    pub(super) fn track_others(&mut self, current: &Auth, wanted: &Auth, journal: Option<&Journal>) {
+    pub(super) fn track_others(
+        &mut self,
+        current: &Auth,
+        wanted: &Auth,
+        made: &Made,
+        journal: Option<&Journal>,
+    ) {
         let nothing = Journal::default();
         let journal = journal.unwrap_or(&nothing);
-        let others = &created_by_others(current, &journal.auth) - &revived(journal);
+        let others = &created_by_others(current, made) - &revived(journal);
         let is_restoring = journal.unfinished_restore().is_some();
         let is_new = |account: &&Account| match &journal.accounts.kept {
             Some(kept) => !kept.contains(*account),
