@@ -69,6 +69,7 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     plan.steps.extend(order::end_of_stack::stop_guard_step(&Vec::from_iter(&guard)));
     unattended::remove_guard_alerts(plan, desired, live, &released);
     plan.warnings.extend(unattended::expiry_warning(live, &released));
+    plan.warnings.extend(unattended::handover_warning(desired, live, &released));
     plan.steps.extend(order::end_of_stack::release(&released));
 }
 

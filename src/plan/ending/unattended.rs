@@ -3,14 +3,14 @@
 //! Without the guard's metrics, `EtcdGuardMissing` would fire forever, and the guard's other alerts never could. And
 //! nothing renews the certificates any more, so their new owner needs to know when the first one expires.
 
-use super::manifest::no_op_manifest;
+use super::{manifest::no_op_manifest, unfinished_adoption::has_foreign_pods};
 use crate::{
-    desired::{Desired, expiry, without_guard_alerts},
+    desired::{Desired, Window, expiry, without_guard_alerts},
     plan::{
         Action, Draft, Expects, Step, Warning, WarningCode, model::facts::certificate_in,
         order::end_of_stack::Target,
     },
-    value::object::Kind,
+    value::object::{Kind, Named},
     world::observed::Live,
 };
 
@@ -54,4 +54,37 @@ pub fn expiry_warning(live: &Live, released: &[Target]) -> Option<Warning> {
          {alert}",
         date.strftime("%Y-%m-%d")
     )))
+}
+
+/// Describes how the `released` StatefulSet differs from an ordinary one. Returns `None` if it is not released, or if
+/// its pods still come from the tool that ran the cluster before an adoption.
+pub fn handover_warning(desired: &Desired, live: &Live, released: &[Target]) -> Option<Warning> {
+    let key = desired.names.stateful_set();
+    if has_foreign_pods(live) || !released.iter().any(|target| target.key == key) {
+        return None;
+    }
+    let mut sentences = Vec::new();
+    if live.object(&key)?.body["spec"]["updateStrategy"]["type"] == "OnDelete" {
+        sentences.push(
+            "Its update strategy is `OnDelete`, so an edit reaches a member only when you delete its pod"
+                .to_owned(),
+        );
+    }
+    let bootstrap = desired.names.bootstrap();
+    if live.object(&bootstrap).and_then(|found| Window::read(&desired.names, found)) == Some(Window::Sealed) {
+        sentences.push(format!(
+            "The member list in `{bootstrap}` is sealed, so a member without data cannot start until you add it \
+             to etcd and to that list"
+        ));
+    }
+    sentences.push(format!(
+        "To manage the stack with this tool again, apply with `--adopt {}`",
+        Named::from(&key)
+    ));
+    Some(
+        WarningCode::ReleaseHandsOver.warning(format!(
+            "after the release, you must operate `{key}` yourself. {}",
+            sentences.join(". ")
+        )),
+    )
 }

@@ -369,6 +369,8 @@ warning_codes! {
         ReleaseDuringJoin: FailsVisibly,
         /// Nothing renews the certificates of a released stack.
         ReleaseEndsRenewal: Requested,
+        /// A released StatefulSet restarts no pod by itself, and no member can join it.
+        ReleaseHandsOver: Requested,
         /// Someone else manages the alerts, so those of the deleted guard stay and fire.
         ReleaseKeepsGuardAlerts: FailsVisibly,
         RestoreChangesVersion: Requested,

@@ -615,7 +615,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
     assert_eq!(released.iter().filter(|key| key.kind == Kind::PersistentVolumeClaim).count(), 3);
     assert!(plan.changes.iter().all(|change| change.verb == Verb::Release));
     assert_eq!(
-        plan.warning_texts()[1..],
+        plan.warning_texts()[2..],
         ["`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`"]
     );
     assert_eq!((plan.needs(), plan.voters.after), (Default::default(), 3));

@@ -79,6 +79,14 @@ fn release_gives_the_date_of_the_first_expiry() {
              `Secret/etcd-orders/orders-peer-tls`. {alert}",
             days(130).strftime("%Y-%m-%d")
         );
-        assert_eq!(world.unblocked_plan().warning_texts(), [warning]);
+        assert_eq!(world.unblocked_plan().warning_texts()[0], warning);
+    }
+}
+
+#[test]
+fn release_describes_what_the_new_owner_has_to_operate() {
+    let warning = releasing("").unblocked_plan().warning_texts().remove(1);
+    for words in ["`OnDelete`", "orders-bootstrap` is sealed", "`--adopt StatefulSet/orders`"] {
+        assert!(warning.contains(words), "{warning}");
     }
 }
