@@ -53,6 +53,8 @@ pub struct Target {
     pub connection: Vec<String>,
     /// The connection flags for kubectl. These fall back to the context in the stack file.
     pub kubectl_connection: Vec<String>,
+    /// The arguments of the `connect` in which our own commands have to run. Empty if they need none.
+    pub connect: Vec<String>,
 }
 
 impl Target {
@@ -182,8 +184,11 @@ impl Command {
     pub fn line(&self) -> String {
         let quote = |words: &[String]| Vec::from_iter(words.iter().map(|word| quoted(word)));
         let start = match (self.program, &self.target) {
-            (Program::Tool { verb }, Some(Target { stack, connection, .. })) => {
-                [vec![format!("{PROGRAM} {verb}")], quote(stack), quote(connection)].concat()
+            (Program::Tool { verb }, Some(Target { stack, connection, connect, .. })) => {
+                let wrapper = (!connect.is_empty())
+                    .then(|| format!("{PROGRAM} connect {} --", quote(connect).join(" ")));
+                [Vec::from_iter(wrapper), vec![format!("{PROGRAM} {verb}")], quote(stack), quote(connection)]
+                    .concat()
             }
             (Program::Tool { verb }, None) => vec![format!("{PROGRAM} {verb} {FILE}")],
             (Program::Kubectl, Some(target)) => {
@@ -199,6 +204,16 @@ impl Command {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_our_own_commands_are_wrapped_in_connect() {
+        let target = Target { connect: vec!["old one.toml".to_owned()], ..Target::file("new.toml") };
+        assert_eq!(
+            Command::tool("apply").arg("--move-in").with_target(&target).line(),
+            "etcdctl-stack connect 'old one.toml' -- etcdctl-stack apply new.toml --move-in"
+        );
+        assert_eq!(Command::kubectl(["version"]).with_target(&target).line(), "kubectl version");
+    }
 
     #[test]
     fn each_program_gets_its_own_part_of_the_target() {

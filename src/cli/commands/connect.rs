@@ -23,7 +23,7 @@ use crate::{
         arguments::{Connect as Arguments, Global},
         exit::Exit,
         files::applied,
-        terminal::{output::Output, signal::Signals},
+        terminal::{commands, output::Output, signal::Signals},
     },
     clients::{
         etcd::Dial,
@@ -31,7 +31,12 @@ use crate::{
         tunnel::{client_port, dial},
     },
     desired::{Desired, desired, is_without_clients},
-    value::{certificate::Side, command::Command, message::message, object::ObjectKey},
+    value::{
+        certificate::Side,
+        command::{Command, Target},
+        message::message,
+        object::ObjectKey,
+    },
     world::observed::Lookup,
 };
 
@@ -78,7 +83,9 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     let verbose = global.verbose > 0;
     let endpoints = forward_endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
     let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
-    let mut environment = vec![("ETCDCTL_ENDPOINTS", endpoints.into())];
+    let own_arguments = arguments_to_repeat(arguments, commands::target(&loaded, global));
+    let mut environment =
+        vec![("ETCDCTL_ENDPOINTS", endpoints.into()), commands::connect_variable(&own_arguments)];
     environment.extend(files.iter().flat_map(Files::environment));
     let command = wrap_to_exit_with_parent(&arguments.command, output);
     let result = child::run(&command, environment, async || signals.next().await).await;
@@ -89,6 +96,17 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         output.error(what, Some(message!("delete the folder by hand")))
     })?;
     Ok(exit)
+}
+
+/// Returns the arguments that repeat this `connect`, up to the `--`.
+fn arguments_to_repeat(arguments: &Arguments, target: Target) -> Vec<String> {
+    let mut words = [target.stack, target.connection].concat();
+    for (flag, value) in [("--user", &arguments.user), ("--member", &arguments.member)] {
+        if let Some(value) = value {
+            words.extend([flag.to_owned(), value.clone()]);
+        }
+    }
+    words
 }
 
 fn credentials_secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<ObjectKey, Exit> {

@@ -1,6 +1,6 @@
 //! Builds a stack's [`Target`] from the command line, and completes the commands in advice and in a status.
 
-use std::path::Path;
+use std::{ffi::OsString, path::Path};
 
 use crate::{
     cli::arguments::Global,
@@ -11,8 +11,22 @@ use crate::{
     },
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
-    value::command::Target,
+    value::{command::Target, shell},
 };
+
+/// The variable in which `connect` passes its own arguments to the command that it runs.
+const CONNECT_ARGUMENTS: &str = "ESTACK_CONNECT_ARGUMENTS";
+
+/// Returns the environment variable from which [`enclosing_connect`] reads these arguments.
+pub fn connect_variable(arguments: &[String]) -> (&'static str, OsString) {
+    let words = Vec::from_iter(arguments.iter().map(|word| shell::quoted(word)));
+    (CONNECT_ARGUMENTS, words.join(" ").into())
+}
+
+/// Returns the arguments of the `connect` in which this process runs. Empty if there is none.
+pub fn enclosing_connect() -> Vec<String> {
+    std::env::var(CONNECT_ARGUMENTS).ok().and_then(|line| shell::split(&line)).unwrap_or_default()
+}
 
 /// Returns what completes the suggested commands for this stack, so that they reach the same cluster.
 pub fn for_stack(loaded: &StackFile, global: &Global) -> Commands {

@@ -29,9 +29,13 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Allowances, Caller, CompactPlan, Intent, Plan, Warning, destination::Destination, helm},
+    plan::{
+        Advice, Allowances, Caller, CompactPlan, Intent, Plan, Restore, Warning, destination::Destination,
+        helm,
+    },
     report::{Unfinished, unfinished},
     value::{
+        command::Target,
         message::{Message, message},
         url::without_logins,
     },
@@ -259,12 +263,23 @@ impl<'a> PlanOptions<'a> {
         style: Style,
     ) -> String {
         let target = commands::target(made.loaded, self.global);
-        let saved = self.out.as_ref().map(|out| commands::target_of_file(&out.path_for(file), self.global));
+        // A move reaches its source through the environment, so it has to be applied inside the same `connect`.
+        let connect = if made.intent.restore == Some(Restore::Moved) {
+            commands::enclosing_connect()
+        } else {
+            Vec::new()
+        };
+        let for_apply = |target: Target| Target { connect: connect.clone(), ..target };
+        let saved = self
+            .out
+            .as_ref()
+            .map(|out| for_apply(commands::target_of_file(&out.path_for(file), self.global)));
+        let stack_file = for_apply(target.clone());
         let whole_digest = !io::stdout().is_terminal();
         let asked = render::asked(&made.intent);
         let hint = match &saved {
             Some(saved) => Hint::Saved { target: saved },
-            None => Hint::File { whole_digest, target: &target, asked: &asked },
+            None => Hint::File { whole_digest, target: &stack_file, asked: &asked },
         };
         let hint = (self.hints && !made.loaded.is_from_helm_template()).then_some(hint);
         let about = self.render_context(made);
