@@ -408,11 +408,13 @@ pub fn guard_rbac_commands(desired: &Desired, key: &ObjectKey) -> Option<Message
 fn rbac_commands(Desired { names, .. }: &Desired, binding: &Binding, other_subjects: &[&str]) -> Message {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let namespace = namespace.as_deref().unwrap_or_default();
-    let create = |kind: &str| Command::kubectl(["-n", namespace, "create", kind, name]);
+    // Another stack may already have access to a Secret with this name, as when the application moves to a new stack.
+    let role_name = format!("etcdctl-stack:{}:{}:{name}", names.namespace, names.stack);
+    let create = |kind: &str| Command::kubectl(["-n", namespace, "create", kind, &role_name]);
     let role =
         create("role").syntax("--verb=get,patch --resource=secrets").arg(format!("--resource-name={name}"));
     let role_binding = create("rolebinding")
-        .arg(format!("--role={name}"))
+        .arg(format!("--role={role_name}"))
         .arg(format!("--serviceaccount={}:{}", names.namespace, names.guard(Kind::ServiceAccount).name))
         .args(other_subjects);
     message!("{role} and {role_binding}", role, role_binding)

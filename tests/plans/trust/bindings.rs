@@ -35,7 +35,9 @@ fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
         .replace(", password_secret = 'gone'", "");
     let says = |mut world: World| {
         world.reading().auth = Lookup::Found(Auth::default());
-        world.plan().warning_texts().iter().any(|one| one.contains("kubectl -n shop create rolebinding etcd"))
+        world.plan().warning_texts().iter().any(|one| {
+            one.contains("kubectl -n shop create rolebinding etcdctl-stack:etcd-orders:orders:etcd ")
+        })
     };
     assert!(says(World::wanting(&file)) && !says(World::applied(&file)));
 }

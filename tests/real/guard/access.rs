@@ -48,7 +48,7 @@ fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_name
     let shop = Place::with_namespace("shop", "");
     let user = format!("[[tls.users]]\nname = 'shop'\nsecret = 'etcd'\nnamespace = '{}'\n", shop.namespace);
     let place = guarded(&user, "repairs = ['certificates']\nwait = '3s'");
-    place.tells("RepairBlocked", "create rolebinding etcd");
+    place.tells("RepairBlocked", "create rolebinding etcdctl-stack:");
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);
     says(&status, &["the guard has no permission to renew"]);
