@@ -298,6 +298,9 @@ fn warn_about_kept_objects(
             && (is_moving_in || served::find_missing_writes(desired, observed).is_some())
         {
             "The PVCs keep all their data"
+        } else if deletions.claims.is_empty() && snapshot::may_have_moved_out(desired, live) {
+            "If you moved the data to another stack with `--move-in`, do not apply this stack file again. \
+             Otherwise `apply` brings the cluster back from the kept objects"
         } else if deletions.claims.is_empty() {
             "`apply` with the same stack file brings the cluster back from the kept objects"
         } else {

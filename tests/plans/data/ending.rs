@@ -335,9 +335,11 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
                           file."
     ));
     world.journal().run = None;
-    assert!(help(&world).text().starts_with(
-        "bring the members back with `etcdctl-stack apply FILE` first, or delete the data without a snapshot"
-    ));
+    assert!(
+        help(&world)
+            .text()
+            .ends_with("Otherwise bring the members back with `etcdctl-stack apply FILE` first")
+    );
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());
 }
@@ -633,4 +635,16 @@ fn destroy_warns_that_it_cannot_stop_a_member_whose_node_is_not_ready() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     world.nodes()[2].ready = false;
     assert!(world.plan().warning_texts().iter().any(|one| one.starts_with("orders-2 cannot be stopped")));
+}
+
+#[test]
+fn destroy_does_not_tell_the_source_of_a_move_to_start_again() {
+    let mut keeping = destroyed(World::founded(), &[]);
+    stop(&mut keeping);
+    warns_of(&keeping.plan(), "with `--move-in`, do not apply this stack file again");
+
+    let mut deleting = destroyed(World::wanting(DELETES_DATA), &[]);
+    stop(&mut deleting);
+    let help = deleting.plan().blocked[0].help.as_ref().unwrap().message().text();
+    assert!(help.contains("with `--move-in`, do not start these members again"), "{help}");
 }

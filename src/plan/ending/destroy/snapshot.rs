@@ -196,6 +196,14 @@ pub fn complete_destroy_snapshot<'a>(desired: &Desired, live: &'a Live) -> Optio
     (stateful_set.is_absent() && live.pods.found()?.is_empty()).then_some(snapshot)
 }
 
+/// Returns true if the StatefulSet is gone, but no `destroy` has saved a snapshot. That is how the source of a
+/// `--move-in` is stopped. Nothing else shows such a move, because the new stack is only a client of its source.
+pub fn may_have_moved_out(desired: &Desired, live: &Live) -> bool {
+    live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
+        && last_destroy_snapshot(live).is_none()
+        && !desired.stack.hibernate
+}
+
 /// The last run and its snapshot, if that run was destroying the stack.
 fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end == Some(Ending::Destroy))?;
@@ -215,6 +223,13 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Messa
         Some(_) => message!("bring the members back with {apply}", apply = Command::abandon()),
         None => message!("bring the members back with {apply}", apply = Command::plain_apply()),
     };
+    if may_have_moved_out(desired, live) {
+        return Err(message!(
+            "if you moved the data to another stack with `--move-in`, do not start these members again, and \
+             delete their data without a snapshot: `--skip-snapshot`. Otherwise {restart_advice} first",
+            restart_advice
+        ));
+    }
     let Some((run, snapshot)) = last_destroy_snapshot(live) else {
         return Err(message!(
             "{restart_advice} first, or delete the data without a snapshot: `--skip-snapshot`",
