@@ -362,8 +362,8 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
         }
         Source::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
             "the members' current data stays on their volumes, in the directory `{folder}`, so you can undo \
-             this restore with `--restore previous`. Each volume holds both the old and the restored \
-             database until its member is replaced"
+             this restore with `--restore previous`. {}",
+            room::describe_databases_on_volumes(live)
         )),
         Source::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
             "this plan finishes `--restore previous`: it raises the revision, so that clients' watches fail \

@@ -537,3 +537,10 @@ fn restore_reports_the_space_it_needs_and_is_blocked_if_a_volume_lacks_it() {
             .starts_with("the volume of orders-2 (PVC data-orders-2) has 40Mi free, but")
     );
 }
+
+#[test]
+fn second_restore_counts_the_database_that_the_first_one_left() {
+    let mut world = restored();
+    world.intent.restore = snapshot();
+    warns_of(&world.plan(), "Each volume then holds up to 3 databases until its member is replaced");
+}

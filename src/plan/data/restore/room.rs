@@ -15,7 +15,7 @@ use crate::{
     plan::{Blocked, Code, Intent, Warning, WarningCode, model::given::Given},
     value::quantity::Quantity,
     world::{
-        observed::DormantCluster,
+        observed::{Claim, DormantCluster, Live},
         roster::{Known, Roster},
         rules::room::NEW_LOG,
     },
@@ -89,14 +89,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
     };
-    let is_on_claim =
-        |dormant: &DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
-    let holds_more = given
-        .observed
-        .live
-        .journal
-        .found()
-        .is_some_and(|journal| journal.set_aside.values().any(is_on_claim));
+    let holds_more = count_dormant_databases(&given.observed.live, claim) > 0;
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict = match (
@@ -119,6 +112,28 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
         "on each member's volume, the restore needs {}. {verdict}",
         describe_required_space(given, intent)
     )))
+}
+
+/// Returns a sentence that says how many databases the volumes hold after a restore.
+pub(super) fn describe_databases_on_volumes(live: &Live) -> String {
+    let claims = live.claims.found().into_iter().flatten();
+    match claims.map(|claim| count_dormant_databases(live, claim)).max().unwrap_or(0) {
+        0 => {
+            "Each volume holds both the old and the restored database until its member is replaced".to_owned()
+        }
+        earlier => format!(
+            "Each volume then holds up to {} databases until its member is replaced: the restored one, the \
+             current one, and {earlier} left by earlier restores",
+            earlier + 2
+        ),
+    }
+}
+
+/// Counts the inactive data directories that the journal records for this PVC.
+fn count_dormant_databases(live: &Live, claim: &Claim) -> usize {
+    let is_on_claim =
+        |dormant: &&DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
+    live.journal.found().map_or(0, |journal| journal.set_aside.values().filter(is_on_claim).count())
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.
