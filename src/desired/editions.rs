@@ -99,7 +99,11 @@ impl NewDefault {
                 stack.storage.is_on_node_disk() && data_volume_size_limit(stack, &template["spec"]).is_some()
             }
             NewDefault::LogSize => has_old_wal_defaults(stack, etcd),
-            NewDefault::TinyValues => edition >= 1 && has_lower_memory_limit(stack, etcd),
+            NewDefault::TinyValues => {
+                edition >= 1
+                    && !is_resizing_memory_volume(stack, template)
+                    && has_lower_memory_limit(stack, etcd)
+            }
             NewDefault::PeerNames => {
                 allowed_peers_argument(stack, &Names::of(stack)).is_some()
                     && !items(&etcd["args"]).any(is_allowed_peers_argument)
@@ -220,9 +224,19 @@ fn has_old_wal_defaults(stack: &Stack, etcd: &Value) -> bool {
 fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
     let limit = etcd["resources"]["limits"]["memory"].as_str().and_then(|text| text.parse::<Quantity>().ok());
     let former = |quota| stack.legacy_default_memory_limit(quota);
-    limit.is_some()
-        && limit == numeric_option(etcd, "quota-backend-bytes").and_then(former)
+    let Some(running_quota) = numeric_option(etcd, "quota-backend-bytes") else { return false };
+    // For a small quota, the two defaults are the same. Any higher limit then comes from an edit of the stack file.
+    limit.is_some_and(|limit| limit < stack.default_memory_limit_for(running_quota))
+        && limit == former(running_quota)
         && former(stack.etcd.quota).as_ref() < stack.resources.limits.get("memory")
+}
+
+/// Returns true if the members keep their data in memory, and `storage.size` has been edited. That size is part of the
+/// default memory limit, so the running limit could match an earlier default by chance.
+fn is_resizing_memory_volume(stack: &Stack, template: &Value) -> bool {
+    let data = items(&template["spec"]["volumes"]).find(|volume| volume["name"] == stack.inherited.claim);
+    let size = data.and_then(|volume| volume["emptyDir"]["sizeLimit"].as_str()?.parse::<Quantity>().ok());
+    stack.storage.is_in_memory() && size != Some(stack.storage.size)
 }
 
 fn fixed_data_dir_argument() -> Value {

@@ -93,10 +93,15 @@ impl Stack {
         )
     }
 
+    /// Returns this release's default memory limit for a database with this quota.
+    pub(crate) fn default_memory_limit_for(&self, quota: u64) -> Quantity {
+        default_memory_limit(quota, self.storage.memory_backed_size())
+    }
+
     /// Returns true if the members still have the lower default memory limit of an earlier release. Always false if the
     /// stack file sets a limit.
     pub(crate) fn has_less_than_default_memory(&self) -> bool {
-        let default = default_memory_limit(self.etcd.quota, self.storage.memory_backed_size());
+        let default = self.default_memory_limit_for(self.etcd.quota);
         self.resources.former_memory_limit.is_some()
             && self.resources.limits.get("memory").is_some_and(|limit| *limit < default)
     }

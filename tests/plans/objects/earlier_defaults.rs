@@ -273,3 +273,17 @@ fn alert_rules_from_an_earlier_release_are_not_drift() {
     };
     assert_eq!([told("etcdctl-stack"), told("kubectl-edit")], [false, true]);
 }
+
+#[test]
+fn larger_storage_size_is_not_taken_for_a_new_default() {
+    for (kind, from, to) in
+        [("persistent", "512Mi", "8Gi"), ("memory", "1Gi", "2Gi"), ("memory", "2Gi", "3Gi")]
+    {
+        let storage = |size: &str| match kind {
+            "memory" => format!("[storage]\nkind = 'memory'\nsize = '{size}'\n"),
+            _ => format!("[storage]\nsize = '{size}'\n"),
+        };
+        let world = World::applied(&storage(from));
+        assert_eq!(settle(&stack(&storage(to)), &world.live).waiting, [], "{kind} {from}");
+    }
+}
