@@ -12,7 +12,7 @@ use super::{
     destination::{ChartPvc, Destination},
     helm,
     make::{self, Drafted},
-    offline,
+    new_defaults, offline,
     ownership::renamed_stack,
     rollback,
 };
@@ -109,6 +109,7 @@ pub fn plan(inputs: PlanInputs<'_>) -> Plan {
     if let Some(caller) = caller {
         add_findings_about_caller(&mut plan, caller, inputs);
     }
+    new_defaults::omit_waiting_if_blocked(&mut plan);
     if let Some(file) = file {
         refer_to_file(&mut plan, file);
     }

@@ -72,6 +72,13 @@ pub fn waiting(desired: &Desired) -> Option<Warning> {
     })
 }
 
+/// Removes the warning about postponed defaults from a blocked plan, because its command would be blocked too.
+pub(super) fn omit_waiting_if_blocked(plan: &mut Draft) {
+    if !plan.blocked.is_empty() {
+        plan.warnings.retain(|warning| warning.code != WarningCode::NewDefaultsPostponed);
+    }
+}
+
 /// Returns warnings about the members' current settings that could lose all data, each with its fix.
 ///
 /// Members with PVCs keep their data when they run out of disk or memory. Members that store their data in their pods

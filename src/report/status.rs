@@ -350,7 +350,11 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .into_iter()
             .chain(unconfirmed_failures.iter().map(|failure| failure.to_string().into()))
             .chain(trust::restart_note(&roster, &outlived).map(Message::from))
-            .chain(new_defaults::waiting(desired).map(|warning| warning.message))
+            .chain(
+                new_defaults::waiting(desired)
+                    .filter(|_| plan.blocked.is_empty())
+                    .map(|warning| warning.message),
+            )
             .collect(),
         alarms,
         certificates: certificate_statuses(live, now),

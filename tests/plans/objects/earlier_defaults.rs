@@ -287,3 +287,12 @@ fn larger_storage_size_is_not_taken_for_a_new_default() {
         assert_eq!(settle(&stack(&storage(to)), &world.live).waiting, [], "{kind} {from}");
     }
 }
+
+#[test]
+fn blocked_plan_does_not_suggest_a_restart_for_postponed_defaults() {
+    let Planned { plan, desired, observed } = planned(&earlier(), "[storage]\nsize = '4Gi'\n");
+    assert_eq!((codes(&plan), desired.waiting.is_empty()), (vec!["plan::volume_cannot_shrink"], false));
+    let notes = status::of(&plan, &desired, &observed, NOW).notes;
+    let said = format!("{:?} {notes:?}", plan.warnings);
+    assert!(!said.contains("postponed"), "{said}");
+}
