@@ -241,11 +241,17 @@ fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Cla
 
 /// Lists PVCs with their sizes, such as "PVC `data-orders-0` has 8Gi".
 fn describe_sizes(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
-    let describe = |(_, claim): &&(usize, &Claim)| {
-        let size = size(claim).map_or("an unknown size".to_owned(), |size| size.to_string());
-        format!("PVC `{}` has {size}", claim.name)
-    };
-    claims.iter().map(describe).collect::<Vec<_>>().join(", ")
+    claims.iter().map(|(_, claim)| describe_size(claim, size(claim))).collect::<Vec<_>>().join(", ")
+}
+
+/// Describes a PVC with `size`, which is either its capacity or its request.
+fn describe_size(claim: &Claim, size: Option<Quantity>) -> String {
+    let name = &claim.name;
+    match size {
+        None => format!("PVC `{name}` has an unknown size"),
+        Some(size) if claim.capacity == Some(size) => format!("PVC `{name}` has {size}"),
+        Some(size) => format!("PVC `{name}` requests {size}"),
+    }
 }
 
 /// Appends the option of replacing the members, which gives them volumes of the desired size. Replacing a member
@@ -287,9 +293,8 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     for (ordinal, claim) in retained_pvcs(given, state) {
         if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
             all.push(WarningCode::PvcCannotGrow.warning(message!(
-                "PVC `{pvc}` has {size}, less than `storage.size`, and cannot grow: {replace}",
-                pvc = claim.name,
-                size = claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
+                "{size}, less than `storage.size`, and cannot grow: {replace}",
+                size = describe_size(claim, claim.capacity.or(claim.requested)),
                 replace = replace(ordinal)
             )));
         }

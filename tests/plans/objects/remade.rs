@@ -454,3 +454,12 @@ fn pvcs_and_their_template_are_resized_before_a_dead_member_is_replaced() {
         step("grow") < step("recreate StatefulSet") && step("recreate StatefulSet") < step("remove orders-1")
     );
 }
+
+#[test]
+fn pvc_with_another_capacity_is_said_to_request_its_size() {
+    let mut world = World::wanting("[storage]\nsize = \"4Gi\"\n");
+    world.claims()[0].capacity = "10Gi".parse().ok();
+    let plan = world.plan();
+    let reason = format!("{:?}", plan.blocked[0].reason);
+    assert!(reason.contains("`data-orders-0` requests 8Gi, PVC `data-orders-1` has 8Gi"), "{reason}");
+}
