@@ -5,7 +5,7 @@ pub mod between_moves;
 pub mod changes_by_moves;
 pub mod dry_runs;
 pub mod immutable;
-mod limit_ranges;
+pub mod limit_ranges;
 pub mod plaintext_stage;
 pub mod quantities;
 pub mod recreate;

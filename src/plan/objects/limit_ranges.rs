@@ -34,3 +34,9 @@ pub fn fit_to_limit_ranges(object: &mut Object, live: &Live) {
         object.body["metadata"]["annotations"][FITTED_TO] = json!(json!(ranges).to_string());
     }
 }
+
+/// Returns true if the field at `path` may differ only because the LimitRanges have changed since `live` was applied.
+pub fn may_follow_changed_ranges(wanted: &Object, live: &Object, path: &str) -> bool {
+    wanted.annotation(FITTED_TO) != live.annotation(FITTED_TO)
+        && (path.contains(FITTED_TO) || path.contains("].resources"))
+}

@@ -23,6 +23,7 @@ use crate::{
             change::{self, Difference, Part},
             facts::replicas,
         },
+        objects::limit_ranges,
         trust::{access, bindings},
     },
     value::{
@@ -158,7 +159,11 @@ impl Drift {
             !was_never_applied(applied, observed, difference)
                 && !is_alert_from_other_version(live, difference)
         });
-        self.fields.extend(differences.map(|difference| to_drifted_field(live, difference)));
+        // A new LimitRange changes what the next apply would write, although nobody has touched the object.
+        let is_edit = |field: &Drifted| {
+            field.by.is_some() || !limit_ranges::may_follow_changed_ranges(object, live, &field.path)
+        };
+        self.fields.extend(differences.map(|difference| to_drifted_field(live, difference)).filter(is_edit));
     }
 
     /// Compares the replica count with the journal. The dry run cannot show a change, because it sends the

@@ -2,7 +2,7 @@
 //! affect them.
 
 use etcdctl_stack::{
-    plan::settle,
+    plan::{drift, settle},
     value::object::{Kind, ObjectKey},
     world::observed::{Lookup, Proposal},
 };
@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{World, codes, stack},
+    worlds::{NOW, World, codes, stack},
 };
 
 const DEFRAGMENT: &str = "[maintenance]\ndefragment = '@weekly'\n";
@@ -55,4 +55,13 @@ fn only_cron_jobs_raise_their_requests_to_the_minimum_of_a_limit_range() {
     assert_eq!(settle(&stack(&file), &world.live).schedules, fitted.schedules);
     world.live.limit_ranges = Lookup::Found(Vec::new());
     assert_eq!(settle(&stack(&file), &world.live).schedules, before.schedules);
+}
+
+#[test]
+fn new_limit_range_is_a_pending_change_but_not_drift() {
+    let mut world = World::applied(DEFRAGMENT);
+    world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
+    world.desired = settle(&stack(DEFRAGMENT), &world.live);
+    assert_eq!(world.unchecked_plan().changes.len(), 1);
+    assert_eq!(drift(&world.desired, &world.observed(), NOW).fields, []);
 }
