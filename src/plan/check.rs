@@ -303,7 +303,11 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
         Some(Proposal::Rejected { message, .. })
             if adds_members || !admission_help::is_quota_exceeded(message) =>
         {
-            let blocked = admission_help::blocked_by_rejection(key, message);
+            let blocked = if adds_members {
+                admission_help::blocked_by_rejection(key, message)
+            } else {
+                admission_help::blocked_by_template_rejection(key, message)
+            };
             (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
         }
         Some(Proposal::Accepted { .. } | Proposal::Rejected { .. }) => {

@@ -9,6 +9,20 @@ use crate::{
 pub fn blocked_by_rejection(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
     let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
+    blocked_with_help(code, reason, message)
+}
+
+/// Blocks a plan because the API server rejected the pod `key`, which stands in for all members' pods. The reason does
+/// not name that pod, because it has the next free ordinal, and the plan may never create it.
+pub fn blocked_by_template_rejection(key: &ObjectKey, message: &str) -> Blocked {
+    let without_name =
+        |verdict: &str| Some(message.split_once(&format!("\"{}\" is {verdict}: ", key.name))?.1);
+    let cause = without_name("forbidden").or_else(|| without_name("invalid")).unwrap_or(message);
+    let reason = format!("the API server would reject the members' new pods: {cause}");
+    blocked_with_help(Code::PodRefused, reason, message)
+}
+
+fn blocked_with_help(code: Code, reason: String, message: &str) -> Blocked {
     blocked_by_platform(code, &reason, message)
         .unwrap_or_else(|| Blocked::because(code, reason, help_for_rejection(message)))
 }

@@ -226,3 +226,13 @@ fn plan_suggests_a_lower_memory_limit_when_the_default_is_rejected() {
     world.answers.insert(world.desired.pod.key.clone(), answer);
     warns_of(&world.plan(), line);
 }
+
+#[test]
+fn rejected_pod_template_does_not_name_the_pod_of_the_dry_run() {
+    let cause = "maximum cpu usage per Container is 1, but limit is 2";
+    let mut world = World::wanting("[resources]\nlimits.cpu = '2'\n");
+    let message = format!("pods \"orders-3\" is forbidden: {cause}");
+    world.answers.insert(world.desired.names.pod(3), Proposal::Rejected { message, fields: Vec::new() });
+    let reason = format!("the API server would reject the members' new pods: {cause}");
+    assert_eq!(reasons(&world.plan()), [("plan::pod_refused", reason.as_str())]);
+}
