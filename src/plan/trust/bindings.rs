@@ -376,6 +376,13 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
                 create = Command::kubectl(["create", "namespace", namespace])
             )
         }
+        Some(Ok(_)) if !lacks_permission(live, &binding.object.key) => message!(
+            "if an admission policy refuses the write, ask an administrator to allow it. Otherwise fix the cause, \
+             or choose another `secret`"
+        ),
+        Some(Err(_)) if !lacks_permission(live, &binding.object.key) => {
+            message!("fix the cause, and plan again")
+        }
         _ => message!(
             "the owner of that namespace can grant access to just this Secret with {create}, {grant}, where \
              USER is the user who runs this tool",

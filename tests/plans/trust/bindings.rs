@@ -41,3 +41,17 @@ fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
     };
     assert!(says(World::wanting(&file)) && !says(World::applied(&file)));
 }
+
+#[test]
+fn role_is_suggested_only_if_a_permission_is_missing() {
+    let suggests_role = |refusal: &str| {
+        let mut world = World::wanting("[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'\n");
+        let bound = Bound { refusal: Some(refusal.to_owned()), ..Bound::default() };
+        world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
+        world.unchecked_plan().blocked[0].help.as_ref().unwrap().message().text().contains("create role")
+    };
+    assert!(suggests_role("secrets \"etcd\" is forbidden: User \"ann\" cannot patch resource \"secrets\""));
+    assert!(!suggests_role(
+        "secrets \"etcd\" is forbidden: ValidatingAdmissionPolicy 'frozen' denied request"
+    ));
+}
