@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Draft, Foreign, Intent, Warning, WarningCode,
+        Blocked, Change, Draft, Foreign, Intent, Warning, WarningCode,
         actions::Inputs,
         approval::resolve::{self, Resolved},
         check,
@@ -109,6 +109,9 @@ impl<'a> Request<'a> {
         // Objects that belong to others or are being adopted are reported as a whole, not field by field.
         foreign.retain(|field| !adopt::is_foreign_or_unadopted(desired, live, &intended.adopt, &field.key));
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
+        foreign.retain(|field| {
+            field.lost || field.blocks() || !is_dropped_by_server(field, &comparison.changes)
+        });
         // A journal copied from another namespace does not block a restore. The restore starts a new cluster and
         // records only this namespace.
         let is_restoring = restore::pending(desired, live, intended).is_some();
@@ -124,6 +127,14 @@ impl<'a> Request<'a> {
         comparison.blocked.extend(foreign::dangerous_field_blockers(&foreign));
         foreign
     }
+}
+
+/// Returns true if the plan's diff already shows that a foreign field is removed. For example, the API server drops a
+/// Service's `externalTrafficPolicy` when its type changes to `ClusterIP`.
+fn is_dropped_by_server(foreign: &Foreign, changes: &[Change]) -> bool {
+    let mut fields =
+        changes.iter().filter(|change| change.key == foreign.key).flat_map(|change| &change.fields);
+    fields.any(|field| field.after.is_none() && field.path == foreign.field)
 }
 
 /// A planner's results, before the steps are put in order.

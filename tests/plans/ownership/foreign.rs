@@ -5,6 +5,7 @@ use etcdctl_stack::{
     desired::CLUSTER_ID,
     plan::{Foreign, Plan, not_ours, settle},
     value::object::ObjectKey,
+    world::observed::Proposal,
 };
 use serde_json::{Value, json};
 
@@ -302,4 +303,20 @@ fn foreign_start_ordinal_on_the_stateful_set_blocks_the_plan() {
     world.body(&key)["spec"]["ordinals"] = json!({ "start": 1 });
     sets(&mut world, &key, "kubectl-edit", json!({ "f:spec": { "f:ordinals": { ".": {}, "f:start": {} } } }));
     assert_eq!(codes(&world.plan()), ["plan::dangerous_field"]);
+}
+
+#[test]
+fn foreign_field_that_the_api_server_drops_is_not_listed_as_kept() {
+    let mut world = World::founded();
+    let key = world.desired.names.client_service();
+    let object = world.live.object(&key).unwrap().clone();
+    world.body(&key)["spec"]["type"] = json!("NodePort");
+    world.body(&key)["spec"]["externalTrafficPolicy"] = json!("Local");
+    sets(&mut world, &key, "kubectl-patch", json!({ "f:spec": { "f:externalTrafficPolicy": {} } }));
+    assert_eq!(world.unchecked_plan().foreign.len(), 1);
+
+    world.answers.insert(key, Proposal::Accepted { object, warnings: Vec::new() });
+    let plan = world.unchecked_plan();
+    assert!(plan.changes[0].fields.iter().any(|field| field.path == "spec.externalTrafficPolicy"));
+    assert_eq!(plan.foreign, []);
 }
