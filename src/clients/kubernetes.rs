@@ -68,6 +68,7 @@ pub(crate) use binding::BindingOutcome;
 pub(crate) use changes::Since;
 pub use clock::Clock;
 pub use connect::Connect;
+pub(crate) use connect::runs_in_pod;
 pub use error::Error;
 pub use journal::Version;
 pub use lease::{Held, Lock};

@@ -11,6 +11,8 @@ mod oidc;
 mod proxy;
 mod tls;
 
+pub(crate) use kubeconfig::runs_in_pod;
+
 use std::{error::Error as _, path::PathBuf, sync::Arc, time::Duration};
 
 use futures::FutureExt as _;

@@ -53,7 +53,12 @@ fn not_a_path_error(setting: &str) -> Error {
 
 /// Whether we run in a pod without a kubeconfig.
 pub fn is_in_cluster(options: &Connect) -> bool {
-    locate_kubeconfig(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+    locate_kubeconfig(options).is_none() && runs_in_pod()
+}
+
+/// Whether we run in a pod.
+pub(crate) fn runs_in_pod() -> bool {
+    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 /// Returns the kubeconfig files to reload later. Empty if any of them is a pipe, which can be read only once.
