@@ -284,7 +284,8 @@ pub(super) fn check(
             "this tool cannot reach enough members",
         ));
     } else if serving.iter().any(|stop| stop.others_serve) {
-        plan.checks.extend(peer_connectivity_check(roster));
+        let hidden = links::why_logs_hide_failures(&observed.live, &names.stateful_set());
+        plan.checks.extend(peer_connectivity_check(roster, hidden));
     }
     let [pod_check_name, _] = Check::DRY_RUNS;
     let has_pod_check = plan.checks.iter().any(|check| check.name == pod_check_name);
@@ -459,8 +460,8 @@ fn warning_about(obstacle: &Obstacle, namespace: &str) -> Warning {
 /// Builds the "links" check, which reports whether the voters can reach each other.
 ///
 /// Returns `None` if etcd could not be queried, or if there are fewer than three voters. With two voters, their
-/// statuses already show whether they are connected.
-fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
+/// statuses already show whether they are connected. `why_logs_hide` is set if only the metrics can show a failure.
+fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -> Option<Check> {
     let reading = roster.reading?;
     if reading.membership.voters() <= 2 {
         return None;
@@ -472,6 +473,8 @@ fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
         (Outcome::Unchecked, reason)
     } else if let Some(unconfirmed) = gaps.first() {
         (Outcome::Unchecked, unconfirmed.to_string())
+    } else if let Some(why) = why_logs_hide {
+        (Outcome::Unchecked, format!("only the logs show a partition in its first three minutes, but {why}"))
     } else {
         (Outcome::Pass, "links between members".to_owned())
     };

@@ -64,7 +64,7 @@ async fn read_follower_logs(reader: &Reader, names: &Names, reading: &EtcdReadin
 /// Returns the metrics of every responsive voter. Logs are only read if a peer connection is in doubt.
 pub async fn read(
     reader: &Reader,
-    Desired { names, stack, .. }: &Desired,
+    Desired { names, .. }: &Desired,
     observed: &Observed,
     clients: &Clients,
 ) -> BTreeMap<String, Result<Vitals, String>> {
@@ -91,7 +91,7 @@ pub async fn read(
         links::responding_voters(&reading).map(|(_, status)| status.member_id).collect();
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
-    let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
+    let logs_warnings = links::why_logs_hide_failures(&observed.live, &names.stateful_set()).is_none();
     // The guard has no permission to read logs.
     if !logs_warnings || reader.has_direct_pod_access() {
         return reading.vitals;

@@ -22,8 +22,10 @@ use crate::{
     value::{
         certificate::Side,
         member::{Id, Role, Status, quorum},
+        object::ObjectKey,
+        options::option,
     },
-    world::observed::{EtcdReading, Pod},
+    world::observed::{EtcdReading, Live, Pod},
 };
 
 /// A reported connection failure between two voters.
@@ -100,6 +102,23 @@ pub(crate) fn followers_to_check(reading: &EtcdReading) -> Vec<String> {
     let followers = responding_voters(reading).filter(|(_, status)| status.leader != status.member_id);
     let names: Vec<String> = followers.map(|(name, _)| name.clone()).collect();
     if names.len() < 2 { Vec::new() } else { names }
+}
+
+/// Explains why the members' logs cannot show connection failures, which we find as JSON warnings in the container's
+/// output. Returns `None` if they can, or if the StatefulSet is missing.
+pub(crate) fn why_logs_hide_failures(live: &Live, stateful_set: &ObjectKey) -> Option<String> {
+    let set = live.as_started(live.object(stateful_set)?);
+    let etcd = set.etcd()?;
+    let unless_one_of = |name: &str, usable: &[&str]| {
+        let value = option(etcd, name)?;
+        let is_usable = value.split(',').any(|item| usable.contains(&item));
+        (!is_usable).then(|| format!("the members run with `--{name}={value}`"))
+    };
+    unless_one_of("log-level", &["debug", "info", "warn"])
+        .or_else(|| unless_one_of("log-format", &["json"]))
+        .or_else(|| {
+            unless_one_of("log-outputs", &["default", "stderr", "stdout", "/dev/stderr", "/dev/stdout"])
+        })
 }
 
 /// Adds the failures that both voters have logged about each other to their vitals.

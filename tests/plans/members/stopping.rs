@@ -356,3 +356,17 @@ fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
     assert_eq!(planned(&world).into_draft().etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);
     assert_eq!(status(&world).voters_up, Some(2));
 }
+
+#[test]
+fn peer_connections_are_not_checked_if_the_logs_cannot_show_a_partition() {
+    for (setting, outcome) in [
+        ("log_level = 'error'", Outcome::Unchecked),
+        ("extra_args = { log-format = 'console' }", Outcome::Unchecked),
+        ("extra_env = { ETCD_LOG_OUTPUTS = '/tmp/etcd.log' }", Outcome::Unchecked),
+        ("extra_args = { log-outputs = 'stderr,/tmp/etcd.log' }", Outcome::Pass),
+        ("log_level = 'warn'", Outcome::Pass),
+    ] {
+        let world = replacing(reporting(World::applied(&format!("[etcd]\n{setting}\n")), &[]), "orders-2");
+        assert_eq!(checked(&planned(&world), "links").0, outcome, "{setting}");
+    }
+}
