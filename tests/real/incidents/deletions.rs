@@ -21,7 +21,7 @@ fn soak_stack_is_restored_from_a_snapshot_after_its_namespace_is_deleted() {
     let saved = back_up(&place, &person);
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
     let after = person.load.acknowledged() - saved;
-    let plan = place.tool("plan", &[]).expect(0);
+    let plan = place.tool("plan", &[]).expect(3);
     println!("{}", plan.stdout);
     says(&plan, &["snapshot", "--restore"]);
     says(&person.follows(&["GONE", "--restore"]), &["clients"]);
