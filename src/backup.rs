@@ -63,6 +63,7 @@ use crate::{
         roster::{Known, Roster},
         rules::{
             memory,
+            restorer::OLDER_IMAGE,
             snapshots::{self, Candidate},
         },
     },
@@ -111,6 +112,9 @@ pub enum Error {
     /// A pod cannot transfer the snapshot, so this machine has to.
     #[error("{0}")]
     NeedsHelp(String),
+    /// A pod that sends a few requests to the bucket runs an older release, which has rejected its arguments.
+    #[error("{OLDER_IMAGE}")]
+    OlderImage,
     /// A pod has saved the snapshot, but could not prove it or store it.
     #[error("{0}")]
     NotStored(String),

@@ -29,7 +29,7 @@ use crate::{
     },
     world::rules::{
         claims::disk_waits::describe_start_wait,
-        restorer::{Progress, progress},
+        restorer::{OLDER_IMAGE, Progress, progress},
     },
 };
 
@@ -226,6 +226,7 @@ impl Pods {
                 Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
                     return Err(why);
                 }
+                Some(Progress::OlderImage) => return Err(OLDER_IMAGE.to_owned()),
                 Some(Progress::Waits(why)) => {
                     describe_start_wait(why, &self.reader.pod_and_pvc_events(&pod).await)
                 }

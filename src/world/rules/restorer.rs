@@ -44,6 +44,8 @@ pub enum Progress {
     Moves,
     /// The pod cannot transfer the snapshot by itself, for this reason.
     NeedsHelp(String),
+    /// The pod runs an older release of this tool, which has rejected the arguments that we pass.
+    OlderImage,
     /// The pod has verified the snapshot, and waits for the members to stop.
     Holds,
     /// The pod has the whole snapshot, and restores it or serves the restored copy.
@@ -79,8 +81,8 @@ pub fn progress(pod: &Object) -> Progress {
     if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| download_failure(named(name)?)) {
         return why;
     }
-    if let Some(why) = named("store").and_then(tool_launch_error) {
-        return Progress::NeedsHelp(why);
+    if let Some(failure) = named("store").and_then(tool_launch_error) {
+        return failure;
     }
     let mut workers = ["verify", "restore", "store"].into_iter().filter_map(named).chain(main_container);
     if let Some(failed) = workers.find(|container| exit_code(container).is_some_and(|code| code != 0)) {
@@ -217,23 +219,23 @@ fn download_failure(container: &Value) -> Option<Progress> {
         (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),
         (_, other) => Some(other),
     };
-    tool_launch_error(container).map(Progress::NeedsHelp).or_else(failed)
+    tool_launch_error(container).or_else(failed)
 }
 
-/// Returns why this tool could not launch in a container: the container cannot start, or its image is too old or is
-/// for another processor.
-fn tool_launch_error(container: &Value) -> Option<String> {
+/// Returns the pod's progress if this tool could not launch in a container: the container cannot start, or its image
+/// is too old or is for another processor.
+fn tool_launch_error(container: &Value) -> Option<Progress> {
     if termination_message(container).is_some_and(|message| message.contains(crash_log::EXEC_FORMAT)) {
-        return Some(format!(
+        return Some(Progress::NeedsHelp(format!(
             "the pod cannot run: {}. Build {} for the architecture in the nodes' label \
              `kubernetes.io/arch`",
             crash_log::OTHER_ARCHITECTURE,
             trimmed_text(&container["image"])
-        ));
+        )));
     }
     // An older image prints its usage when it gets an argument that it does not know.
     let is_older = termination_message(container).is_some_and(|message| message.contains("Usage:"));
-    container_start_error(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
+    container_start_error(container).map(Progress::NeedsHelp).or(is_older.then_some(Progress::OlderImage))
 }
 
 /// Why the kubelet cannot start a container, such as an image that cannot be pulled; `None` if it reports no error.
@@ -311,7 +313,7 @@ mod tests {
         let ended =
             serde_json::json!({ "exitCode": 255, "message": "exec /etcdctl-stack: exec format error" });
         let container = serde_json::json!({ "image": "tool:1", "state": { "terminated": ended } });
-        let why = tool_launch_error(&container).unwrap();
+        let Some(Progress::NeedsHelp(why)) = tool_launch_error(&container) else { panic!("no reason") };
         assert!(why.contains("different processor architecture") && why.contains("Build tool:1"), "{why}");
     }
 

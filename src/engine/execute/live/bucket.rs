@@ -296,13 +296,12 @@ impl LiveWorld {
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.delete_pod_then_run(&pod.key, async {}).await?;
         match done {
-            // A pod's progress holds its error only as text. `restorer` writes exactly `OLDER_IMAGE` there if
-            // the image has printed its usage.
+            Err(backup::Error::OlderImage) => Err(Setback::OlderImage),
             Err(
                 backup::Error::Bad(why)
                 | backup::Error::NeedsHelp(why)
                 | backup::Error::Late { last: why, .. },
-            ) => Err(if why == OLDER_IMAGE { Setback::OlderImage } else { refused(why).into() }),
+            ) => Err(refused(why).into()),
             Err(error @ backup::Error::NotStarted { .. }) => Err(Setback::NotStarted(error.to_string())),
             done => Ok(done.map_err(refused)?),
         }
