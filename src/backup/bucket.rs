@@ -31,7 +31,7 @@ use thiserror::Error;
 
 use crate::{
     backup::snapshot,
-    clients::new_pod::retry_until_admitted,
+    clients::new_pod::{FailedAttempt, retry_until_admitted},
     stack::{Address, Backup},
     value::{
         backup_trouble::full_pvc_advice,
@@ -235,7 +235,7 @@ impl Bucket {
                 }
                 Err(elapsed) => Err(Error::Refused { what: what(), reason: elapsed.to_string() }),
             };
-        retry_until_admitted(ask, say).await;
+        retry_until_admitted(async || ask().await.map_err(FailedAttempt::from_foreign), say).await;
         has_responded.get()
     }
 

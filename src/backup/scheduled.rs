@@ -13,13 +13,14 @@ use crate::{
     clients::{
         etcd::{self, Client},
         input,
-        new_pod::retry_until_admitted,
+        new_pod::{FailedAttempt, retry_until_admitted},
     },
     desired::COPY_PORT,
     value::{
         certificate::Credentials,
         limit,
         member::{Alarm, Role},
+        policy_delay::may_be_filtered,
     },
     world::rules::snapshots::{self, Candidate},
 };
@@ -46,7 +47,13 @@ impl Members<'_> {
 
     /// Waits until this pod can reach a healthy member. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn wait_until_reachable(&self, say: impl FnOnce(&str)) {
-        retry_until_admitted(async || self.choose_snapshot_member().await, say).await;
+        let attempt = async || {
+            self.try_to_choose_member().await.map_err(|failed| FailedAttempt {
+                reason: Error::Nobody(failed.reason).to_string(),
+                may_be_filtered: failed.may_be_filtered,
+            })
+        };
+        retry_until_admitted(attempt, say).await;
     }
 
     /// Requests a snapshot like [`Members::save`], but disconnects after the first bytes.
@@ -58,24 +65,31 @@ impl Members<'_> {
 
     /// Picks the member to take a snapshot from, and returns its client and name.
     async fn choose_snapshot_member(&self) -> Result<(Client, String), Error> {
+        self.try_to_choose_member().await.map_err(|failed| Error::Nobody(failed.reason))
+    }
+
+    /// Like [`Members::choose_snapshot_member`], but a failure also says whether a packet filter may have caused it.
+    async fn try_to_choose_member(&self) -> Result<(Client, String), FailedAttempt> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member_client(url)).collect();
-        let query_status = async |ordinal: usize| {
-            let status = async { clients[ordinal].clone()?.status().await };
+        let query_status = async |ordinal: usize| clients[ordinal].clone()?.status().await;
+        let statuses = join_all((0..clients.len()).map(query_status)).await;
+        let may_be_filtered = statuses.iter().any(|status| status.as_ref().is_err_and(may_be_blocked));
+        let candidates = statuses.into_iter().enumerate().map(|(ordinal, status)| {
             let name = member_name(&self.urls[ordinal]);
-            Candidate { ordinal, status: status.await.map_err(|error| format!("{name}: {error}")), name }
-        };
-        let mut voters = join_all((0..clients.len()).map(query_status)).await;
+            Candidate { ordinal, status: status.map_err(|error| format!("{name}: {error}")), name }
+        });
+        let mut voters: Vec<Candidate> = candidates.collect();
         voters.retain(|candidate| !candidate.status.as_ref().is_ok_and(|status| status.role != Role::Voter));
         let pick_sender = |alarms: &[Alarm]| match snapshots::rank_snapshot_sources(&voters, None, alarms) {
             Ok(senders) => Ok((
-                clients[senders[0]].clone().map_err(no_sender_error)?,
+                clients[senders[0]].clone().map_err(failed_attempt)?,
                 member_name(&self.urls[senders[0]]),
             )),
-            Err(complaints) => Err(Error::Nobody(complaints.join("; "))),
+            Err(complaints) => Err(FailedAttempt { reason: complaints.join("; "), may_be_filtered }),
         };
         // Only a healthy member can say which alarms are raised.
         let (healthy, _) = pick_sender(&[])?;
-        pick_sender(&healthy.alarms().await.map_err(no_sender_error)?)
+        pick_sender(&healthy.alarms().await.map_err(failed_attempt)?)
     }
 
     /// Saves a snapshot of the first member, without requiring a quorum.
@@ -136,4 +150,30 @@ fn member_name(url: &Uri) -> String {
 
 fn no_sender_error(error: etcd::Error) -> Error {
     Error::Nobody(error.to_string())
+}
+
+fn failed_attempt(error: etcd::Error) -> FailedAttempt {
+    FailedAttempt { reason: error.to_string(), may_be_filtered: may_be_blocked(&error) }
+}
+
+/// Returns true if a packet filter may have caused the error.
+fn may_be_blocked(error: &etcd::Error) -> bool {
+    match error {
+        etcd::Error::Unreachable(why) => why.may_be_filtered(),
+        // The error of a broken connection quotes the operating system.
+        other => may_be_filtered(&other.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::value::unreached::Unreached;
+
+    #[test]
+    fn new_pod_retries_a_connection_timeout_but_not_a_response() {
+        let timeout = etcd::Error::Unreachable(Unreached::Timeout(etcd::CONNECT_TIMEOUT));
+        assert!(failed_attempt(timeout).may_be_filtered);
+        assert!(!failed_attempt(etcd::Error::NoLeader).may_be_filtered);
+    }
 }

@@ -14,29 +14,34 @@ pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 /// it has noticed the pod. kube-router needs about a second for that.
 pub const MINIMUM_AGE: Duration = Duration::from_secs(5);
 
-/// Starts our error for a connection to etcd that timed out. The observed state holds a member's error only as
-/// text, so [`may_be_filtered`] recognizes the error by this phrase. It must be in lower case.
+/// Starts our error for a connection to etcd that timed out. Recordings and pods pass that error on only as text,
+/// so [`stored_error_may_be_filtered`] recognizes it by this phrase. It must not be reworded.
 pub(crate) const NO_CONNECTION: &str = "no connection within";
 
 /// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
-const PACKET_FILTER_ERRORS: [&str; 9] = [
+const PACKET_FILTER_ERRORS: [&str; 8] = [
     "connection refused",
     "operation not permitted",
     "is unreachable",
     "no route to host",
     "timed out",
-    NO_CONNECTION,
     "deadline has elapsed",
     // The errors of glibc and musl when no DNS server responds.
     "temporary failure in name resolution",
     "try again",
 ];
 
-/// Returns true if a packet filter may have caused this error. Returns false if the error shows that a server
-/// responded.
+/// Returns true if a packet filter may have caused this error of the operating system or a library. Returns false if
+/// the error shows that a server responded.
 pub fn may_be_filtered(error: &str) -> bool {
     let error = error.to_lowercase();
     PACKET_FILTER_ERRORS.iter().any(|pattern| error.contains(pattern))
+}
+
+/// Like [`may_be_filtered`], for text that a recording can hold or a pod has printed. Such text may also be our own
+/// error, possibly from an older image.
+pub fn stored_error_may_be_filtered(error: &str) -> bool {
+    error.contains(NO_CONNECTION) || may_be_filtered(error)
 }
 
 #[cfg(test)]
@@ -55,7 +60,7 @@ mod tests {
             ("AccessDenied: Access Denied", false),
             ("orders-0 has no leader", false),
         ] {
-            assert_eq!(may_be_filtered(error), is_filtered, "{error}");
+            assert_eq!(stored_error_may_be_filtered(error), is_filtered, "{error}");
         }
     }
 }

@@ -37,7 +37,10 @@ use super::{
     session::{Clients, Need, Session},
     spares::Spares,
 };
-use crate::{clients::new_pod::retry_until_admitted, value::url::without_login};
+use crate::{
+    clients::new_pod::{FailedAttempt, retry_until_admitted},
+    value::url::without_login,
+};
 use login::Login;
 
 /// The interval and the timeout of HTTP/2 keep-alive pings.
@@ -108,7 +111,7 @@ async fn wait_for_network_access(config: &Config) {
         let mut tcp = tcp_connector(config);
         tcp.set_connect_timeout(Some(KEEP_ALIVE));
         let connected = tcp.oneshot(config.cluster_url.clone()).await;
-        connected.map_err(|error| error.source().map_or(error.to_string(), ToString::to_string))
+        connected.map_err(|error| FailedAttempt::from_foreign(error.source().unwrap_or(&error)))
     };
     retry_until_admitted(connect, |_| {}).await;
 }

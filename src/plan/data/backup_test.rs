@@ -13,7 +13,7 @@ use crate::{
         message::{Message, message},
         object::{Kind, Object, items},
         point::format_utc_seconds,
-        policy_delay::may_be_filtered,
+        policy_delay::stored_error_may_be_filtered,
         streamer::is_rolled_out,
     },
     world::{
@@ -162,8 +162,10 @@ pub fn egress_hint(
     error: Option<&str>,
 ) -> Option<String> {
     let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.pvc_name().is_none())?;
-    let may_be_blocked =
-        error.is_none_or(|error| error.contains(&backup.bucket.to_string()) && may_be_filtered(error));
+    // The test pod has printed the error, and may run an older image.
+    let may_be_blocked = error.is_none_or(|error| {
+        error.contains(&backup.bucket.to_string()) && stored_error_may_be_filtered(error)
+    });
     let selecting =
         policies.iter().filter(|policy| isolates(policy, "Egress", &pod.body["metadata"]["labels"]));
     let names = Vec::from_iter(selecting.filter_map(|policy| policy["metadata"]["name"].as_str()));

@@ -16,7 +16,7 @@ use crate::{
     plan::data::lost_in_pods,
     value::{
         command::Command,
-        policy_delay::may_be_filtered,
+        policy_delay::stored_error_may_be_filtered,
         repair::{EMPTY_VOLUME_RULE, Repair},
     },
     world::{
@@ -117,7 +117,8 @@ pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreach
         Members::Failed(why) => why,
         _ => known.status?.as_ref().err()?,
     };
-    if !may_be_filtered(error) {
+    // The observed state holds a member's error only as text, because recordings store it that way.
+    if !stored_error_may_be_filtered(error) {
         return None;
     }
     Some(Unreached {
