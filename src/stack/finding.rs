@@ -444,10 +444,7 @@ impl Finder {
             let Some(odd) = literal.and_then(|literal| invisible::find_odd_characters(literal).next()) else {
                 continue;
             };
-            if !error.label.contains(&odd.to_string()) {
-                error.label(format!("contains {odd}"));
-            }
-            error.help(odd.help());
+            error.label(format!("contains {odd}")).help(odd.help());
         }
         self.found = found;
     }

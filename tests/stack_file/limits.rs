@@ -129,7 +129,7 @@ fn invisible_and_typographic_characters_are_reported_with_their_location() {
         (
             "orders",
             "or\u{ad}ders",
-            "2:8 `stack.name` is not a valid stack name: a soft hyphen (U+00AD) is not allowed; use a-z, 0-9 and `-`",
+            "2:8 `stack.name` is not a valid stack name: contains a soft hyphen (U+00AD)",
         ),
         (
             "\"etcd\"",

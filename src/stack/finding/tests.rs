@@ -64,3 +64,16 @@ fn only_our_own_text_can_look_like_a_command() {
     assert!(!shown.contains("`kubectl"), "{shown}");
     assert!(render(&findings("a.toml", "stack:\n  name: a\n")).contains("`etcdctl-stack init` writes"));
 }
+
+#[test]
+fn odd_character_gets_the_same_label_whichever_rule_rejects_it() {
+    for (key, text) in [
+        ("stack.name", "[stack]\nname = 'a\u{a0}b'\nnamespace = 'b'\n".to_owned()),
+        ("storage.size", format!("{HEAD}[storage]\nsize = '8Gi\u{a0}'\n")),
+    ] {
+        let found = findings("a.toml", &text);
+        let error = found.iter().find(|finding| finding.key == key).unwrap();
+        assert_eq!(error.shown_label(), "contains a no-break space (U+00A0)");
+        assert_eq!(error.shown_help().unwrap(), "replace it with a plain space, or delete it");
+    }
+}
