@@ -29,6 +29,7 @@ use crate::{
 use arguments::{
     Arguments, Attached, Command,
     advice::{add_usage_tip, single_dash_flag_error},
+    echo::escape_echoed_arguments,
 };
 use commands::{
     apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
@@ -49,7 +50,7 @@ pub fn main() -> ExitCode {
         return scheduled::main();
     }
     if let Some(error) = single_dash_flag_error(std::env::args_os(), &Arguments::command()) {
-        return print_clap_error(&error);
+        return print_clap_error(error);
     }
     let arguments = match arguments::command_with_grouped_help()
         .try_get_matches()
@@ -68,15 +69,19 @@ pub fn main() -> ExitCode {
 /// Usage errors exit with 1 instead of clap's usual 2, because our exit code 2 means that a plan has changes.
 fn report_usage_error(mut error: clap::Error) -> ExitCode {
     add_usage_tip(&mut error, Arguments::command());
-    print_clap_error(&error)
+    print_clap_error(error)
 }
 
-fn print_clap_error(error: &clap::Error) -> ExitCode {
-    // clap repeats an invalid argument, which may be a URL with a login.
+fn print_clap_error(mut error: clap::Error) -> ExitCode {
+    // clap repeats an invalid argument, which may have control characters or be a URL with a login.
     let text = error.to_string();
-    let shown = without_logins(&text);
-    let printed =
-        if shown == text { error.print() } else { io::Write::write_all(&mut io::stderr(), shown.as_bytes()) };
+    let escaped = escape_echoed_arguments(&mut error);
+    let shown = without_logins(escaped.as_deref().unwrap_or(&text));
+    let printed = if escaped.is_none() && shown == text {
+        error.print()
+    } else {
+        io::Write::write_all(&mut io::stderr(), shown.as_bytes())
+    };
     match printed {
         _ if error.use_stderr() => ExitCode::FAILURE,
         // Printing the help failed, so we cannot print an error message either.

@@ -16,6 +16,7 @@ mod backing_up;
 mod commenting;
 mod connecting;
 mod creating;
+pub mod echo;
 mod examples;
 mod groups;
 mod guarding;
