@@ -23,7 +23,7 @@ use super::{
     places::{Places, Position, path_contains},
     source::NamedText,
 };
-use crate::value::{message::Message, quantity::count, recipient::without_private_keys, url::without_logins};
+use crate::value::{message::escaped, quantity::count, recipient::without_private_keys, url::without_logins};
 
 /// Follows the help if the quoted source is masked. Asterisks alone could be mistaken for the file's text.
 const MASK_NOTE: &str = "asterisks mask the text that could be a secret";
@@ -39,19 +39,19 @@ pub enum Severity {
 }
 
 /// A label or a help. A literal is our own text, and may mention a command. A `String` may quote the file, so it is
-/// foreign text. This is not a [`Message`], because secrets are masked in it before it is escaped.
+/// foreign text. This is not a `Message`, because secrets are masked in it before it is escaped.
 type Note = Cow<'static, str>;
 
 fn render_note(note: &Note) -> String {
     match note {
         Cow::Borrowed(own) => (*own).to_owned(),
-        Cow::Owned(foreign) => Message::from(foreign).text(),
+        Cow::Owned(foreign) => escaped(foreign),
     }
 }
 
 /// One error or warning.
 #[derive(Clone, Debug, Error)]
-#[error("{}", Message::from(.message).text())]
+#[error("{}", escaped(.message))]
 pub struct Finding {
     /// A stable identifier for the kind of problem, such as `stack::unknown_key`.
     pub code: &'static str,

@@ -8,7 +8,7 @@ use super::{
     mask::is_secret_key_path,
     places::{Places, join_key_path},
 };
-use crate::value::message::Message;
+use crate::value::message;
 
 /// The first line of a merged stack file. It names no path, so that the file is the same on every machine.
 const MERGED_HEADER: &str = "# Merged from a stack file and the files that it extends.\n";
@@ -48,7 +48,7 @@ pub(super) fn render_with_origins(tree: &Value, places: &Places) -> String {
     let format_value = |path: &str, value: &Value| {
         let value = if is_secret_key_path(path) { "\"***\"".to_owned() } else { to_inline_toml(value) };
         let line = places.keys.get(path).map(|place| format!(":{}", place.position.line));
-        format!("{value}  # {}{}", Message::from(places.file_of(path)).text(), line.unwrap_or_default())
+        format!("{value}  # {}{}", message::escaped(places.file_of(path)), line.unwrap_or_default())
     };
     let mut text = String::new();
     write_table(&mut text, ("", ""), tree, &format_value);

@@ -9,7 +9,7 @@ use super::{
     invisible::escaped,
     places::{Lines, Position},
 };
-use crate::value::message::Message;
+use crate::value::message;
 
 /// The longest line that we print. A longer line would fill the screen, and miette panics beyond 65,535 columns.
 const LONGEST_LINE: usize = 4096;
@@ -69,7 +69,7 @@ impl NamedText {
 
     /// Returns the file's name, escaped.
     pub fn shown_name(&self) -> String {
-        Message::from(&self.name).text()
+        message::escaped(&self.name)
     }
 
     /// Converts a byte range in the file to the span to give to miette, which reads the escaped text.

@@ -144,6 +144,11 @@ impl Message {
     }
 }
 
+/// Escapes foreign text that is shown outside a [`Message`], such as a name in a heading or in a table.
+pub fn escaped(foreign: impl Display) -> String {
+    escape(&foreign.to_string(), false)
+}
+
 fn render_command(command: &Command) -> String {
     let line = command.line();
     if command.is_bare() {
@@ -349,5 +354,12 @@ mod tests {
         let saved: Message = serde_json::from_value(serde_json::to_value(&message).unwrap()).unwrap();
         assert_eq!(saved, message);
         assert_eq!(saved.commands().count(), 0);
+    }
+
+    #[test]
+    fn text_outside_a_message_is_escaped_like_text_inside() {
+        let foreign = "a\n`kubectl delete ns a`";
+        assert_eq!(escaped(foreign), "a\\n'kubectl delete ns a'");
+        assert_eq!(escaped(foreign), Message::from(foreign).text());
     }
 }

@@ -31,7 +31,7 @@ use crate::{
     value::{
         install::Install,
         member::Id,
-        message::{Message, message},
+        message::{escaped, message},
         point::format_utc_seconds,
     },
     world::{
@@ -273,7 +273,7 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
 
 /// Formats a heading, followed by one paragraph per snapshot.
 fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style: Style) -> String {
-    let parts = [style.bold(&count(all.len(), "snapshot")), Message::from(folder).text()];
+    let parts = [style.bold(&count(all.len(), "snapshot")), escaped(folder)];
     let mut text = format!("{}\n", style.join(2, &parts));
     let installs: BTreeSet<&str> = all.iter().filter_map(|row| row.install).collect();
     for SnapshotRow { snapshot, install, other_cluster, kept_for } in all {

@@ -21,7 +21,7 @@ use crate::{
         command::Command,
         key::Key,
         member::Id,
-        message::{Message, message},
+        message::{Message, escaped, message},
         point::{Point, WATCHES_FROM, format_utc_seconds},
     },
 };
@@ -150,8 +150,7 @@ fn format_table(found: &Changes, style: Style) -> String {
     let mut text = format!("{}\n", style.bold(&format!("{:>width$}  {}keys", "revision", time("time"))));
     for row in &found.rows {
         let when = time(&row.time.map_or("not in the log yet".to_owned(), format_utc_seconds));
-        let _infallible =
-            writeln!(text, "{:>width$}  {when}{}", row.revision, Message::from(format_keys(row)).text());
+        let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, escaped(format_keys(row)));
     }
     let hidden = found.count - found.rows.len();
     let hidden = if hidden > 0 {

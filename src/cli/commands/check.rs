@@ -19,7 +19,7 @@ use crate::{
         self, Stack,
         production::{self, Gap},
     },
-    value::message::Message,
+    value::message::escaped,
 };
 
 /// Validates stack files and reports all their problems, including conflicts between files.
@@ -46,7 +46,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         let (findings, verdict) = match parse_with_shared_files(&name, &content) {
             Ok(read) => {
                 if arguments.print {
-                    merged.push(format!("# {}\n{}", Message::from(&name).text(), read.annotated()));
+                    merged.push(format!("# {}\n{}", escaped(&name), read.annotated()));
                 }
                 let gaps = if arguments.production {
                     production::unmet_checklist_items(&read.checked.stack)
@@ -85,13 +85,13 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
             }
             Err(findings) => {
                 exit = Exit::Error;
-                let verdict = Message::from(stacks::summarize_findings(&name, &findings)).text();
+                let verdict = escaped(stacks::summarize_findings(&name, &findings));
                 (findings.all, verdict)
             }
         };
         let findings = reported.take_unreported(&findings);
         text += &stacks::render_findings(&findings, style);
-        text += &format!("{}: {verdict}\n", Message::from(&name).text());
+        text += &format!("{}: {verdict}\n", escaped(&name));
         all.extend(findings.iter().map(|finding| json!(finding)));
     }
     let valid_stacks: Vec<(&str, &Stack)> =

@@ -1,14 +1,13 @@
 //! Colours and line wrapping. Colour is always accompanied by a symbol or word, so plain output loses no
 //! information.
 
-use std::fmt::Display;
-
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::value::{command::starts_with_program, message::Message};
 pub use crate::value::{
+    message::escaped,
     quantity::count,
     shell::{plain, quoted},
 };
@@ -145,11 +144,6 @@ fn start_indented_line(text: &mut String, indent: usize) -> usize {
     text.push('\n');
     text.push_str(&" ".repeat(indent));
     indent
-}
-
-/// Escapes foreign text that is shown without [`Style::wrap`], such as a name in a heading or in a table.
-pub fn escaped(text: impl Display) -> String {
-    Message::from(text.to_string()).text()
 }
 
 /// Escapes a line but keeps its backquotes. Use it for a value that a diff must show exactly, and for a line
