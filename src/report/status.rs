@@ -325,6 +325,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));
     let interrupted = if lock_holder.is_none() { describe_interrupted_run(live) } else { None };
     let repeated_restarts = restarts::repeated(live, now);
+    let postponed_defaults = if plan.blocked.is_empty() { new_defaults::waiting(desired) } else { None };
     let mut status = ClusterStatus {
         attention: interrupted
             .into_iter()
@@ -350,11 +351,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .into_iter()
             .chain(unconfirmed_failures.iter().map(|failure| failure.to_string().into()))
             .chain(trust::restart_note(&roster, &outlived).map(Message::from))
-            .chain(
-                new_defaults::waiting(desired)
-                    .filter(|_| plan.blocked.is_empty())
-                    .map(|warning| warning.message),
-            )
+            .chain(postponed_defaults.map(|warning| warning.message))
             .collect(),
         alarms,
         certificates: certificate_statuses(live, now),

@@ -94,11 +94,12 @@ fn lost_data_warning(live: &Live) -> Option<Warning> {
              that data back, {help}",
             help,
         ),
-        None => message!(
+        None if lost.is_thorough => message!(
             "this plan creates an EMPTY cluster, and cannot tell whether an earlier cluster has snapshots: \
              {why}. Once that is fixed, a new stack needs no allowance",
-            why = lost.unread.as_ref().filter(|_| lost.is_thorough)?,
+            why = lost.unread.as_ref()?,
         ),
+        None => return None,
     };
     Some(WarningCode::EmptyClusterDespiteBackups.warning(message))
 }
@@ -130,5 +131,5 @@ pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
             .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
     };
     let deletes_data = plan.intended.end == Some(Ending::Destroy) && !plan.needs().data_loss.is_empty();
-    plan.steps.iter().position(ends_install).filter(|_| deletes_data)
+    if deletes_data { plan.steps.iter().position(ends_install) } else { None }
 }

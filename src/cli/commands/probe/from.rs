@@ -279,7 +279,7 @@ async fn run_pod(
     let report_failure = |ProbeFailure { why, is_pull_failure }| {
         output.error(
             message!("not checked: {why}", why),
-            pull_help.filter(|_| is_pull_failure).map(Message::from),
+            if is_pull_failure { pull_help.map(Message::from) } else { None },
         )
     };
     let result = match writer.create(pod).await {
