@@ -89,6 +89,14 @@ pub enum Error {
     /// 429, 5xx: the server is busy or broken.
     #[error("the API server returned an error: {0}")]
     Server(String),
+    /// The last revision of a Helm release is pending, so the release was not edited.
+    #[error("Helm is changing release `{release}`")]
+    PendingRelease {
+        /// The namespace in which the release is stored.
+        namespace: String,
+        /// The release's name.
+        release: String,
+    },
     /// Another run holds the lock.
     #[error("{} holds the lock: {holder}, until {until} unless it is renewed", if is_guard(holder) { "the guard" } else { "another run" })]
     Locked {
@@ -210,6 +218,10 @@ impl Error {
             Error::Forbidden(_) => {
                 message!("ask an administrator for the permission, or use another identity")
             }
+            Error::PendingRelease { namespace, release } => message!(
+                "wait for it to finish, or run {rollback}",
+                rollback = Command::fixed("helm").args(["--namespace", namespace, "rollback", release])
+            ),
             Error::NewerJournal { .. } => message!("upgrade etcdctl-stack, then repeat the command"),
             Error::NamespaceTerminating(_) => {
                 message!("wait until the namespace is deleted, then plan again")

@@ -127,10 +127,10 @@ impl Writer {
         let history = list_revisions(&self.http, namespace, release, Content::None).await?;
         // Helm would overwrite our edit of a pending revision with the version that it has in memory.
         if history.last().is_some_and(stored::Revision::is_pending) {
-            return Err(Error::Server(format!(
-                "Helm is changing release `{release}`: wait for it to finish, or use Helm's `rollback` \
-                 command"
-            )));
+            return Err(Error::PendingRelease {
+                namespace: namespace.to_owned(),
+                release: release.to_owned(),
+            });
         }
         for revision in history {
             let mut stored = revision.release()?;

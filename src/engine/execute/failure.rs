@@ -5,7 +5,7 @@ use thiserror::Error;
 use crate::{
     backup::snapshot,
     clients::{etcd, kubernetes},
-    value::message::Message,
+    value::message::{Message, message},
     value::unreached::Unreached,
 };
 
@@ -19,6 +19,9 @@ pub enum Failure {
     /// learner, and a pod that is still starting.
     #[error("{0}")]
     NotNow(String),
+    /// Like `NotNow`, with advice for the case that the retries run out.
+    #[error("{}", .0.text())]
+    Busy(Message),
     /// No connection to the member could be opened. A run treats this like `NotNow`.
     #[error("{}", etcd::Error::Unreachable(.0.clone()))]
     Unreachable(Unreached),
@@ -34,17 +37,17 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Describes the failure for the user. Only a refusal can suggest a command.
+    /// Describes the failure for the user. Only `Refused` and `Busy` can suggest a command.
     pub fn message(&self) -> Message {
         match self {
-            Failure::Refused(reason) => reason.clone(),
+            Failure::Refused(reason) | Failure::Busy(reason) => reason.clone(),
             other => other.to_string().into(),
         }
     }
 
     /// Whether the same call may succeed if it is repeated. An earlier attempt may have taken effect.
     pub(super) fn is_retryable(&self) -> bool {
-        matches!(self, Failure::NotNow(_) | Failure::Unreachable(_) | Failure::Unknown(_))
+        matches!(self, Failure::NotNow(_) | Failure::Busy(_) | Failure::Unreachable(_) | Failure::Unknown(_))
     }
 
     /// Builds the failure of a run whose lock may have expired. `reason` says why the renewal failed.
@@ -65,6 +68,9 @@ impl From<kubernetes::Error> for Failure {
     fn from(error: kubernetes::Error) -> Self {
         let text = error.to_string();
         match error {
+            kubernetes::Error::PendingRelease { .. } if let Some(help) = error.help() => {
+                Failure::Busy(message!("{text}: {help}", text, help))
+            }
             error if error.is_stale() => Failure::Stale(text),
             error if error.is_ambiguous() => Failure::Unknown(text),
             error => Failure::Refused(error.message()),
@@ -100,5 +106,22 @@ impl From<snapshot::Error> for Failure {
             | snapshot::Error::Another(_)
             | snapshot::Error::Unreadable => Failure::Refused(text.into()),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pending_helm_release_is_retried_and_suggests_a_rollback() {
+        let pending =
+            kubernetes::Error::PendingRelease { namespace: "a".to_owned(), release: "shop".to_owned() };
+        let failure = Failure::from(pending);
+        assert!(failure.is_retryable());
+        assert_eq!(
+            failure.message().text(),
+            "Helm is changing release `shop`: wait for it to finish, or run `helm --namespace a rollback shop`"
+        );
     }
 }
