@@ -9,7 +9,10 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
-    value::message::{Message, message},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
     world::{
         observed::{Claim, Clue, Lookup, Node, Pod},
         rules::{causes, claims::disk_waits::find_disk_event, finalizers::Hold, memory},
@@ -108,6 +111,7 @@ impl<W: World> Run<'_, W> {
             details.extend(describe_pvc_problem(&claim));
         }
         let mut details = Vec::from_iter(details.into_iter().map(Message::from));
+        details.extend(pod.found().and_then(|pod| previous_log_hint(&self.names.namespace, pod)));
         let holds = self.blocking_finalizers(ordinal).await;
         details.extend(holds.iter().map(|hold| {
             let remove = hold.removal_command(&self.names.namespace).bare();
@@ -236,6 +240,15 @@ fn pod_details(pod: &Pod) -> Vec<String> {
     lines
 }
 
+/// Suggests the command that prints the previous container's log, if the pod's status does not show why etcd exits.
+fn previous_log_hint(namespace: &str, pod: &Pod) -> Option<Message> {
+    if !pod.trouble.as_ref()?.is_unexplained_crash_loop() {
+        return None;
+    }
+    let logs = Command::kubectl(["-n", namespace, "logs", &pod.name, "--previous"]).bare();
+    Some(message!("to read the log of the previous container, run: {logs}", logs))
+}
+
 /// Returns a message if the PVC is being deleted or has lost its volume. A Pending PVC needs no message, because its
 /// Events explain the problem.
 fn describe_pvc_problem(claim: &Claim) -> Option<String> {
@@ -285,6 +298,13 @@ mod tests {
                 "meaning: it needs more memory than `resources.limits` allows",
             ]
         );
+    }
+
+    #[test]
+    fn crash_loop_without_a_log_excerpt_suggests_reading_the_previous_log() {
+        let hint = |code| previous_log_hint("etcd", &crashed_pod("CrashLoopBackOff", Some(code), None));
+        assert!(hint(0).unwrap().text().ends_with("run: kubectl -n etcd logs orders-0 --previous"));
+        assert_eq!(hint(2), None);
     }
 
     #[test]

@@ -80,8 +80,7 @@ impl Trouble {
         if self.is_out_of_memory_kill() {
             return Some("it needs more memory than `resources.limits` allows");
         }
-        // Kubernetes keeps no log excerpt if a process exits with 0.
-        if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
+        if self.is_unexplained_crash_loop() {
             return Some(
                 "the member may have been removed from the cluster, or a failing probe may be restarting \
                  it: check the log of its previous container to find the cause",
@@ -113,6 +112,12 @@ impl Trouble {
             (None, None) if self.is_of_image() => self.describe_pull_failure(),
             (None, None) => format!("{}: {}", self.reason, self.essence()),
         }
+    }
+
+    /// Whether the container keeps exiting with 0. Kubernetes then keeps no log excerpt, so only the log of the
+    /// previous container shows the cause.
+    pub(crate) fn is_unexplained_crash_loop(&self) -> bool {
+        self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none()
     }
 
     /// The message without repetition and filler.
