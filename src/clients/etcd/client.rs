@@ -265,8 +265,8 @@ impl Client {
     ) -> Result<A, Error> {
         let mut request = self.authenticated_request(message).await?;
         request.set_timeout(deadline);
-        let answer =
-            call(self.channel.clone(), request).map_err(|status| Error::from(status).with_deadline(deadline));
+        let answer = call(self.channel.clone(), request)
+            .map_err(|status| Error::from_request_with_deadline(status, deadline));
         Ok(with_timeout(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
     }
 

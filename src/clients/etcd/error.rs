@@ -26,8 +26,6 @@ use crate::{
 
 /// etcd's error message when auth is enabled and the client has neither a certificate nor a password.
 pub const NO_USER: &str = "user name is empty";
-/// The placeholder message for a timeout, used until the length of the deadline is filled in.
-const NO_ANSWER: &str = "no answer within the deadline";
 
 /// Why a request failed. The caller is responsible for naming the member and the request.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -126,13 +124,12 @@ impl Error {
         }
     }
 
-    /// Adds the length of the deadline to a timeout's message. Other errors are unchanged.
-    pub(super) fn with_deadline(self, deadline: Duration) -> Error {
-        match self {
-            Error::Ambiguous(text) if text == NO_ANSWER => {
-                Error::Ambiguous(format!("no answer within {} s", deadline.as_secs()))
-            }
-            other => other,
+    /// Classifies the failure of a request that had a deadline, so that a timeout can say how long the deadline was.
+    pub(super) fn from_request_with_deadline(status: Status, deadline: Duration) -> Error {
+        if error_chain(&status).any(|cause| cause.is::<TimeoutExpired>()) {
+            Error::Ambiguous(format!("no answer within {} s", deadline.as_secs()))
+        } else {
+            Error::from(status)
         }
     }
 
@@ -242,7 +239,7 @@ fn classify_message(text: &str) -> Option<Error> {
 /// TLS alert. An alert can arrive after we have sent the request, but it still means that the member never read the
 /// request.
 fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
-    let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
+    let chain: Vec<_> = error_chain(cause).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();
     if let Some(DialFailed(error)) = chain.iter().find_map(|cause| cause.downcast_ref()) {
         return Error::Unreachable(error.into());
@@ -253,9 +250,6 @@ fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     if text.contains("received fatal alert") {
         return Error::Refused(describe_tls_error(&text));
     }
-    if chain.iter().any(|cause| cause.is::<TimeoutExpired>()) {
-        return Error::Ambiguous(NO_ANSWER.to_owned());
-    }
     if !chain.iter().any(|cause| cause.is::<ConnectError>()) {
         return Error::Ambiguous(describe_disconnect(&text));
     }
@@ -265,6 +259,13 @@ fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     } else {
         Error::Refused(describe_tls_error(&text))
     }
+}
+
+/// Returns the error, followed by its causes.
+fn error_chain<'a>(
+    error: &'a (dyn error::Error + 'static),
+) -> impl Iterator<Item = &'a (dyn error::Error + 'static)> {
+    std::iter::successors(Some(error), |&cause| cause.source())
 }
 
 fn is_connect_timeout(cause: &(dyn error::Error + 'static)) -> bool {
@@ -459,7 +460,12 @@ mod tests {
             describe_disconnect("nothing is listening on port 2379"),
             "nothing is listening on port 2379"
         );
-        let late = Error::Ambiguous(NO_ANSWER.to_owned()).with_deadline(Duration::from_secs(7));
+    }
+
+    #[test]
+    fn timeout_names_the_deadline() {
+        let status = Status::from_error(Box::new(TimeoutExpired(())));
+        let late = Error::from_request_with_deadline(status, Duration::from_secs(7));
         assert_eq!(late.to_string(), "the outcome is unknown: no answer within 7 s");
     }
 

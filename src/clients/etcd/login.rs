@@ -92,7 +92,7 @@ impl Login {
         let answer = match AuthClient::new(channel).authenticate(request).await {
             Ok(answer) => answer.into_inner(),
             Err(status) if status.message().ends_with("authentication is not enabled") => return Ok(None),
-            Err(status) => return Err(status.into()),
+            Err(status) => return Err(Error::from_request_with_deadline(status, super::READ_DEADLINE)),
         };
         let token = Token::try_from(answer.token)
             .map_err(|_| Error::Unusable("the token is not ASCII text".to_owned()))?;
