@@ -139,7 +139,7 @@ pub struct Desired {
     /// of a StatefulSet does not check its pods.
     pub pod: Object,
     /// The PVC of ordinal 0, for a dry run. `None` if members keep their data in their pods.
-    pub claim: Option<Object>,
+    pub pvc: Option<Object>,
     /// New defaults that are deferred, because applying them would restart the members.
     pub waiting: Vec<NewDefault>,
     /// In a multi-version upgrade, the versions that come after `stack.version`. The last is the version in the
@@ -200,7 +200,7 @@ pub fn desired(stack: &Stack) -> Desired {
         monitoring: monitoring::objects(stack, &names),
         bootstrap: bootstrap::sealed_config_map(stack, &names),
         pod: stateful_set::pod(&stateful_set, &names, 0),
-        claim: stateful_set::claim(&stateful_set, &names, 0),
+        pvc: stateful_set::pvc(&stateful_set, &names, 0),
         stateful_set,
         stack: stack.clone(),
         names,
@@ -226,8 +226,8 @@ impl Desired {
     }
 
     /// The PVC of an ordinal as the StatefulSet would create it. `None` if members have no PVCs.
-    pub fn claim_of(&self, ordinal: usize) -> Option<Object> {
-        stateful_set::claim(&self.stateful_set, &self.names, ordinal)
+    pub fn pvc_of(&self, ordinal: usize) -> Option<Object> {
+        stateful_set::pvc(&self.stateful_set, &self.names, ordinal)
     }
 
     /// Whether members use TLS for clients.
@@ -259,12 +259,12 @@ impl Desired {
     }
 
     /// Whether the PVCs of removed members are deleted.
-    pub fn deletes_claims(&self) -> bool {
+    pub fn deletes_pvcs(&self) -> bool {
         self.stack.storage.on_scale_down == OnScaleDown::Delete
     }
 
     /// Whether all PVCs are deleted when the stack is destroyed.
-    pub fn destroys_claims(&self) -> bool {
+    pub fn destroys_pvcs(&self) -> bool {
         self.stack.storage.on_destroy == OnScaleDown::Delete
     }
 

@@ -103,7 +103,7 @@ pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
 pub(crate) use data::restore::{rebuild, recovering_pod, snapshot_objects_to_dry_run};
 pub(crate) use data::{backup_test, folders, missing_keys, move_in, reconcile, served, vanished, way_back};
-pub use ending::destroy::takes_claims_along;
+pub use ending::destroy::takes_pvcs_along;
 pub use ending::end_of_stack::deletes;
 pub use finish::{Caller, PlanInputs, PlannedFile, plan};
 pub(crate) use make::draft;

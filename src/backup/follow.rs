@@ -14,8 +14,8 @@ use crate::{
     world::{
         observed::Lookup,
         rules::{
-            claims::disk_waits::describe_start_wait,
             memory::REPORTED_WITHIN,
+            pvcs::disk_waits::describe_start_wait,
             restorer::{Next, Progress, Task, ToSend, progress},
         },
     },

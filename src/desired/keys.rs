@@ -71,10 +71,11 @@ pub fn keys(kind: Kind, field: &str) -> &'static [&'static str] {
     let etcd_field = if kind == Kind::StatefulSet { field.strip_prefix(ETCD_CONTAINER_PATH) } else { None };
     let in_etcd = etcd_field.and_then(|rest| ETCD_FIELDS.iter().find(|row| is_in(rest, row.0)));
     // In an adopted cluster, the volume claim template can have any name.
-    let claim = field.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
-    let in_claims =
-        || PVC_TEMPLATE_FIELDS.iter().find(|row| claim.is_some_and(|(_, rest)| is_in(rest, row.0)));
+    let template_field =
+        field.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
+    let in_pvc_template =
+        || PVC_TEMPLATE_FIELDS.iter().find(|row| template_field.is_some_and(|(_, rest)| is_in(rest, row.0)));
     let by_kind = || FIELDS_BY_KIND.iter().find(|row| row.0 == kind && is_in(field, row.1)).map(|row| row.2);
     let common = || COMMON_FIELDS.iter().find(|row| is_in(field, row.0)).map(|row| row.1);
-    in_etcd.or_else(in_claims).map(|row| row.1).or_else(by_kind).or_else(common).unwrap_or_default()
+    in_etcd.or_else(in_pvc_template).map(|row| row.1).or_else(by_kind).or_else(common).unwrap_or_default()
 }

@@ -144,9 +144,9 @@ impl Names {
 
     /// Where members keep their data.
     pub fn data_place(&self) -> DataPlace {
-        let claim = (!self.data_in_pods).then(|| self.inherited.claim.clone());
+        let pvc = (!self.data_in_pods).then(|| self.inherited.claim.clone());
         DataPlace {
-            claim,
+            pvc,
             folder: self.data_dir_on_volume("$(POD_NAME)", self.data_folder()),
             log: self.inherited.wal_dir.clone(),
         }
@@ -379,7 +379,7 @@ impl Names {
 
     /// The object that holds a member's data: its PVC, or its pod if members have no volumes. A new UID means that
     /// the data has been replaced.
-    pub fn claim(&self, ordinal: usize) -> ObjectKey {
+    pub fn pvc(&self, ordinal: usize) -> ObjectKey {
         if self.data_in_pods {
             return self.pod(ordinal);
         }
@@ -387,10 +387,10 @@ impl Names {
         ObjectKey::new(Kind::PersistentVolumeClaim, &self.namespace, &name)
     }
 
-    /// Describes [`Self::claim`] for a message, such as "PVC `data-orders-0`".
+    /// Describes [`Self::pvc`] for a message, such as "PVC `data-orders-0`".
     pub fn holder(&self, ordinal: usize) -> String {
         let kind = if self.data_in_pods { "pod" } else { "PVC" };
-        format!("{kind} `{}`", self.claim(ordinal).name)
+        format!("{kind} `{}`", self.pvc(ordinal).name)
     }
 
     /// The DNS name of a pod. It omits the cluster domain, which the resolver's search list adds, so that URLs do

@@ -59,7 +59,7 @@ pub fn stateful_set(stack: &Stack, names: &Names) -> Object {
         "template": { "metadata": pod_metadata(stack, names), "spec": pod_spec(stack, names) },
     });
     if !names.data_in_pods {
-        spec["volumeClaimTemplates"] = json!([claim_template(stack, names)]);
+        spec["volumeClaimTemplates"] = json!([pvc_template(stack, names)]);
     }
     labels::object(stack, names, names.stateful_set(), json!({ "spec": spec }))
 }
@@ -78,20 +78,20 @@ pub fn pod(stateful_set: &Object, names: &Names, ordinal: usize) -> Object {
     let mut spec = template["spec"].clone();
     spec["hostname"] = json!(key.name);
     spec["subdomain"] = json!(names.peer_service().name);
-    if let Some(claim) = claim(stateful_set, names, ordinal)
+    if let Some(pvc) = pvc(stateful_set, names, ordinal)
         && let Some(volumes) = spec["volumes"].as_array_mut()
     {
-        let source = json!({ "claimName": claim.key.name });
+        let source = json!({ "claimName": pvc.key.name });
         volumes.push(json!({ "name": names.inherited.claim, "persistentVolumeClaim": source }));
     }
     labels::named(Kind::Pod, key, template["metadata"].clone(), &spec)
 }
 
 /// The PVC of an ordinal as the controller would create it. `None` if members have no PVCs.
-pub fn claim(stateful_set: &Object, names: &Names, ordinal: usize) -> Option<Object> {
+pub fn pvc(stateful_set: &Object, names: &Names, ordinal: usize) -> Option<Object> {
     let template = stateful_set.body["spec"]["volumeClaimTemplates"].get(0)?;
     let metadata = template["metadata"].clone();
-    Some(labels::named(Kind::PersistentVolumeClaim, names.claim(ordinal), metadata, &template["spec"]))
+    Some(labels::named(Kind::PersistentVolumeClaim, names.pvc(ordinal), metadata, &template["spec"]))
 }
 
 fn pod_metadata(stack: &Stack, names: &Names) -> Value {
@@ -256,7 +256,7 @@ fn zone_spread_constraint(spread: Spread, names: &Names) -> Option<Value> {
     }))
 }
 
-fn claim_template(stack: &Stack, names: &Names) -> Value {
+fn pvc_template(stack: &Stack, names: &Names) -> Value {
     let storage = &stack.storage;
     let mut spec = json!({
         "accessModes": [storage.access_mode],
@@ -266,7 +266,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
     set_unless_empty(&mut spec, "storageClassName", &storage.class);
     // We set `kind` explicitly, because `volumeClaimTemplates` is an atomic list, and any difference from the
     // stored value counts as a change.
-    let mut claim = json!({
+    let mut pvc = json!({
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
         "metadata": {
@@ -280,6 +280,6 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
     let mut metadata = storage.metadata.clone();
     metadata.annotations = protected(metadata.annotations);
     metadata.annotations.retain(|name, _| storage.metadata.annotations.contains_key(name));
-    metadata.apply_to_pvc(&mut claim);
-    claim
+    metadata.apply_to_pvc(&mut pvc);
+    pvc
 }

@@ -148,7 +148,7 @@ fn all_objects_pods_and_pvcs_are_protected_from_argo_cd_pruning() {
     let names = &desired.names;
     let others = [
         desired.pod_of(4),
-        desired.claim_of(4).unwrap(),
+        desired.pvc_of(4).unwrap(),
         restore_pod(&stack, names, 0),
         drill_pod(&stack, names, "1"),
     ];

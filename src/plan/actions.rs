@@ -187,7 +187,7 @@ pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
         ordinal,
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),
-        claim: (!names.data_in_pods).then(|| pvc_without_spec(inputs, ordinal)),
+        pvc: (!names.data_in_pods).then(|| pvc_without_spec(inputs, ordinal)),
     }
 }
 
@@ -200,7 +200,7 @@ pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand
 
 /// Returns a member's PVC without a spec, for applying annotations.
 pub fn pvc_without_spec(inputs: &Inputs<'_>, ordinal: usize) -> Object {
-    let key = inputs.desired.names.claim(ordinal);
+    let key = inputs.desired.names.pvc(ordinal);
     let mut body = json!({
         "apiVersion": key.kind.api_version(),
         "kind": key.kind.to_string(),
@@ -225,9 +225,9 @@ pub fn uid(inputs: &Inputs<'_>, key: &ObjectKey) -> String {
     live.and_then(Object::uid).unwrap_or_default().to_owned()
 }
 
-pub fn claim_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
-    let claim = inputs.roster.at(ordinal).and_then(|known| known.claim);
-    claim.map(|claim| claim.uid.clone()).unwrap_or_default()
+pub fn pvc_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
+    let pvc = inputs.roster.at(ordinal).and_then(|known| known.pvc);
+    pvc.map(|pvc| pvc.uid.clone()).unwrap_or_default()
 }
 
 pub fn pod_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {

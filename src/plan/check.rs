@@ -82,7 +82,7 @@ pub fn run_preflight_checks(
     let growing =
         creating || moves.iter().any(|moved| moved.after.members.len() > moved.before.members.len());
     let mut results = vec![check_permissions(&observed.live.rights)];
-    if desired.claim.is_some() && (growing || recreated.contains_key(&stateful_set)) {
+    if desired.pvc.is_some() && (growing || recreated.contains_key(&stateful_set)) {
         results.push(storage_class::check(given, warnings));
     }
     // A recreated StatefulSet loses its foreign fields.
@@ -92,9 +92,9 @@ pub fn run_preflight_checks(
     let is_blocked_by_quota = quotas.as_ref().is_some_and(|(_, exceeded)| !exceeded.is_empty());
     if !is_namespace_terminating(desired, &observed.live) {
         let pod = next_pod(desired, &observed.live);
-        let claim = next_pvc(desired, &observed.live);
-        let adds_members = creating || claim.is_some();
-        let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, claim]);
+        let pvc = next_pvc(desired, &observed.live);
+        let adds_members = creating || pvc.is_some();
+        let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, pvc]);
         for (name, object) in dry_runs {
             let Some(object) = object else { continue };
             let (check, blocker) = check_dry_run(name, &object.key, observed, adds_members);
@@ -267,8 +267,8 @@ fn check_volume_count(given: Given<'_>) -> Option<Check> {
         Lookup::Found(_) | Lookup::Absent => return None,
         Lookup::Failed(reason) => return Some(Check::new(NAME, Outcome::Unchecked, reason)),
     };
-    let claims = observed.live.claims.found().map_or(0, Vec::len);
-    let new = usize::from(desired.stack.members).saturating_sub(claims);
+    let pvcs = observed.live.pvcs.found().map_or(0, Vec::len);
+    let new = usize::from(desired.stack.members).saturating_sub(pvcs);
     let free = placement::count_free_volumes(desired, volumes);
     let suitable = count(free, "suitable free volume");
     if free < new {

@@ -165,8 +165,8 @@ fn lacks_member_hostname(Given { desired, observed, roster, .. }: Given<'_>, key
 /// Returns the failed reads that make planning impossible. Reads that have their own check, such as listing
 /// nodes, are not included.
 pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
-    let Live { journal, claims, pods, .. } = &observed.live;
-    let failed = [Unread::of("the journal", journal), Unread::of("PVCs", claims), Unread::of("pods", pods)];
+    let Live { journal, pvcs, pods, .. } = &observed.live;
+    let failed = [Unread::of("the journal", journal), Unread::of("PVCs", pvcs), Unread::of("pods", pods)];
     failed.into_iter().flatten()
 }
 
@@ -345,7 +345,7 @@ impl Comparison {
         let is_ca_in_use = given.has_had_running_cluster()
             && theirs.is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
-            || founding.is_some_and(|founding| founding.claim_uid.is_some());
+            || founding.is_some_and(|founding| founding.pvc_uid.is_some());
         let is_ca_in_use = is_ca_in_use && !lost_authority::may_reissue_from_new_ca(given, secret);
         let frozen = found.and_then(immutable::immutable_secret_change);
         let judge = Judge {

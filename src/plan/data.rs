@@ -5,10 +5,10 @@
 //!   explain how to recover them.
 //! - `data_place`, `reconcile`, `folders` and `unused` work out what the members' volumes contain.
 //! - `misdirected` and `nothing_to_start` block plans while the members point at the wrong data directory.
-//! - `snapshot`, `backup_test`, `backup_claim`, `encryption` and `retention` plan snapshots and check the backup
+//! - `snapshot`, `backup_test`, `backup_pvc`, `encryption` and `retention` plan snapshots and check the backup
 //!   settings.
 
-pub mod backup_claim;
+pub mod backup_pvc;
 pub mod backup_test;
 pub mod data_place;
 pub mod encryption;

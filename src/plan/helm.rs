@@ -106,11 +106,11 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Draft, live: &Live) -> Opt
         ("empty-", empty_cluster),
     ];
     let kinds: String = kinds.into_iter().filter(|(_, is_needed)| *is_needed).map(|(kind, _)| kind).collect();
-    let claims = live.claims.found().into_iter().flatten().filter(|claim| data_loss.contains(&claim.name));
+    let pvcs = live.pvcs.found().into_iter().flatten().filter(|pvc| data_loss.contains(&pvc.name));
     let pods = live.pods.found().into_iter().flatten().filter(|pod| needs.downtime.contains(&pod.name));
     let objects = live.objects.iter().filter(|(key, _)| needs.delete.contains(&Named::from(*key)));
     let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
-    uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
+    uids.extend(pvcs.map(|pvc| pvc.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
     let versions = if needs.safeguards().is_empty() { Vec::new() } else { safeguarded_object_versions(live) };
     uids.extend(versions.iter().map(String::as_str));
     // Enabling auth restarts every member, so a token that once switched auth cannot switch it again.

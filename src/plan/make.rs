@@ -83,11 +83,10 @@ pub(super) fn draft_for_approval<'a>(
 ) -> Drafted<'a> {
     // The PVCs to adopt after a backup tool has restored them. They carry this cluster's ID, but are not the PVCs
     // that the journal recorded.
-    let claims =
-        &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
-    let accepted = restored::forget_members_with_adopted_pvcs(desired, observed, &claims);
+    let pvcs = &restored::pvcs(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
+    let accepted = restored::forget_members_with_adopted_pvcs(desired, observed, &pvcs);
     let accepted = addresses::with_corrected_peer_urls(desired, accepted);
-    let mut plan = plan_for_intent(desired, &accepted, intent, &claims, now);
+    let mut plan = plan_for_intent(desired, &accepted, intent, &pvcs, now);
     let is_dry_run = |check: &&Check| Check::DRY_RUNS.contains(&check.name.as_str());
     let dry_runs = plan.checks.iter().filter(is_dry_run).cloned().collect();
     check(&mut plan, desired, observed, intent, now);
@@ -132,12 +131,12 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
 
 /// Chooses the planner, and decides whether the plan still has to save a snapshot.
 ///
-/// `claims` lists the restored PVCs being adopted. `observed` already treats them as the members' own PVCs.
+/// `pvcs` lists the restored PVCs being adopted. `observed` already treats them as the members' own PVCs.
 fn plan_for_intent(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
-    claims: &BTreeSet<Adopted>,
+    pvcs: &BTreeSet<Adopted>,
     now: Timestamp,
 ) -> Draft {
     let live = &observed.live;
@@ -171,7 +170,7 @@ fn plan_for_intent(
                 desired,
                 observed,
                 &Intent { restore: None, ..intent.clone() },
-                claims,
+                pvcs,
                 now,
             );
         }
@@ -179,7 +178,7 @@ fn plan_for_intent(
     }
     let plan_with = |snapshot: Snapshot| {
         let mut request = Request::resolve(desired, observed, intent, now);
-        request.intended.adopt.extend(claims.iter().cloned());
+        request.intended.adopt.extend(pvcs.iter().cloned());
         match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
             (Some(scope), _) => repairing::plan(request, scope, snapshot),
             (None, Some(restored)) => restoring::plan(&request, &restored, snapshot),

@@ -64,7 +64,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     let StepsAround { peer_urls, upgrade, budget } = around;
     let mut steps = Vec::new();
     steps.extend(namespace_step(inputs));
-    steps.extend(protect::claims(inputs));
+    steps.extend(protect::pvcs(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     // During a `--move-in`, Secrets that applications already use must not change until the source cluster has stopped.
     let deferred_secrets = match applications::index_after_source_stops(moves.iter().map(|moved| &moved.step))
@@ -75,7 +75,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     let is_immediate = |key: &ObjectKey| !deferred_secrets.contains(key);
     let is_deferred = |key: &ObjectKey| deferred_secrets.contains(key);
     steps.extend(adopting::adoptions(inputs, is_immediate));
-    steps.extend(labelling::claims(inputs));
+    steps.extend(labelling::pvcs(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
     steps.extend(certificates_step(inputs, is_immediate));
     steps.extend(revocation::step(inputs.desired, inputs.live));

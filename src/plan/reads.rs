@@ -99,7 +99,7 @@ pub(crate) enum Read {
     /// The users and roles in the snapshot that is to be restored.
     SnapshotAuth,
     /// Whether the PVC for backups exists.
-    BackupClaim,
+    BackupPvc,
     /// The volume of the PVC for backups.
     BackupVolume,
     /// The public facts about the private keys in the bucket's Secret.
@@ -151,7 +151,7 @@ pub(crate) const PLAN: &[Read] = &[
     Snapshots,
     Source,
     SnapshotAuth,
-    BackupClaim,
+    BackupPvc,
     FreeSpace,
     Keys,
     RecoveringPod,
@@ -189,7 +189,7 @@ pub(crate) fn reads_due_at(
         Snapshots => {
             let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
                 || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data_to_keep())
-                || !restored::claims(desired, live).is_empty();
+                || !restored::pvcs(desired, live).is_empty();
             (chooses_data || is_unexpectedly_without_quorum(desired, observed)) && intent.end.is_none()
         }
         FreeSpace if rebuild::is_next(desired, live, intent) => true,
@@ -334,7 +334,7 @@ pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
     let replaces =
         desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
     let may_be_replaced = |pod: &Pod| pod.trouble.is_some() && (replaces || pod.node.is_none());
-    let may_replace = desired.claim.is_some() && live.pods.found().into_iter().flatten().any(may_be_replaced);
+    let may_replace = desired.pvc.is_some() && live.pods.found().into_iter().flatten().any(may_be_replaced);
     select_reads([(Nodes, may_replace), (Volumes, may_replace)])
 }
 

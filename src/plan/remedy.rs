@@ -316,7 +316,7 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             if !plain_plan
                 .blocked
                 .iter()
-                .any(|reason| is_resolved_by_flag(reason) || reason.is(Code::ClaimLost)) =>
+                .any(|reason| is_resolved_by_flag(reason) || reason.is(Code::PvcLost)) =>
         {
             return None;
         }
@@ -353,7 +353,7 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     }
     // A replacement needs a quorum, so check whether a plan without the repair brings the members back first.
     let without_repair = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
-    if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
+    if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::PvcLost)) {
         return Some(unexplained::offer_recovery_without_quorum(given, blocker_help(reason)));
     }
     (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())

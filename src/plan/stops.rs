@@ -46,7 +46,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         ordinal,
         name: names.member(ordinal),
         deletes_pod: true,
-        deletes_claim: remaining_actions().any(|action| deleted_pvc_ordinal(names, action) == Some(ordinal)),
+        deletes_pvc: remaining_actions().any(|action| deleted_pvc_ordinal(names, action) == Some(ordinal)),
         returns: false,
         others_serve: false,
     };
@@ -87,13 +87,13 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         // Defragmentation deletes nothing, but the member cannot serve requests until it finishes.
         Action::Defragment { ordinal, .. } => vec![Stop {
             deletes_pod: false,
-            deletes_claim: false,
+            deletes_pvc: false,
             returns: true,
             others_serve: true,
             ..shutdown(*ordinal)
         }],
         Action::Empty { ordinal, .. } => vec![Stop { returns: true, ..shutdown(*ordinal) }],
-        Action::Delete { .. } | Action::DeleteClaim { .. } | Action::DiscardBootstrapClaim { .. } => {
+        Action::Delete { .. } | Action::DeletePvc { .. } | Action::DiscardBootstrapPvc { .. } => {
             Vec::from_iter(deleted_pvc_ordinal(names, action).map(shutdown))
         }
         Action::AddLearner { .. }
@@ -117,17 +117,17 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Orphan { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::PutKeysBack { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RequireExpect
@@ -147,9 +147,9 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
 /// If `action` deletes a member's PVC, returns that member's ordinal.
 fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
     match action {
-        Action::DeleteClaim { ordinal, .. } | Action::Empty { ordinal, .. } => Some(*ordinal),
-        Action::DiscardBootstrapClaim { .. } => Some(0),
-        Action::Delete { key, .. } => (0..ORDINALS).find(|&ordinal| names.claim(ordinal) == *key),
+        Action::DeletePvc { ordinal, .. } | Action::Empty { ordinal, .. } => Some(*ordinal),
+        Action::DiscardBootstrapPvc { .. } => Some(0),
+        Action::Delete { key, .. } => (0..ORDINALS).find(|&ordinal| names.pvc(ordinal) == *key),
         Action::AddLearner { .. }
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
@@ -173,17 +173,17 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Orphan { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::PutKeysBack { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }
@@ -313,7 +313,7 @@ fn shared_evidence<'a>(
     let mut evidence = Evidence {
         reading: roster.reading,
         pod: None,
-        claim: None,
+        pvc: None,
         admission: None,
         mounted: Vec::new(),
         misfit: None,
@@ -378,7 +378,7 @@ fn assess_stops<'s, 'e>(
     for (index, stop) in stops.iter().enumerate() {
         let Some(member) = roster.at(stop.ordinal) else { continue };
         evidence.pod = member.pod;
-        evidence.claim = member.claim;
+        evidence.pvc = member.pvc;
         let is_serving = evidence.serves();
         if is_serving {
             serving.push(stop);

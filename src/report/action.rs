@@ -24,8 +24,8 @@ pub fn describe(action: &Action) -> String {
         Action::RemoveMember { name, .. } => format!("remove {name} from etcd's member list"),
         Action::ForgetCluster => "remove the cluster from the journal".to_owned(),
         Action::ForgetMember { name } => format!("remove {name} from the journal"),
-        Action::DeleteClaim { claim, .. } | Action::DiscardBootstrapClaim { claim, .. } => {
-            format!("delete PVC {claim}")
+        Action::DeletePvc { pvc, .. } | Action::DiscardBootstrapPvc { pvc, .. } => {
+            format!("delete PVC {pvc}")
         }
         Action::Delete { key, .. } => format!("delete {key}"),
         Action::DeleteNamespace { key, .. } => format!("delete {key} and everything in it"),
@@ -47,12 +47,12 @@ pub fn describe(action: &Action) -> String {
         Action::Release { key, .. } => format!("release {key}"),
         Action::DeleteRecords => "delete the journal and the lock".to_owned(),
         Action::Empty { name, .. } => format!("delete the PVC and the pod of {name}"),
-        Action::RecreateUnboundClaim { claim, .. } => format!("delete PVC {claim} and its pod"),
+        Action::RecreateUnboundPvc { pvc, .. } => format!("delete PVC {pvc} and its pod"),
         Action::Restart { name, .. } => format!("restart {name}"),
         Action::Orphan { key, .. } => format!("delete {key}, but keep its pods"),
-        Action::Grow { claim, size, .. } => format!("grow PVC {claim} to {size}"),
-        Action::LabelClaim { key, .. } => format!("set the labels and annotations of PVC {}", key.name),
-        Action::ProtectClaim { claim, .. } => format!("protect PVC {claim} from Argo CD"),
+        Action::Grow { pvc, size, .. } => format!("grow PVC {pvc} to {size}"),
+        Action::LabelPvc { key, .. } => format!("set the labels and annotations of PVC {}", key.name),
+        Action::ProtectPvc { pvc, .. } => format!("protect PVC {pvc} from Argo CD"),
         Action::CreatePod { pod, .. } => format!("create {}", pod.key),
         Action::StartAgain { name, .. } => format!("restart the pod of {name} if it is in back-off"),
         Action::Downgrade { to: Some(to) } => format!("let the cluster be downgraded to {to}"),

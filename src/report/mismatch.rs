@@ -164,7 +164,7 @@ fn diff_object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn diff_pvcs(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    diff_maps("PVC ", &approved.basis.claims, &now.basis.claims, "missing")
+    diff_maps("PVC ", &approved.basis.pvcs, &now.basis.pvcs, "missing")
 }
 
 fn describe_planned_change(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {

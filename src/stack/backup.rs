@@ -150,7 +150,7 @@ impl Backup {
                     (s3_variable, &self.endpoint),
                 ]
             }
-            Cloud::Claim => Vec::new(),
+            Cloud::Pvc => Vec::new(),
             Cloud::Google => vec![(google_variable, &self.endpoint)],
             Cloud::Azure => {
                 vec![(AZURE_ACCOUNT_VARIABLE, &self.account), (azure_variable, &self.endpoint)]
@@ -202,7 +202,7 @@ impl Stack {
     /// Returns true if the address is on a PVC other than `backup.claim`. Such a PVC is mounted read-only, so
     /// that the kubelet does not change the ownership of its files.
     pub(crate) fn is_on_read_only_pvc(&self, address: &Address) -> bool {
-        address.pvc_name().is_some_and(|claim| Some(claim) != self.backup_pvc_name())
+        address.pvc_name().is_some_and(|pvc| Some(pvc) != self.backup_pvc_name())
     }
 
     /// Returns the retention of the change log in seconds, or `None` if continuous backup is off.
@@ -226,7 +226,7 @@ pub enum Cloud {
     /// Azure Blob Storage.
     Azure,
     /// A PersistentVolumeClaim in the stack's namespace, which only pods can read.
-    Claim,
+    Pvc,
 }
 
 impl Cloud {
@@ -236,13 +236,13 @@ impl Cloud {
             Cloud::S3 => "s3://",
             Cloud::Google => "gs://",
             Cloud::Azure => "az://",
-            Cloud::Claim => "pvc://",
+            Cloud::Pvc => "pvc://",
         }
     }
 
     /// Detects the kind of storage from a URL's scheme. Returns `None` for anything else, such as a local path.
     pub fn of(name: &str) -> Option<Cloud> {
-        [Cloud::S3, Cloud::Google, Cloud::Azure, Cloud::Claim]
+        [Cloud::S3, Cloud::Google, Cloud::Azure, Cloud::Pvc]
             .into_iter()
             .find(|cloud| name.starts_with(cloud.scheme()))
     }
@@ -297,7 +297,7 @@ impl Serialize for Address {
 impl Address {
     /// Returns the name of the PVC, or `None` if the address is in a bucket.
     pub(crate) fn pvc_name(&self) -> Option<&str> {
-        (self.cloud == Cloud::Claim).then_some(&self.bucket)
+        (self.cloud == Cloud::Pvc).then_some(&self.bucket)
     }
 
     /// Returns "the PVC" or "the bucket", for use in messages.

@@ -12,9 +12,9 @@ use serde_json::Value;
 use super::{Advertised, Backup, Guard};
 use crate::value::{
     access::Auth,
-    claim_metadata::ClaimMetadata,
     field::Owned,
     object::Named,
+    pvc_metadata::PvcMetadata,
     quantity::Quantity,
     version::{Version, flag_of_variable},
 };
@@ -244,8 +244,8 @@ pub struct Storage {
     /// What happens to the PVCs when the stack is destroyed.
     pub on_destroy: OnScaleDown,
     /// The labels and annotations of every PVC.
-    #[serde(skip_serializing_if = "ClaimMetadata::is_empty")]
-    pub metadata: ClaimMetadata,
+    #[serde(skip_serializing_if = "PvcMetadata::is_empty")]
+    pub metadata: PvcMetadata,
 }
 
 /// What holds a member's data.

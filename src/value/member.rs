@@ -307,7 +307,8 @@ pub struct Contents {
 #[serde(deny_unknown_fields)]
 pub struct DataPlace {
     /// The name of the PVC template, or `None` if the members have no PVCs.
-    pub claim: Option<String>,
+    #[serde(rename = "claim")]
+    pub pvc: Option<String>,
     /// The original data directory on each volume, before any restore.
     pub folder: String,
     /// The WAL directory that belongs to `folder`, or `None` if the WAL is in its default location.

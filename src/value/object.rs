@@ -216,7 +216,7 @@ impl Object {
     }
 
     /// The name of a StatefulSet's first PVC template.
-    pub fn claim_template(&self) -> Option<&str> {
+    pub fn pvc_template(&self) -> Option<&str> {
         self.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()
     }
 

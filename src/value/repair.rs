@@ -81,13 +81,13 @@ impl Repair {
     }
 
     /// Returns true if the repair may delete PVCs.
-    pub fn deletes_claims(self, data_in_pods: bool) -> bool {
+    pub fn deletes_pvcs(self, data_in_pods: bool) -> bool {
         !data_in_pods && (self.replaces() || self == Repair::Sizes)
     }
 
     /// Returns true if the repair may delete data that only a snapshot could restore.
     pub fn needs_snapshot(self, data_in_pods: bool) -> bool {
-        self == Repair::History || self.deletes_claims(data_in_pods)
+        self == Repair::History || self.deletes_pvcs(data_in_pods)
     }
 
     /// Returns true if the guard's circuit breaker applies. The exempt repairs are more dangerous to skip than to

@@ -23,7 +23,6 @@ use crate::value::{
 
 pub(crate) mod ancestry;
 pub mod audit;
-mod claim;
 mod dormant;
 mod event;
 mod evidence;
@@ -41,6 +40,7 @@ mod network;
 mod placing;
 mod pod;
 mod prometheus;
+mod pvc;
 mod quota;
 mod served;
 mod snapshots;
@@ -51,7 +51,6 @@ mod unread;
 mod volume_record;
 
 pub use ancestry::{Ancestry, Gap};
-pub use claim::{Claim, StorageClass};
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
@@ -68,6 +67,7 @@ pub use network::{Network, Rejection};
 pub use placing::{Budget, Node, Traits, Volume};
 pub use pod::{ForeignPod, Pod, Revision};
 pub use prometheus::{Prometheus, Selection};
+pub use pvc::{Pvc, StorageClass};
 pub use quota::{Quota, Scope};
 pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
@@ -142,7 +142,8 @@ pub struct Live {
     /// display them: values set by other tools may be secret.
     pub revisions: Lookup<Vec<Revision>>,
     /// The PVCs whose names the StatefulSet would use, sorted by name.
-    pub claims: Lookup<Vec<Claim>>,
+    #[serde(rename = "claims")]
+    pub pvcs: Lookup<Vec<Pvc>>,
     /// The StorageClasses of the cluster.
     pub storage_classes: Lookup<Vec<StorageClass>>,
     /// The nodes, if we are allowed to list them.
@@ -203,7 +204,7 @@ pub struct Live {
     pub snapshot_auth: Option<crate::value::access::Auth>,
     /// Whether the PVC named by `backup.claim` is known not to exist. Not serialized.
     #[serde(skip)]
-    pub lacks_backup_claim: bool,
+    pub lacks_backup_pvc: bool,
     /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound, and `None` if it was not
     /// read. Not serialized.
     #[serde(skip)]
@@ -279,7 +280,7 @@ impl Live {
             passwords: BTreeMap::new(),
             pods: unread(),
             revisions: unread(),
-            claims: unread(),
+            pvcs: unread(),
             storage_classes: unread(),
             nodes: unread(),
             karpenter_api: Lookup::Absent,
@@ -304,7 +305,7 @@ impl Live {
             mixups: [].into(),
             source: None,
             snapshot_auth: None,
-            lacks_backup_claim: false,
+            lacks_backup_pvc: false,
             backup_volume: None,
             backup_keys: None,
             bound: [].into(),
@@ -365,8 +366,8 @@ impl Live {
     }
 
     /// The PVC with this name, if PVCs could be read.
-    pub fn claim(&self, name: &str) -> Option<&Claim> {
-        self.claims.found()?.iter().find(|claim| claim.name == name)
+    pub fn pvc(&self, name: &str) -> Option<&Pvc> {
+        self.pvcs.found()?.iter().find(|pvc| pvc.name == name)
     }
 }
 

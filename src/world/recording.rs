@@ -25,7 +25,7 @@ use crate::{
         object::{Kind, Object, ObjectKey, is_name},
     },
     world::observed::{
-        Claim, Former, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod, Quota,
+        Former, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod, Pvc, Quota,
         Revision, SecretFacts, StorageClass, Target, Unread,
     },
 };
@@ -63,7 +63,8 @@ pub struct Recording {
     pods: Vec<Pod>,
     /// The templates of the existing pods, or null if ControllerRevisions could not be listed.
     revisions: Option<Vec<Template>>,
-    claims: Vec<Value>,
+    #[serde(rename = "claims")]
+    pvcs: Vec<Value>,
     storage_classes: Option<Vec<StorageClass>>,
     nodes: Option<Vec<Node>>,
     quotas: Option<Vec<Quota>>,
@@ -158,7 +159,7 @@ impl Recording {
                 .revisions
                 .found()
                 .map(|all| all.iter().filter(is_used_by_pod).map(template).collect()),
-            claims: sorted_by_name(live.claims.found(), |claim| claim.name.clone())
+            pvcs: sorted_by_name(live.pvcs.found(), |pvc| pvc.name.clone())
                 .unwrap_or_default()
                 .iter()
                 .map(pvc_to_json)
@@ -212,11 +213,7 @@ impl Recording {
             }
         })?;
         // Messages quote these names as they are. The API server checks them, but anyone can edit a recording.
-        if !recording
-            .claims
-            .iter()
-            .all(|claim| pvc_from_json(claim).is_some_and(|claim| is_name(&claim.name)))
-        {
+        if !recording.pvcs.iter().all(|pvc| pvc_from_json(pvc).is_some_and(|pvc| is_name(&pvc.name))) {
             return Err(Unreadable::Damaged("it contains an invalid PVC".to_owned()));
         }
         if !recording.pods.iter().all(|pod| is_name(&pod.name)) {
@@ -274,7 +271,7 @@ impl Recording {
                     .filter_map(|stored| revision_from_stored(stored, current.as_ref()))
                     .collect::<Vec<Revision>>()
             })),
-            claims: Lookup::Found(self.claims.iter().filter_map(pvc_from_json).collect()),
+            pvcs: Lookup::Found(self.pvcs.iter().filter_map(pvc_from_json).collect()),
             storage_classes: list_to_lookup(self.storage_classes.clone()),
             nodes: list_to_lookup(self.nodes.clone()),
             // Volumes are never recorded. Use `Absent`, because `Failed` would cause a warning in every plan.
@@ -307,7 +304,7 @@ fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
     };
     let others = [
         Unread::of("pods", &live.pods),
-        Unread::of("PVCs", &live.claims),
+        Unread::of("PVCs", &live.pvcs),
         Unread::of("the journal", &live.journal),
         Unread::of("the other tool's objects", &live.former),
         members,
@@ -326,13 +323,13 @@ fn sorted_by_name<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -
 }
 
 /// Serializes a PVC without its resource version, which changes with every status update.
-fn pvc_to_json(claim: &Claim) -> Value {
-    let mut value = json!(claim);
+fn pvc_to_json(pvc: &Pvc) -> Value {
+    let mut value = json!(pvc);
     value.as_object_mut().map(|fields| fields.remove("version"));
     value
 }
 
-fn pvc_from_json(value: &Value) -> Option<Claim> {
+fn pvc_from_json(value: &Value) -> Option<Pvc> {
     let mut value = value.clone();
     value.as_object_mut()?.insert("version".to_owned(), json!(""));
     serde_json::from_value(value).ok()

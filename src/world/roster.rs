@@ -12,7 +12,7 @@ use crate::{
     value::member::{Ailment, Alarm, Id, Member, Role, Status, quorum, same_address},
     world::{
         observed::{
-            Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, Trouble, journal::RecordedMember,
+            EtcdReading, Members, Node, Observed, Pod, Proposal, Pvc, Trouble, journal::RecordedMember,
         },
         rules::{health, links},
     },
@@ -56,7 +56,7 @@ pub struct Known<'a> {
     pub node: Option<&'a Node>,
     /// The member's PVC. `None` if it does not exist, PVCs could not be read, or the pod should mount a PVC but
     /// does not.
-    pub claim: Option<&'a Claim>,
+    pub pvc: Option<&'a Pvc>,
     /// The member's record in the journal.
     pub record: Option<&'a RecordedMember>,
     /// What the member's pod, PVC, logs and etcd status imply.
@@ -79,7 +79,7 @@ impl<'a> Roster<'a> {
             let node = pod.and_then(|pod| pod.node.as_ref());
             let url = names.peer_url(ordinal);
             let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
-            let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
+            let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_pvc);
             let known = Known {
                 ordinal,
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
@@ -97,7 +97,7 @@ impl<'a> Roster<'a> {
                     .into_iter()
                     .flatten()
                     .find(|candidate| Some(&candidate.name) == node),
-                claim: if uses_pvc { live.claim(&names.claim(ordinal).name) } else { None },
+                pvc: if uses_pvc { live.pvc(&names.pvc(ordinal).name) } else { None },
                 record: journal.and_then(|journal| journal.members.get(&name)),
                 name,
                 diagnosis: Diagnosis::default(),
@@ -220,7 +220,7 @@ impl<'a> Roster<'a> {
 
 /// Returns the names of these members' PVCs.
 pub(crate) fn pvc_names_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
-    members.filter_map(|known| Some(known.claim?.name.as_str())).collect()
+    members.filter_map(|known| Some(known.pvc?.name.as_str())).collect()
 }
 
 /// Whether all of the member's peer URLs have the same address as `url`. A member has two URLs while peer TLS is

@@ -6,7 +6,6 @@
 pub(crate) mod admission;
 pub(crate) mod causes;
 pub(crate) mod certificates;
-pub mod claims;
 pub(crate) mod finalizers;
 pub mod health;
 pub(crate) mod leftovers;
@@ -16,6 +15,7 @@ pub mod memory;
 pub(crate) mod outage;
 pub(crate) mod placement;
 pub(crate) mod policies;
+pub mod pvcs;
 pub(crate) mod restarts;
 pub mod restorer;
 pub(crate) mod room;

@@ -114,7 +114,8 @@ pub enum Cost {
     /// This PVC and its data are deleted.
     DataLoss {
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
     },
     /// This object is deleted and cannot be recreated as it was.
     Deletion {
@@ -132,7 +133,8 @@ pub enum Cost {
     /// This PVC is kept, but its volume is lost if an autoscaler removes the node that the step empties.
     EmptiedNode {
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
         /// Whether a snapshot is saved to a bucket first. If not, the risk needs an allowance.
         in_bucket: bool,
     },

@@ -34,9 +34,9 @@ pub fn made_by_others(members: usize) -> Simulator {
         "name": "etcd", "image": "old", "args": ["--data-dir=/var/run/etcd/data"], "volumeMounts": [mount],
     });
     set.body["spec"]["template"] = json!({ "spec": { "containers": [etcd] } });
-    for claim in state.claims.values_mut() {
-        claim.recorded = None;
-        let data = claim.data.as_mut().expect("data");
+    for pvc in state.pvcs.values_mut() {
+        pvc.recorded = None;
+        let data = pvc.data.as_mut().expect("data");
         for member in &mut Rc::make_mut(&mut data.log).members {
             member.urls = vec![names.both_peer_urls(member.ordinal.expect("one of them"))[0].clone()];
         }

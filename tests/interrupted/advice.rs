@@ -169,7 +169,7 @@ impl OnCall {
             _ if says("no node will ever") || says("gone for good") => {
                 state.ailments.repelled.iter().all(|ordinal| state.is_stranded(*ordinal))
             }
-            _ if says("PVC is empty") => named.all(|claim| state.claims[&claim].data.is_none()),
+            _ if says("PVC is empty") => named.all(|pvc| state.pvcs[&pvc].data.is_none()),
             // The user first repairs a cut that `status` points out. Any other cut only counts if it causes the outage.
             _ if says("cannot be fixed") => {
                 let reconnected = self.world.clone();
@@ -260,8 +260,8 @@ impl OnCall {
                 ["Next:", "kubectl", "-n", "ns", "delete", "pod", pods @ ..] => {
                     pods.iter().for_each(|pod| self.world.delete_pod(ordinal(pod)));
                 }
-                ["Next:", "kubectl", "-n", "ns", "delete", "pvc", claims @ ..] => {
-                    claims.iter().for_each(|claim| self.world.lose_claim(ordinal(claim)));
+                ["Next:", "kubectl", "-n", "ns", "delete", "pvc", pvcs @ ..] => {
+                    pvcs.iter().for_each(|pvc| self.world.lose_pvc(ordinal(pvc)));
                 }
                 _ if line
                     .contains("Stop the clients, and run `etcdctl-stack backup orders.toml --no-drill`") =>
@@ -276,8 +276,8 @@ impl OnCall {
                     self.most = BY_HAND;
                 }
                 _ if line.contains("says what to do") => return Err("it leads in a circle".to_owned()),
-                _ if let Some((_, claim)) = line.split_once("delete pvc/") => {
-                    self.world.lose_claim(ordinal(claim.split(' ').next().unwrap_or_default()))
+                _ if let Some((_, pvc)) = line.split_once("delete pvc/") => {
+                    self.world.lose_pvc(ordinal(pvc.split(' ').next().unwrap_or_default()))
                 }
                 ["Next:", "give", ..] => self.give_volumes_back(&line),
                 // The command line adds the allowances to a command in a sentence.
@@ -337,7 +337,7 @@ impl OnCall {
         self.world.by_hand(|state| {
             state.ailments.silent.remove(&ordinal(node));
             state.pods.remove(&ordinal(node));
-            state.ailments.stranded.extend(state.claims.get(&ordinal(node)).map(|claim| claim.uid.clone()));
+            state.ailments.stranded.extend(state.pvcs.get(&ordinal(node)).map(|pvc| pvc.uid.clone()));
         });
     }
 
@@ -451,7 +451,7 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
                 Ok(if person.most == BY_HAND { End::SavedByHand } else { end })
             }
             End::NoCopy if !left.is_empty() => Err("there is a copy".to_owned()),
-            End::CopyByHand if !person.world.read().claims.values().any(|claim| claim.terminating) => {
+            End::CopyByHand if !person.world.read().pvcs.values().any(|pvc| pvc.terminating) => {
                 Err("no claim is being deleted".to_owned())
             }
             End::NoCopy | End::CopyByHand | End::SavedByHand => Ok(end),
@@ -520,7 +520,7 @@ fn following_status_advice_resolves_one_or_two_incidents() {
 #[test]
 fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
     let pruned = incidents::all(3).into_iter().find(
-        |one| matches!(one, Incident::Deleted(parts) if parts.len() > 9 && parts.contains(&Part::Claims)),
+        |one| matches!(one, Incident::Deleted(parts) if parts.len() > 9 && parts.contains(&Part::Pvcs)),
     );
     let world = in_use(3, true);
     for (faults, commands) in [
@@ -533,7 +533,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
         (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
-        (vec![Incident::Scaled(1), Incident::Deleted(vec![Part::Claims])], 3),
+        (vec![Incident::Scaled(1), Incident::Deleted(vec![Part::Pvcs])], 3),
         (vec![Incident::Repelled(2)], 0),
         (vec![Incident::Unmounted], 1),
         (vec![Incident::AllHung], 1),
@@ -550,7 +550,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
     }
     let removed_and_hung = [Incident::Removed(0), Incident::Hung(1)];
     assert_eq!(paged(&in_use(5, true), &removed_and_hung), Ok(End::Healthy(1)));
-    assert_eq!(paged(&world, &[Incident::AllHung, Incident::ClaimDeleted(0)]), Ok(End::CopyByHand));
+    assert_eq!(paged(&world, &[Incident::AllHung, Incident::PvcDeleted(0)]), Ok(End::CopyByHand));
     let every_database = [0, 1, 2].map(|ordinal| Incident::Damaged(ordinal, Damage::Database));
     assert_eq!(paged(&world, &every_database), Ok(End::Healthy(2)));
     assert_eq!(paged(&in_use(3, false), &every_database), Ok(End::NoCopy));

@@ -157,7 +157,7 @@ impl State {
     }
 
     pub fn is_stranded(&self, ordinal: usize) -> bool {
-        self.claims.get(&ordinal).is_some_and(|claim| self.ailments.stranded.contains(&claim.uid))
+        self.pvcs.get(&ordinal).is_some_and(|pvc| self.ailments.stranded.contains(&pvc.uid))
     }
 
     /// Whether a kubelet could start this pod's container.
@@ -241,11 +241,11 @@ impl State {
 
     /// Runs the pod that reads a volume.
     pub fn read_volume(&mut self, pod: &Object, cluster: Id, above: i64) -> Result<OnVolume, Failure> {
-        let mut claims =
+        let mut pvcs =
             items(&pod.body["spec"]["volumes"]).map(|one| &one["persistentVolumeClaim"]["claimName"]);
         let ordinal =
-            claims.find_map(|name| (0..self.urls.len()).find(|one| *name == self.names.claim(*one).name));
-        let ordinal = ordinal.filter(|one| self.claims.get(one).is_some_and(|claim| !claim.terminating));
+            pvcs.find_map(|name| (0..self.urls.len()).find(|one| *name == self.names.pvc(*one).name));
+        let ordinal = ordinal.filter(|one| self.pvcs.get(one).is_some_and(|pvc| !pvc.terminating));
         let ordinal =
             ordinal.filter(|one| !self.is_stranded(*one)).ok_or(Failure::Refused("it is Pending".into()))?;
         assert!(!self.is_foreign(ordinal), "a recovery reads the volume of another cluster");

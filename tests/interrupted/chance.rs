@@ -26,8 +26,8 @@ use crate::{
 #[derive(Clone, Copy, Debug)]
 enum Mishap {
     Wipe(usize),
-    ReplaceClaim(usize),
-    LoseClaim(usize),
+    ReplacePvc(usize),
+    LosePvc(usize),
     Hold(usize),
     Cut(usize),
     Lead(usize),
@@ -55,7 +55,7 @@ enum Mishap {
 struct Wish {
     members: usize,
     quota: bool,
-    delete_claims: bool,
+    delete_pvcs: bool,
     restart: bool,
     replace: Option<usize>,
     remove_strangers: bool,
@@ -68,8 +68,8 @@ fn mishap() -> impl Strategy<Value = Mishap> {
     let ordinal = 0..5_usize;
     prop_oneof![
         ordinal.clone().prop_map(Mishap::Wipe),
-        ordinal.clone().prop_map(Mishap::ReplaceClaim),
-        ordinal.clone().prop_map(Mishap::LoseClaim),
+        ordinal.clone().prop_map(Mishap::ReplacePvc),
+        ordinal.clone().prop_map(Mishap::LosePvc),
         ordinal.clone().prop_map(Mishap::Hold),
         ordinal.clone().prop_map(Mishap::Cut),
         ordinal.clone().prop_map(Mishap::Lead),
@@ -89,33 +89,30 @@ fn wish() -> impl Strategy<Value = Wish> {
     let fault = (0..40_usize, 0..4_usize).prop_map(|(call, kind)| (call, Fault::ALL[kind]));
     let flags = (any::<bool>(), any::<bool>(), any::<bool>(), any::<bool>(), any::<bool>(), any::<bool>());
     (1..=5_usize, flags, proptest::option::of(0..5_usize), proptest::option::of(fault)).prop_map(
-        |(
-            members,
-            (quota, delete_claims, restart, remove_strangers, skip_snapshot, stale),
-            replace,
-            fault,
-        )| Wish {
-            members,
-            quota,
-            delete_claims,
-            restart,
-            replace,
-            remove_strangers,
-            skip_snapshot,
-            stale,
-            fault,
+        |(members, (quota, delete_pvcs, restart, remove_strangers, skip_snapshot, stale), replace, fault)| {
+            Wish {
+                members,
+                quota,
+                delete_pvcs,
+                restart,
+                replace,
+                remove_strangers,
+                skip_snapshot,
+                stale,
+                fault,
+            }
         },
     )
 }
 
 impl Mishap {
     fn befalls(self, world: &Simulator) {
-        let has_claim = |ordinal: usize| world.claim_of(ordinal).is_some();
+        let has_pvc = |ordinal: usize| world.pvc_of(ordinal).is_some();
         let url = |ordinal: usize| world.desired.names.peer_url(ordinal);
         match self {
-            Mishap::Wipe(ordinal) if has_claim(ordinal) => world.wipe(ordinal),
-            Mishap::ReplaceClaim(ordinal) if has_claim(ordinal) => world.replace_claim(ordinal),
-            Mishap::LoseClaim(ordinal) if has_claim(ordinal) => world.lose_claim(ordinal),
+            Mishap::Wipe(ordinal) if has_pvc(ordinal) => world.wipe(ordinal),
+            Mishap::ReplacePvc(ordinal) if has_pvc(ordinal) => world.replace_pvc(ordinal),
+            Mishap::LosePvc(ordinal) if has_pvc(ordinal) => world.lose_pvc(ordinal),
             Mishap::Hold(ordinal) => world.hold(ordinal),
             Mishap::Cut(ordinal) => world.cut(ordinal),
             Mishap::Lead(ordinal) if votes(world, ordinal) => world.let_lead(ordinal),
@@ -198,7 +195,7 @@ fn lives(world: &Simulator, mishaps: &[Mishap], wish: &Wish) -> Result<End, Stri
     let more = format!(
         "{}{}",
         if wish.quota { "[etcd]\nquota = \"1Gi\"\n" } else { "" },
-        if wish.delete_claims { "[storage]\non_scale_down = \"delete\"\n" } else { "" },
+        if wish.delete_pvcs { "[storage]\non_scale_down = \"delete\"\n" } else { "" },
     );
     let world = Simulator { desired: stack(wish.members, &more), ..world };
     let begun = world.violations();

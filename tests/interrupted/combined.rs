@@ -129,7 +129,7 @@ fn lost_member_is_replaced_during_a_peer_tls_change() {
 fn destroyed_stack_restarts_with_one_pvc_missing() {
     let world = founded(3);
     destroyed(&world);
-    world.state.borrow_mut().claims.remove(&0);
+    world.state.borrow_mut().pvcs.remove(&0);
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     world.run(&plan);
@@ -282,9 +282,9 @@ fn pvc_annotation_with_the_wrong_data_directory_is_corrected() {
     let world = founded(3);
     save(&world);
     restoring(snapshot(), 3).reached_from(&world).expect("without faults");
-    let in_use = world.state.borrow_mut().claims.get_mut(&0).expect("a claim").folder.replace("data".into());
+    let in_use = world.state.borrow_mut().pvcs.get_mut(&0).expect("a claim").folder.replace("data".into());
     resumes(&world);
-    assert_eq!(world.read().claims[&0].folder, in_use);
+    assert_eq!(world.read().pvcs[&0].folder, in_use);
 }
 
 #[test]

@@ -67,11 +67,11 @@ fn advice(world: &Simulator) -> Option<Remedy> {
 fn next_apply_creates_the_cluster_after_any_mistake_is_corrected() {
     for mistake in MISTAKES.map(|(mistake, _)| mistake).into_iter().chain([OVER_QUOTA]) {
         let world = edited(stuck(mistake), "");
-        let bound = world.claim_of(0).filter(|claim| claim.phase == "Bound");
+        let bound = world.pvc_of(0).filter(|pvc| pvc.phase == "Bound");
         assert!(world.plan().needs().data_loss.is_empty(), "{mistake}");
         assert_eq!(advice(&world), None, "{mistake}");
         assert_one_apply_is_enough(&world);
-        assert!(bound.is_none_or(|claim| claim.uid == world.read().claims[&0].uid), "{mistake}");
+        assert!(bound.is_none_or(|pvc| pvc.uid == world.read().pvcs[&0].uid), "{mistake}");
     }
 }
 
@@ -92,10 +92,10 @@ fn class_without_a_provisioner_fails_its_check_until_the_provisioner_is_installe
     let check =
         world.plan().into_draft().checks.into_iter().find(|check| check.name == "storage_class").unwrap();
     assert_eq!(check.outcome, CheckOutcome::Fail);
-    let uid = world.read().claims[&0].uid.clone();
+    let uid = world.read().pvcs[&0].uid.clone();
     world.state.borrow_mut().platform.as_mut().unwrap().has_add_on = true;
     assert_one_apply_is_enough(&world);
-    assert_eq!(world.read().claims[&0].uid, uid);
+    assert_eq!(world.read().pvcs[&0].uid, uid);
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn bound_pvc_is_only_replaced_with_an_allowance() {
     let world = edited(stuck(MISSING_IMAGE), "[storage]\nsize = '20Gi'\n");
     assert_eq!(world.plan().needs().data_loss, ["data-orders-0".to_owned()].into());
     assert_one_apply_is_enough(&world);
-    assert_eq!(world.read().claims[&0].requested.to_string(), "20Gi");
+    assert_eq!(world.read().pvcs[&0].requested.to_string(), "20Gi");
 }
 
 #[test]
@@ -130,20 +130,20 @@ fn pvc_that_is_bound_after_the_plan_was_made_is_kept() {
     let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
     let plan = world.plan();
     let step = titles(&plan).iter().position(|title| title.ends_with("has never had a volume")).unwrap();
-    let bind = |state: &mut State| state.claims.get_mut(&0).unwrap().is_bound = true;
+    let bind = |state: &mut State| state.pvcs.get_mut(&0).unwrap().is_bound = true;
     world.state.borrow_mut().before_step = Some((step + 1, bind));
     assert_eq!(
         reason_for_stopping(world.run(&plan)),
         "PVC `data-orders-0` was bound to a volume after the plan was made, so it was not deleted"
     );
-    assert!(!world.read().claims[&0].terminating);
+    assert!(!world.read().pvcs[&0].terminating);
     assert_eq!(world.plan().needs().data_loss, ["data-orders-0".to_owned()].into());
 }
 
 #[test]
 fn bound_pvc_that_the_user_has_deleted_is_replaced_with_an_allowance() {
     let world = edited(stuck(MISSING_IMAGE), "");
-    world.state.borrow_mut().claims.get_mut(&0).unwrap().terminating = true;
+    world.state.borrow_mut().pvcs.get_mut(&0).unwrap().terminating = true;
     let plan = world.plan();
     assert_eq!(plan.needs().data_loss, ["data-orders-0".to_owned()].into());
     assert_one_apply_is_enough(&world);
@@ -156,7 +156,7 @@ fn stateful_set_is_kept_if_its_deletion_would_delete_the_pvc() {
     let plan = world.plan();
     let step = titles(&plan).iter().position(|title| title.starts_with("delete StatefulSet/")).unwrap();
     let bind_and_own = |state: &mut State| {
-        state.claims.get_mut(&0).unwrap().is_bound = true;
+        state.pvcs.get_mut(&0).unwrap().is_bound = true;
         let set = state.objects.get_mut(&state.names.stateful_set()).unwrap();
         set.body["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = "Delete".into();
     };
@@ -165,13 +165,13 @@ fn stateful_set_is_kept_if_its_deletion_would_delete_the_pvc() {
         reason_for_stopping(world.run(&plan)),
         "PVC `data-orders-0` belongs to StatefulSet/orders and would be deleted with it"
     );
-    assert!(!world.read().claims[&0].terminating);
+    assert!(!world.read().pvcs[&0].terminating);
 }
 
 #[test]
 fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
     let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
-    world.state.borrow_mut().claims.get_mut(&0).unwrap().uid = "recreated".to_owned();
+    world.state.borrow_mut().pvcs.get_mut(&0).unwrap().uid = "recreated".to_owned();
     let codes = Vec::from_iter(world.plan().into_draft().blocked.into_iter().map(|blocked| blocked.code));
     assert_eq!(codes, ["plan::founding_claim"]);
 }

@@ -14,7 +14,7 @@ fn unprotected(members: usize) -> Simulator {
     world.edit(&world.desired.names.stateful_set(), |set| {
         set["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = json!({});
     });
-    world.state.borrow_mut().claims.values_mut().for_each(|claim| claim.prunable = true);
+    world.state.borrow_mut().pvcs.values_mut().for_each(|pvc| pvc.prunable = true);
     world
 }
 
@@ -26,7 +26,7 @@ fn existing_and_new_pvcs_of_an_older_stack_get_prune_protection() {
     for goal in &cases {
         let world = unprotected(goal.members);
         goal.reached_from(&world).unwrap();
-        assert!(world.read().claims.values().all(|claim| !claim.prunable), "{:?}", world.history());
+        assert!(world.read().pvcs.values().all(|pvc| !pvc.prunable), "{:?}", world.history());
     }
     all(
         "protecting claims",

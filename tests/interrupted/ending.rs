@@ -93,9 +93,9 @@ fn left(world: &Simulator) -> Vec<String> {
     let state = world.read();
     let objects = state.objects.keys().filter(|key| key.kind != Kind::Namespace);
     let objects = objects.map(|key| format!("{}/{}", key.kind, key.name));
-    let claims = state.claims.keys().map(|ordinal| world.desired.names.claim(*ordinal).name);
+    let pvcs = state.pvcs.keys().map(|ordinal| world.desired.names.pvc(*ordinal).name);
     let journal = state.journal.iter().map(|_| "journal".to_owned());
-    objects.chain(claims).chain(journal).collect()
+    objects.chain(pvcs).chain(journal).collect()
 }
 
 #[test]
@@ -104,10 +104,10 @@ fn destroy_keeps_the_pvcs_and_the_cas_and_the_journal_by_default() {
         let world = founded(members);
         world.write_a_key();
         interrupted(&format!("destroy {members}"), &world, &destroy(&[]), &|world| {
-            let claims = (0..members).map(|ordinal| world.desired.names.claim(ordinal).name);
+            let pvcs = (0..members).map(|ordinal| world.desired.names.pvc(ordinal).name);
             let secrets = ["Secret/orders-client-ca", "Secret/orders-peer-ca"].map(str::to_owned);
             let expected: Vec<String> =
-                secrets.into_iter().chain(claims).chain(["journal".to_owned()]).collect();
+                secrets.into_iter().chain(pvcs).chain(["journal".to_owned()]).collect();
             assert_eq!(left(world), expected);
             let state = world.read();
             let journal = state.journal.as_ref().expect("just seen");
@@ -175,8 +175,8 @@ fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
         });
         let ended = world.run(&plan);
         assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Stopped { .. }, .. })), "{ended:?}");
-        assert_eq!((world.read().claims.len(), world.read().pods.len()), (3, 3), "{when}");
-        assert!(world.read().claims.values().all(|claim| !claim.terminating));
+        assert_eq!((world.read().pvcs.len(), world.read().pods.len()), (3, 3), "{when}");
+        assert!(world.read().pvcs.values().all(|pvc| !pvc.terminating));
         let blocked = world.plan_with(&destroy(&[])).into_draft().blocked;
         let codes: Vec<&str> = blocked.iter().map(|blocked| blocked.code.as_str()).collect();
         assert_eq!(codes, vec!["plan::claims_not_kept"; reasons], "{when}");

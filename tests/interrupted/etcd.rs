@@ -57,11 +57,11 @@ impl State {
     }
 
     pub fn data(&self, ordinal: usize) -> Option<&Data> {
-        self.claims.get(&ordinal)?.data.as_ref()
+        self.pvcs.get(&ordinal)?.data.as_ref()
     }
 
     fn data_mut(&mut self, ordinal: usize) -> Option<&mut Data> {
-        self.claims.get_mut(&ordinal)?.data.as_mut()
+        self.pvcs.get_mut(&ordinal)?.data.as_mut()
     }
 
     pub fn connected(&self, one: usize, other: usize) -> bool {
@@ -114,8 +114,8 @@ impl State {
         if let Some(leader) = &self.leader {
             return self.data(leader.ordinal).map(|data| data.log.clone());
         }
-        let listed = self.claims.values().filter_map(|claim| {
-            let data = claim.data.as_ref()?;
+        let listed = self.pvcs.values().filter_map(|pvc| {
+            let data = pvc.data.as_ref()?;
             data.log.member(data.id).map(|_| data.log.clone())
         });
         listed.max_by_key(|log| (log.term, log.index))
@@ -172,7 +172,7 @@ impl State {
     }
 
     pub fn lead(&mut self, ordinal: usize) {
-        let term = self.claims.values().filter_map(|claim| Some(claim.data.as_ref()?.log.term)).max();
+        let term = self.pvcs.values().filter_map(|pvc| Some(pvc.data.as_ref()?.log.term)).max();
         let data = self.data_mut(ordinal).expect("a member");
         let log = Rc::make_mut(&mut data.log);
         (log.term, log.index) = (term.unwrap_or(0) + 1, log.index + 1);

@@ -87,16 +87,15 @@ impl State {
         }
         let mut next = self.folders.data.remove(&folder).unwrap_or_default();
         let mut old = BTreeMap::new();
-        for claim in self.claims.values_mut() {
-            let left = mem::replace(&mut claim.data, next.remove(&claim.uid));
-            old.extend(left.map(|data| (claim.uid.clone(), data)));
+        for pvc in self.pvcs.values_mut() {
+            let left = mem::replace(&mut pvc.data, next.remove(&pvc.uid));
+            old.extend(left.map(|data| (pvc.uid.clone(), data)));
         }
         self.folders.data.insert(left.clone(), old);
         let (alarms, format) = self.folders.left.remove(&folder).unwrap_or_default();
         let old = (mem::replace(&mut self.alarms, alarms), mem::replace(&mut self.format, format));
         self.folders.left.insert(left.clone(), old);
-        let keys =
-            self.claims.get(&0).and_then(|claim| claim.data.as_ref()).map(|data| data.log.keys.clone());
+        let keys = self.pvcs.get(&0).and_then(|pvc| pvc.data.as_ref()).map(|data| data.log.keys.clone());
         let known = self.folders.acknowledged.remove(&folder).or(keys).unwrap_or_default();
         let acknowledged = mem::replace(&mut self.acknowledged, known);
         self.folders.acknowledged.insert(left, acknowledged);
@@ -107,12 +106,12 @@ impl State {
     /// Gives a new PVC the data of its retained volume, if there is one.
     pub fn bind_retained_volume(&mut self, ordinal: usize) {
         let Some((folder, data)) = self.folders.retained.remove(&ordinal) else { return };
-        let claim = self.claims.get_mut(&ordinal).expect("a new PVC");
+        let pvc = self.pvcs.get_mut(&ordinal).expect("a new PVC");
         if folder == self.folders.in_use {
-            claim.data = Some(data);
+            pvc.data = Some(data);
             self.foundings = self.foundings.max(1);
         } else {
-            self.folders.data.entry(folder).or_default().insert(claim.uid.clone(), data);
+            self.folders.data.entry(folder).or_default().insert(pvc.uid.clone(), data);
         }
     }
 
@@ -122,23 +121,23 @@ impl State {
         if folder == self.folders.in_use {
             return self.data(ordinal).is_some();
         }
-        let uid = &self.claims[&ordinal].uid;
+        let uid = &self.pvcs[&ordinal].uid;
         self.folders.data.get(folder).is_some_and(|data| data.contains_key(uid))
     }
 
     /// What the volumes that still exist have in this data directory.
     pub fn data_in(&self, folder: &str) -> Vec<&Data> {
-        let claims = self.claims.values();
+        let pvcs = self.pvcs.values();
         if folder == self.folders.in_use {
-            return claims.filter_map(|claim| claim.data.as_ref()).collect();
+            return pvcs.filter_map(|pvc| pvc.data.as_ref()).collect();
         }
-        claims.filter_map(|claim| self.folders.data.get(folder)?.get(&claim.uid)).collect()
+        pvcs.filter_map(|pvc| self.folders.data.get(folder)?.get(&pvc.uid)).collect()
     }
 
     /// Deletes a PVC, and the pods that mount it.
     pub fn lose_volume(&mut self, ordinal: usize) {
         self.pods.remove(&ordinal);
-        self.claims.remove(&ordinal);
+        self.pvcs.remove(&ordinal);
         if ordinal == 0 {
             self.objects.remove(&self.restorer());
             self.folders.received = None;
@@ -196,7 +195,7 @@ impl State {
     pub fn restore(&mut self) {
         let is_due = self.folders.due.is_some_and(|due| due <= self.now);
         let Some((path, _)) = self.folders.received.clone().filter(|_| is_due) else { return };
-        let (Some(pod), Some(claim)) = (self.objects.get(&self.restorer()), self.claims.get(&0)) else {
+        let (Some(pod), Some(pvc)) = (self.objects.get(&self.restorer()), self.pvcs.get(&0)) else {
             return;
         };
         let uid = pod.uid().expect("a uid").to_owned();
@@ -210,7 +209,7 @@ impl State {
         let member = Listed { id, urls: vec![url], ordinal: Some(0), name, role: Role::Voter };
         let log = Rc::new(Log { term: 1, index: 4, keys, members: vec![member], ..Log::default() });
         let data = Data { id, cluster: id_of(&[&uid]), log };
-        self.folders.data.insert(folder.clone(), [(claim.uid.clone(), data)].into());
+        self.folders.data.insert(folder.clone(), [(pvc.uid.clone(), data)].into());
         self.folders.is_below.insert(folder.clone(), is_below_own_folder(&pod.body["spec"]));
         let fence = self.folders.fences.get(&path).cloned();
         self.folders.copies.extend(fence.is_some().then(|| folder.clone()));

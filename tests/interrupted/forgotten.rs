@@ -61,6 +61,6 @@ fn removed_members_do_not_rejoin_from_leftover_pvcs_without_a_journal() {
     let smaller = wanting(&founded(5), 3, "");
     Goal { members: 3, ..Goal::default() }.reached_from(&smaller).expect("shrinks");
     let world = forgotten(smaller);
-    assert_eq!(world.read().claims.len(), 5);
+    assert_eq!(world.read().pvcs.len(), 5);
     comes_back(&world, 3);
 }

@@ -88,7 +88,7 @@ fn resumed_bootstrap_is_blocked_if_the_first_pvc_was_recreated() {
     let world = simulator(1);
     world.fault(record.expect("it is recorded"), Fault::CrashBefore);
     assert_eq!(world.run(&world.plan()), Ended::Crashed);
-    world.replace_claim(0);
+    world.replace_pvc(0);
     let plan = world.plan();
     let codes: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect();
     assert_eq!(codes, ["plan::founding_claim"]);
@@ -115,7 +115,7 @@ fn new_cluster_is_bootstrapped_in_a_named_directory_that_its_pvcs_record() {
     let state = world.read();
     assert_eq!(state.objects[&state.names.bootstrap()].body["data"]["data-folder"], NAMED);
     assert_eq!(state.journal.as_ref().and_then(|journal| journal.folder.as_deref()), Some(NAMED));
-    assert_eq!(Vec::from_iter(state.claims.values().map(|claim| claim.folder.as_deref())), [Some(NAMED); 3]);
+    assert_eq!(Vec::from_iter(state.pvcs.values().map(|pvc| pvc.folder.as_deref())), [Some(NAMED); 3]);
 }
 
 #[test]

@@ -41,8 +41,8 @@ fn with_failed_request(resizer: Resizer, size: &str, edit: &str) -> Simulator {
 }
 
 fn request(world: &Simulator, ordinal: usize, size: &str) {
-    let key = world.desired.names.claim(ordinal);
-    let uid = world.read().claims[&ordinal].uid.clone();
+    let key = world.desired.names.pvc(ordinal);
+    let uid = world.read().pvcs[&ordinal].uid.clone();
     world.state.borrow_mut().grow(&key, &uid, size.parse().expect("a size")).expect("a larger size");
 }
 

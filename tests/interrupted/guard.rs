@@ -81,7 +81,7 @@ fn later(world: &Simulator, hours: i64) {
 fn delete_node(world: &Simulator, ordinal: usize) {
     world.by_hand(|state| {
         state.pods.remove(&ordinal);
-        state.ailments.stranded.insert(state.claims[&ordinal].uid.clone());
+        state.ailments.stranded.insert(state.pvcs[&ordinal].uid.clone());
     });
 }
 
@@ -213,7 +213,7 @@ fn volumes(world: &Simulator) -> Vec<Volume> {
         let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [node] }] });
         Volume {
             name: format!("volume-{ordinal}"),
-            claim: Some(format!("ns/{}", state.names.claim(*ordinal).name)),
+            pvc: Some(format!("ns/{}", state.names.pvc(*ordinal).name)),
             released: false,
             free: false,
             on_demand: true,
@@ -224,5 +224,5 @@ fn volumes(world: &Simulator) -> Vec<Volume> {
             nodes: json!({ "nodeSelectorTerms": [term] }),
         }
     };
-    state.claims.keys().filter(|_| !state.names.data_in_pods).map(volume).collect()
+    state.pvcs.keys().filter(|_| !state.names.data_in_pods).map(volume).collect()
 }

@@ -15,11 +15,11 @@ use crate::{
 /// How long it takes until a member that is killed periodically has exited three times.
 const THREE_KILLS_SECONDS: u64 = 135;
 
-/// What `kubectl delete` can name. All claims count as one; `Incident::ClaimDeleted` takes a single one.
+/// What `kubectl delete` can name. All claims count as one; `Incident::PvcDeleted` takes a single one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     StatefulSet,
-    Claims,
+    Pvcs,
     Journal,
     Bootstrap,
     PeerService,
@@ -32,7 +32,7 @@ pub enum Part {
 
 const PARTS: [Part; 12] = [
     Part::StatefulSet,
-    Part::Claims,
+    Part::Pvcs,
     Part::Journal,
     Part::Bootstrap,
     Part::PeerService,
@@ -55,9 +55,9 @@ pub enum Incident {
     /// Only its peers reach it.
     KubeletDead(usize),
     /// With its pod.
-    ClaimReplaced(usize),
+    PvcReplaced(usize),
     /// Its pod keeps it.
-    ClaimDeleted(usize),
+    PvcDeleted(usize),
     Damaged(usize, Damage),
     Corrupt(usize),
     OutOfMemory(usize),
@@ -105,8 +105,8 @@ pub fn all(members: usize) -> Vec<Incident> {
             [Damage::Log, Damage::LogDeleted, Damage::Database].map(|how| Incident::Damaged(ordinal, how));
         let others = [
             Incident::Wiped,
-            Incident::ClaimReplaced,
-            Incident::ClaimDeleted,
+            Incident::PvcReplaced,
+            Incident::PvcDeleted,
             Incident::Corrupt,
             Incident::OutOfMemory,
             Incident::NodeLost,
@@ -124,8 +124,8 @@ pub fn all(members: usize) -> Vec<Incident> {
         PARTS[7..].to_vec(),
         PARTS[2..4].to_vec(),
         without(&[Part::Journal]),
-        without(&[Part::Claims]),
-        without(&[Part::Journal, Part::Claims]),
+        without(&[Part::Pvcs]),
+        without(&[Part::Journal, Part::Pvcs]),
     ];
     let deleted = PARTS.map(|part| vec![part]).into_iter().chain(groups).map(Incident::Deleted);
     let whole = [
@@ -151,11 +151,11 @@ impl Incident {
         let members = usize::from(world.desired.stack.members);
         let has_set = world.read().objects.contains_key(&world.desired.names.stateful_set());
         let is_in_reach = |ordinal: &usize| {
-            world.claim_of(*ordinal).is_some() && !world.read().ailments.silent.contains(ordinal)
+            world.pvc_of(*ordinal).is_some() && !world.read().ailments.silent.contains(ordinal)
         };
         match self {
             Incident::Wiped(ordinal) if is_in_reach(ordinal) => world.wipe(*ordinal),
-            Incident::ClaimReplaced(ordinal) if is_in_reach(ordinal) => world.lose_claim(*ordinal),
+            Incident::PvcReplaced(ordinal) if is_in_reach(ordinal) => world.lose_pvc(*ordinal),
             Incident::PowerCut => {
                 (0..members).for_each(|one| Incident::Damaged(one, Damage::Log).befalls(world))
             }
@@ -215,13 +215,10 @@ impl Incident {
 
     fn changes(&self, state: &mut State, quota: i64, limit: Quantity) -> Option<()> {
         match *self {
-            Incident::ClaimDeleted(ordinal) => state.claims.get_mut(&ordinal)?.terminating = true,
+            Incident::PvcDeleted(ordinal) => state.pvcs.get_mut(&ordinal)?.terminating = true,
             Incident::Damaged(ordinal, how) => {
-                let worst = state
-                    .ailments
-                    .damaged
-                    .entry(state.claims.get(&ordinal)?.data.as_ref()?.id)
-                    .or_insert(how);
+                let worst =
+                    state.ailments.damaged.entry(state.pvcs.get(&ordinal)?.data.as_ref()?.id).or_insert(how);
                 *worst = if how == Damage::Database { how } else { *worst };
                 kill(state, ordinal);
             }
@@ -288,8 +285,8 @@ fn delete(world: &Simulator, part: Part) {
     let names = &world.desired.names;
     let key: ObjectKey = match part {
         Part::StatefulSet => return world.delete_stateful_set(true),
-        Part::Claims => {
-            return world.by_hand(|state| state.claims.values_mut().for_each(|one| one.terminating = true));
+        Part::Pvcs => {
+            return world.by_hand(|state| state.pvcs.values_mut().for_each(|one| one.terminating = true));
         }
         Part::Journal => return world.by_hand(|state| state.journal = None),
         Part::Bootstrap => names.bootstrap(),

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::{
     physics::CONTROLLER,
-    simulator::{Blow, Claim, Phase, Simulator, State},
+    simulator::{Blow, Phase, Pvc, Simulator, State},
 };
 
 impl Simulator {
@@ -35,12 +35,12 @@ impl Simulator {
     }
 
     /// Recreates a claim with an empty volume, and its pod.
-    pub fn replace_claim(&self, ordinal: usize) {
+    pub fn replace_pvc(&self, ordinal: usize) {
         self.by_hand(|state| {
             state.pods.remove(&ordinal);
             let uid = format!("claim-{}", state.fresh());
-            let claim = Claim::new(uid, state.claims[&ordinal].requested, state.now);
-            state.claims.insert(ordinal, claim);
+            let pvc = Pvc::new(uid, state.pvcs[&ordinal].requested, state.now);
+            state.pvcs.insert(ordinal, pvc);
         });
     }
 
@@ -50,10 +50,10 @@ impl Simulator {
     }
 
     /// Deletes a claim and its pod, which are not recreated yet.
-    pub fn lose_claim(&self, ordinal: usize) {
+    pub fn lose_pvc(&self, ordinal: usize) {
         self.by_hand(|state| {
             state.pods.remove(&ordinal);
-            state.claims.remove(&ordinal);
+            state.pvcs.remove(&ordinal);
             state.status_due = state.now + CONTROLLER;
         });
     }
@@ -79,7 +79,7 @@ impl Simulator {
 
     /// The size of each volume, as text.
     pub fn sizes(&self) -> Vec<String> {
-        self.read().claims.values().map(|claim| claim.capacity.to_string()).collect()
+        self.read().pvcs.values().map(|pvc| pvc.capacity.to_string()).collect()
     }
 
     /// `kubectl scale`.
@@ -240,8 +240,8 @@ impl State {
     fn befalls(&mut self, blow: Blow, ordinal: usize) {
         match blow {
             Blow::Wipe => {
-                if let Some(claim) = self.claims.get_mut(&ordinal) {
-                    claim.data = None;
+                if let Some(pvc) = self.pvcs.get_mut(&ordinal) {
+                    pvc.data = None;
                     self.die(ordinal, "killed");
                 }
             }

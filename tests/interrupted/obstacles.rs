@@ -26,7 +26,7 @@ pub struct Obstacles {
     pub refuses_pods: bool,
     /// The members whose pods, and whose claims, have a finalizer.
     pub held_pods: BTreeSet<usize>,
-    pub held_claims: BTreeSet<usize>,
+    pub held_pvcs: BTreeSet<usize>,
     pub api_server: crate::api_server::ApiServer,
     /// Whether volumes never grow.
     pub lacks_resizer: bool,

@@ -141,13 +141,13 @@ fn interrupted_resize_with_a_pod_template_change_completes() {
 enum Is {
     Healthy,
     Wiped,
-    WithoutClaim,
+    WithoutPvc,
 }
 
 #[test]
 fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
     let worlds = worlds();
-    let ways = [Is::Healthy, Is::Wiped, Is::WithoutClaim];
+    let ways = [Is::Healthy, Is::Wiped, Is::WithoutPvc];
     let members = (2..=5).flat_map(|members| (0..members).map(move |ordinal| (members, ordinal)));
     let cases = members.flat_map(|(members, ordinal)| {
         let leaders = if ordinal == 0 { vec![0, 1] } else { vec![0, ordinal] };
@@ -163,7 +163,7 @@ fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
             match is {
                 Is::Healthy => {}
                 Is::Wiped => world.wipe(ordinal),
-                Is::WithoutClaim => world.replace_claim(ordinal),
+                Is::WithoutPvc => world.replace_pvc(ordinal),
             }
             world.let_time_pass(20);
             let goal = Goal { members, intent: replacing(ordinal), data_loss: true, ..Goal::default() };
@@ -176,7 +176,7 @@ fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
 fn two_dead_members_out_of_five_are_replaced_at_once() {
     let world = founded(5);
     world.wipe(1);
-    world.replace_claim(3);
+    world.replace_pvc(3);
     world.let_time_pass(20);
     let replace = [1, 3].map(|ordinal| format!("orders-{ordinal}")).into();
     let intent = Intent { replace, ..Intent::default() };

@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 
 use crate::{
     etcd::id_of,
-    simulator::{Claim, Data, Env, Listed, Log, Phase, Pod, State},
+    simulator::{Data, Env, Listed, Log, Phase, Pod, Pvc, State},
 };
 
 /// The time from the pod to its container, and from there to the process.
@@ -39,11 +39,11 @@ fn revision(template: &Value) -> String {
     format!("orders-{:08x}", hasher.finish() & 0xffff_ffff)
 }
 
-impl Claim {
+impl Pvc {
     /// A claim with an empty volume.
     pub fn new(uid: String, size: Quantity, now: Timestamp) -> Self {
         let (requested, capacity) = (size, size);
-        Claim {
+        Pvc {
             uid,
             data: None,
             recorded: None,
@@ -77,17 +77,16 @@ impl State {
         let now = self.now;
         let is_gone = |pod: &Pod| pod.leaves.is_some_and(|leaves| leaves <= now);
         let lost = self.pods.iter().filter(|(_, pod)| is_gone(pod) && pod.without_volume);
-        lost.for_each(|(ordinal, _)| drop(self.claims.remove(ordinal)));
+        lost.for_each(|(ordinal, _)| drop(self.pvcs.remove(ordinal)));
         let stays =
             |ordinal| self.ailments.silent.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal);
         self.pods.retain(|ordinal, pod| !is_gone(pod) || stays(*ordinal));
-        let stays =
-            |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_claims.contains(&ordinal);
-        self.claims.retain(|ordinal, claim| !claim.terminating || stays(*ordinal));
-        self.claims
+        let stays = |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_pvcs.contains(&ordinal);
+        self.pvcs.retain(|ordinal, pvc| !pvc.terminating || stays(*ordinal));
+        self.pvcs
             .values_mut()
-            .filter(|claim| claim.grows <= now)
-            .for_each(|claim| self.obstacles.resizer.expand(claim));
+            .filter(|pvc| pvc.grows <= now)
+            .for_each(|pvc| self.obstacles.resizer.expand(pvc));
         self.provision();
         self.project();
         self.refusing = self.refusing();
@@ -164,7 +163,7 @@ impl State {
 
     fn pod_exists(&mut self, ordinal: usize, revision: &str) {
         if self.pods.contains_key(&ordinal)
-            || self.claims.get(&ordinal).is_some_and(|claim| claim.terminating)
+            || self.pvcs.get(&ordinal).is_some_and(|pvc| pvc.terminating)
             // Its controller stops at a pod that lacks the claim of its template.
             || !self.names.data_in_pods && self.pods.range(..ordinal).any(|(_, pod)| pod.without_volume)
         {
@@ -176,24 +175,24 @@ impl State {
     pub fn create_pod(&mut self, ordinal: usize, revision: &str) {
         let now = self.now;
         let uid = format!("pod-{}", self.fresh());
-        if !self.claims.contains_key(&ordinal) {
-            let claim = format!("claim-{}", self.fresh());
-            let claim = if self.names.data_in_pods { uid.clone() } else { claim };
+        if !self.pvcs.contains_key(&ordinal) {
+            let pvc = format!("claim-{}", self.fresh());
+            let pvc = if self.names.data_in_pods { uid.clone() } else { pvc };
             let template =
                 self.stateful_set().and_then(|set| set.body.pointer("/spec/volumeClaimTemplates/0"));
             let prunable = template.is_some_and(|template| !missing_protection(template).is_empty());
-            let mut claim = Claim { prunable, ..Claim::new(claim, self.template_size(), now) };
+            let mut pvc = Pvc { prunable, ..Pvc::new(pvc, self.template_size(), now) };
             if let Some((platform, template)) = self.platform.as_ref().zip(template) {
-                let Some(pending) = platform.admit(claim, template) else { return };
-                claim = pending;
+                let Some(pending) = platform.admit(pvc, template) else { return };
+                pvc = pending;
             }
-            self.claims.insert(ordinal, claim);
+            self.pvcs.insert(ordinal, pvc);
             self.bind_retained_volume(ordinal);
         }
         if self.obstacles.refuses_pods {
             return;
         }
-        self.claims.entry(ordinal).and_modify(Claim::mount);
+        self.pvcs.entry(ordinal).and_modify(Pvc::mount);
         let pod = Pod {
             uid,
             created: now,
@@ -226,7 +225,7 @@ impl State {
             log.members.retain(|member| member.id != id);
             log.removed.insert(id);
         });
-        self.claims.get_mut(&ordinal).expect("a pod has one").data = None;
+        self.pvcs.get_mut(&ordinal).expect("a pod has one").data = None;
     }
 
     /// Ends a pod's process and, after a moment, the pod.
@@ -339,7 +338,7 @@ impl State {
             "new" => self.found(ordinal, name, url, &env.token),
             _ => self.join(ordinal, &name, &list)?,
         };
-        self.claims.get_mut(&ordinal).expect("a pod has one").data = Some(data);
+        self.pvcs.get_mut(&ordinal).expect("a pod has one").data = Some(data);
         Ok(())
     }
 

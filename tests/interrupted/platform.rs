@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::{
     ailments::OUT_OF_MEMORY,
-    simulator::{Claim, State},
+    simulator::{Pvc, State},
 };
 
 /// The provisioner fails to create a larger volume.
@@ -41,13 +41,13 @@ impl Platform {
     }
 
     /// Returns the Pending PVC that the API server stores, or `None` if it refuses the PVC.
-    pub fn admit(&self, claim: Claim, template: &Value) -> Option<Claim> {
+    pub fn admit(&self, pvc: Pvc, template: &Value) -> Option<Pvc> {
         let class = template["spec"]["storageClassName"].as_str().unwrap_or(self.default_class).to_owned();
-        (claim.requested <= STORAGE_QUOTA).then_some(Claim { class, is_bound: false, ..claim })
+        (pvc.requested <= STORAGE_QUOTA).then_some(Pvc { class, is_bound: false, ..pvc })
     }
 }
 
-impl Claim {
+impl Pvc {
     /// The `resourceVersion`, which changes when the PVC is bound.
     pub fn version(&self) -> &'static str {
         if self.is_bound { "1" } else { "0" }
@@ -62,25 +62,25 @@ impl State {
                 && self.provisioning_event(*ordinal).is_none()
         };
         for ordinal in Vec::from_iter(self.pods.keys().copied().filter(can_bind)) {
-            self.claims.entry(ordinal).and_modify(|claim| claim.is_bound = true);
+            self.pvcs.entry(ordinal).and_modify(|pvc| pvc.is_bound = true);
         }
     }
 
     /// The Event that says why a PVC gets no volume.
     pub fn provisioning_event(&self, ordinal: usize) -> Option<Event> {
         let platform = self.platform.as_ref()?;
-        let claim = self.claims.get(&ordinal).filter(|claim| !claim.is_bound)?;
-        let (reason, message) = if claim.class == "gp2" && !platform.has_add_on {
+        let pvc = self.pvcs.get(&ordinal).filter(|pvc| !pvc.is_bound)?;
+        let (reason, message) = if pvc.class == "gp2" && !platform.has_add_on {
             let message = "Waiting for a volume to be created either by the external provisioner \
                            'ebs.csi.aws.com' or manually by the system administrator.";
             ("ExternalProvisioning", message)
-        } else if claim.requested > LARGEST_VOLUME {
+        } else if pvc.requested > LARGEST_VOLUME {
             ("ProvisioningFailed", "failed to provision volume: it is too large")
         } else {
             return None;
         };
-        let claim = Some(self.names.claim(ordinal).name);
-        Some(Event { claim, reason: reason.to_owned(), message: message.to_owned(), at: None })
+        let pvc = Some(self.names.pvc(ordinal).name);
+        Some(Event { pvc, reason: reason.to_owned(), message: message.to_owned(), at: None })
     }
 
     /// The reason and the message for a pod whose template does not work on the platform.
@@ -126,7 +126,7 @@ impl State {
         let (_, template) = self.revisions.iter().find(|(name, _)| *name == pod.revision)?;
         items(&template["spec"]["volumes"]).find(|volume| volume["secret"]["secretName"] == "nope")?;
         let message = "MountVolume.SetUp failed for volume \"x\" : secret \"nope\" not found".to_owned();
-        Some(Event { claim: None, reason: "FailedMount".to_owned(), message, at: Some(self.now) })
+        Some(Event { pvc: None, reason: "FailedMount".to_owned(), message, at: Some(self.now) })
     }
 
     /// Kills each etcd that has run for as many seconds as the variable `CRASH_AFTER` in its template says.
@@ -148,6 +148,6 @@ impl State {
     pub fn is_held_by_platform(&self, ordinal: usize) -> bool {
         self.platform_trouble(ordinal).is_some()
             || self.mount_event(ordinal).is_some()
-            || self.claims.get(&ordinal).is_some_and(|claim| !claim.is_bound)
+            || self.pvcs.get(&ordinal).is_some_and(|pvc| !pvc.is_bound)
     }
 }

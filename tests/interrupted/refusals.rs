@@ -194,15 +194,15 @@ fn simulated_bootstraps_with_the_same_token_produce_the_same_ids() {
 fn simulated_pvc_is_deleted_after_its_pod_and_recreated_empty() {
     let world = founded(3);
     let names = &world.desired.names;
-    let (claim, pod) = (world.claim_of(2).expect("a claim"), world.pod_of(2).expect("a pod"));
-    world.state.borrow_mut().delete(&names.claim(2), "another").expect("nothing to do");
-    world.state.borrow_mut().delete(&names.claim(2), &claim.uid).expect("deleted");
+    let (pvc, pod) = (world.pvc_of(2).expect("a claim"), world.pod_of(2).expect("a pod"));
+    world.state.borrow_mut().delete(&names.pvc(2), "another").expect("nothing to do");
+    world.state.borrow_mut().delete(&names.pvc(2), &pvc.uid).expect("deleted");
     world.let_time_pass(10);
-    assert!(world.claim_of(2).is_some_and(|claim| claim.terminating) && world.runs(2));
+    assert!(world.pvc_of(2).is_some_and(|pvc| pvc.terminating) && world.runs(2));
     world.state.borrow_mut().delete(&names.pod(2), &pod.uid).expect("deleted");
     world.let_time_pass(10);
-    let (new, pod) = (world.claim_of(2).expect("made anew"), world.pod_of(2).expect("made anew"));
-    assert!(new.uid != claim.uid && !new.terminating && new.cluster_id.is_none());
+    let (new, pod) = (world.pvc_of(2).expect("made anew"), world.pod_of(2).expect("made anew"));
+    assert!(new.uid != pvc.uid && !new.terminating && new.cluster_id.is_none());
     assert!(!pod.ready && !world.runs(2));
 }
 

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     world::observed::{ExpansionCause, ExpansionFailure},
 };
 
-use crate::simulator::Claim;
+use crate::simulator::Pvc;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Resizer {
@@ -22,21 +22,21 @@ pub enum Resizer {
 
 impl Resizer {
     /// What the driver does some time after a request.
-    pub fn expand(self, claim: &mut Claim) {
-        claim.expansion_cause = match self {
-            _ if claim.requested <= claim.capacity => None,
-            Resizer::UpTo(maximum) if claim.requested > maximum => Some(ExpansionCause::SizeRefused),
+    pub fn expand(self, pvc: &mut Pvc) {
+        pvc.expansion_cause = match self {
+            _ if pvc.requested <= pvc.capacity => None,
+            Resizer::UpTo(maximum) if pvc.requested > maximum => Some(ExpansionCause::SizeRefused),
             Resizer::WhileDetached => Some(ExpansionCause::NeedsDetach),
             Resizer::AtMount => Some(ExpansionCause::NeedsRemount),
             Resizer::Online | Resizer::UpTo(_) => None,
         };
-        if claim.expansion_cause.is_none() {
-            claim.capacity = claim.requested;
+        if pvc.expansion_cause.is_none() {
+            pvc.capacity = pvc.requested;
         }
     }
 }
 
-impl Claim {
+impl Pvc {
     pub fn waits_for_mount(&self) -> bool {
         self.expansion_cause == Some(ExpansionCause::NeedsRemount)
     }

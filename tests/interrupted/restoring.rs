@@ -110,7 +110,7 @@ fn recovery_from_one_survivor_of_three_keeps_all_writes() {
         (0..5).for_each(|_| world.write_a_key());
         world.let_time_pass(2);
         let before = world.read().acknowledged.clone();
-        (0..3).filter(|ordinal| *ordinal != left).for_each(|ordinal| world.lose_claim(ordinal));
+        (0..3).filter(|ordinal| *ordinal != left).for_each(|ordinal| world.lose_pvc(ordinal));
         world.let_time_pass(20);
         let name = format!("recover from {left}");
         let recovered = all(&name, &world, &Goal { downtime: true, ..restoring(Restore::Survivors, 3) });
@@ -157,7 +157,7 @@ fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
     assert_eq!(world.plan_with(&goal.intent).blocked, []);
     let recovered = all("recover onto larger volumes", &world, &Goal { data_loss: true, ..goal });
     assert_eq!(recovered.read().acknowledged[..before.len()], before);
-    assert!(recovered.read().claims.values().all(|claim| claim.capacity.to_string() == "16Gi"));
+    assert!(recovered.read().pvcs.values().all(|pvc| pvc.capacity.to_string() == "16Gi"));
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn a_cluster_hibernates_and_wakes_with_all_keys() {
     assert_eq!(awake.read().acknowledged[..before.len()], before);
 
     // One volume is lost meanwhile.
-    world.lose_claim(1);
+    world.lose_pvc(1);
     let awake = all(
         "wake with two volumes of three",
         &world,
@@ -241,7 +241,7 @@ fn new_cluster_is_bootstrapped_from_a_snapshot() {
 fn restore_without_a_quorum_completes_at_the_same_or_a_larger_size() {
     let mut world = founded(3);
     save(&world);
-    (1..3).for_each(|ordinal| world.lose_claim(ordinal));
+    (1..3).for_each(|ordinal| world.lose_pvc(ordinal));
     all("restore after two volumes were lost", &world, &restoring(snapshot(), 3));
     world.desired = stack(5, "");
     all("restore 3 as 5", &world, &restoring(snapshot(), 5));

@@ -73,11 +73,11 @@ fn assert_one_apply_is_enough(world: &Simulator, intent: &Intent) {
     assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
     goal(world.desired.stack.members.into()).is_sound(world).expect("a sound cluster");
     assert_eq!(titles(&world.plan()), Vec::<&str>::new());
-    assert!(world.read().claims.values().all(|claim| claim.class == "local"));
+    assert!(world.read().pvcs.values().all(|pvc| pvc.class == "local"));
 }
 
 fn later_pvcs(world: &Simulator) -> [String; 2] {
-    [1, 2].map(|ordinal| world.read().claims[&ordinal].uid.clone())
+    [1, 2].map(|ordinal| world.read().pvcs[&ordinal].uid.clone())
 }
 
 fn status(world: &Simulator) -> ClusterStatus {
@@ -166,13 +166,13 @@ fn pvc_of_a_joining_member_is_kept_if_it_is_bound_after_the_plan_was_made() {
     let world = reverted_after(NO_PROVISIONER);
     let plan = world.plan();
     let step = titles(&plan).iter().position(|title| title.ends_with("has never had a volume")).unwrap();
-    let bind = |state: &mut State| state.claims.get_mut(&0).unwrap().is_bound = true;
+    let bind = |state: &mut State| state.pvcs.get_mut(&0).unwrap().is_bound = true;
     world.state.borrow_mut().before_step = Some((step + 1, bind));
     assert_eq!(
         failure(world.run(&plan)).0,
         "PVC `data-orders-0` was bound to a volume after the plan was made, so it was not deleted"
     );
-    assert!(!world.read().claims[&0].terminating);
+    assert!(!world.read().pvcs[&0].terminating);
 }
 
 #[test]

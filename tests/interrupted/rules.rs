@@ -129,7 +129,7 @@ impl State {
     /// Voters change one at a time, there is at most one learner, no key is lost, and the budget
     /// keeps a drain from doing harm.
     pub fn judge_call(&mut self, before: &Before) {
-        let is_stopped = self.rules.restores && self.replicas() == 0 && self.claims.is_empty();
+        let is_stopped = self.rules.restores && self.replicas() == 0 && self.pvcs.is_empty();
         if self.rules.ends || mem::take(&mut self.rules.begins_anew) || is_stopped {
             return;
         }
@@ -201,7 +201,7 @@ impl State {
             let awaits_volume = listed
                 && absent
                 && self.pods.contains_key(&ordinal)
-                && self.claims.get(&ordinal).is_some_and(|claim| !claim.is_bound);
+                && self.pvcs.get(&ordinal).is_some_and(|pvc| !pvc.is_bound);
             if !alone && !awaits_volume && !self.is_recorded(ordinal) && !self.waits_without_data(ordinal) {
                 self.against(format!(
                     "replicas were raised from {has} to {wanted}, but {ordinal} is not listed, or not recorded with its claim"
@@ -217,10 +217,10 @@ impl State {
         if self.pods.get(&ordinal).is_some_and(|pod| pod.without_volume) {
             return true;
         }
-        let Some(claim) = self.claims.get(&ordinal) else { return false };
+        let Some(pvc) = self.pvcs.get(&ordinal) else { return false };
         let member =
             self.journal.as_ref().and_then(|journal| journal.members.get(&self.names.member(ordinal)));
-        member.map_or(claim.recorded.is_some(), |member| member.claim_uid == claim.uid)
+        member.map_or(pvc.recorded.is_some(), |member| member.pvc_uid == pvc.uid)
     }
 
     /// Whether this member has lost its claim, cannot start without data, and is not needed: most
@@ -236,8 +236,7 @@ impl State {
             .filter_map(|name| self.names.ordinal_named(name))
             .collect();
         // Without a journal, the claims tell.
-        let marked =
-            self.claims.iter().filter(|(_, claim)| claim.recorded.is_some()).map(|(one, _)| *one).max();
+        let marked = self.pvcs.iter().filter(|(_, pvc)| pvc.recorded.is_some()).map(|(one, _)| *one).max();
         let ordinals = if ordinals.is_empty() {
             marked.into_iter().flat_map(|last| 0..=last).collect()
         } else {

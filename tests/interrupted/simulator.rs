@@ -101,7 +101,7 @@ pub struct Data {
 
 /// A claim, and its volume.
 #[derive(Clone, Debug)]
-pub struct Claim {
+pub struct Pvc {
     pub uid: String,
     pub data: Option<Data>,
     /// The cluster ID in its annotation.
@@ -233,7 +233,7 @@ pub struct State {
     /// Whether a run has deleted the journal and is continuing.
     pub over: bool,
     pub neighbours: Neighbours,
-    pub claims: BTreeMap<usize, Claim>,
+    pub pvcs: BTreeMap<usize, Pvc>,
     pub pods: BTreeMap<usize, Pod>,
     /// Pods that cannot be scheduled.
     pub held: BTreeSet<usize>,
@@ -314,7 +314,7 @@ impl Simulator {
             journal: None,
             over: false,
             neighbours: Neighbours::default(),
-            claims: BTreeMap::new(),
+            pvcs: BTreeMap::new(),
             pods: BTreeMap::new(),
             held: BTreeSet::new(),
             cut: BTreeSet::new(),

@@ -27,11 +27,7 @@ const FAULTS: [(&str, Fault, Option<&str>); 6] = [
     ("a cut that one member misses", |state| state.obstacles = half_seen_cut(), None),
     ("a webhook that is down", |state| state.obstacles.refuses_pods = true, Some("plan::pod_refused")),
     ("a finalizer on a pod", |state| state.obstacles.held_pods = [LEADER].into(), Some("plan::finalizer")),
-    (
-        "a finalizer on a claim",
-        |state| state.obstacles.held_claims = [LEADER].into(),
-        Some("plan::finalizer"),
-    ),
+    ("a finalizer on a claim", |state| state.obstacles.held_pvcs = [LEADER].into(), Some("plan::finalizer")),
 ];
 
 fn half_seen_cut() -> Obstacles {

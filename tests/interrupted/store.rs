@@ -46,7 +46,7 @@ fn as_authority(facts: &Facts) -> Authority {
 impl State {
     /// The ordinal of the member whose claim or pod has this name.
     pub fn ordinal_of(&self, key: &ObjectKey) -> Option<usize> {
-        (0..ORDINALS).find(|ordinal| self.names.claim(*ordinal) == *key || self.names.pod(*ordinal) == *key)
+        (0..ORDINALS).find(|ordinal| self.names.pvc(*ordinal) == *key || self.names.pod(*ordinal) == *key)
     }
 
     /// Stores an object as it was sent.
@@ -231,16 +231,14 @@ impl State {
     /// Records a cluster on a claim.
     fn annotate(&mut self, object: &Object, uid: Option<&str>) -> Result<(), Failure> {
         let id = object.annotation(CLUSTER_ID).and_then(|id| id.parse().ok());
-        let claim = self.ordinal_of(&object.key).and_then(|ordinal| self.claims.get_mut(&ordinal));
-        match claim {
+        let pvc = self.ordinal_of(&object.key).and_then(|ordinal| self.pvcs.get_mut(&ordinal));
+        match pvc {
             None => Err(Failure::Stale("no such claim".into())),
-            Some(claim) if uid.is_some_and(|uid| uid != claim.uid) => {
-                Err(Failure::Stale("another uid".into()))
-            }
-            Some(claim) => {
-                claim.recorded = id;
-                claim.folder = object.annotation(FOLDER).map(str::to_owned);
-                claim.own_folder = object.annotation("etcdctl-stack/own-folder").map(str::to_owned);
+            Some(pvc) if uid.is_some_and(|uid| uid != pvc.uid) => Err(Failure::Stale("another uid".into())),
+            Some(pvc) => {
+                pvc.recorded = id;
+                pvc.folder = object.annotation(FOLDER).map(str::to_owned);
+                pvc.own_folder = object.annotation("etcdctl-stack/own-folder").map(str::to_owned);
                 Ok(())
             }
         }
@@ -271,15 +269,15 @@ impl State {
     /// Requests a larger volume.
     pub fn grow(&mut self, key: &ObjectKey, uid: &str, size: Quantity) -> Result<(), Failure> {
         let grown = if self.obstacles.lacks_resizer { jiff::Timestamp::MAX } else { self.now + GROWING };
-        let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
-        match claim.filter(|claim| claim.uid == uid) {
+        let pvc = self.ordinal_of(key).and_then(|ordinal| self.pvcs.get_mut(&ordinal));
+        match pvc.filter(|pvc| pvc.uid == uid) {
             None => Err(Failure::Stale("another uid".into())),
-            Some(claim) if claim.requested > size && claim.capacity >= size => {
+            Some(pvc) if pvc.requested > size && pvc.capacity >= size => {
                 Err(Failure::Refused("it cannot shrink".into()))
             }
-            Some(claim) => {
-                (claim.requested, claim.grows) = (size, grown);
-                claim.expansion_cause = None;
+            Some(pvc) => {
+                (pvc.requested, pvc.grows) = (size, grown);
+                pvc.expansion_cause = None;
                 Ok(())
             }
         }
@@ -308,11 +306,9 @@ impl State {
                 }
                 self.delete_pod(ordinal);
             }
-            Kind::PersistentVolumeClaim
-                if self.claims.get(&ordinal).is_some_and(|claim| claim.uid == uid) =>
-            {
+            Kind::PersistentVolumeClaim if self.pvcs.get(&ordinal).is_some_and(|pvc| pvc.uid == uid) => {
                 self.judge_data_loss(ordinal);
-                self.claims.get_mut(&ordinal).expect("just seen").terminating = true;
+                self.pvcs.get_mut(&ordinal).expect("just seen").terminating = true;
             }
             _ => {}
         }
@@ -348,8 +344,8 @@ impl State {
             return Ok(());
         }
         if let Some(ordinal) = self.ordinal_of(key) {
-            let claim = self.claims.get(&ordinal).filter(|_| key.kind == Kind::PersistentVolumeClaim);
-            if claim.zip(read.resource_version()).is_some_and(|(claim, version)| claim.version() != version) {
+            let pvc = self.pvcs.get(&ordinal).filter(|_| key.kind == Kind::PersistentVolumeClaim);
+            if pvc.zip(read.resource_version()).is_some_and(|(pvc, version)| pvc.version() != version) {
                 return Err(Failure::Stale("another version".into()));
             }
             return self.delete(key, read.uid().unwrap_or_default());
@@ -364,15 +360,15 @@ impl State {
         if key.kind == Kind::Namespace {
             (self.journal, self.over) = (None, true);
             self.objects.clear();
-            self.claims.clear();
+            self.pvcs.clear();
         }
-        let takes_claims_along = key.kind == Kind::StatefulSet && self.takes_claims_along();
+        let takes_pvcs_along = key.kind == Kind::StatefulSet && self.takes_pvcs_along();
         self.objects.remove(key);
         self.secrets.remove(key);
-        if takes_claims_along {
-            let ordinals: Vec<usize> = self.claims.keys().copied().collect();
+        if takes_pvcs_along {
+            let ordinals: Vec<usize> = self.pvcs.keys().copied().collect();
             ordinals.into_iter().for_each(|ordinal| self.judge_data_loss(ordinal));
-            self.claims.values_mut().for_each(|claim| claim.terminating = true);
+            self.pvcs.values_mut().for_each(|pvc| pvc.terminating = true);
         }
         if key.kind == Kind::StatefulSet {
             let ordinals: Vec<usize> = self.pods.keys().copied().collect();
@@ -382,7 +378,7 @@ impl State {
     }
 
     /// Whether the StatefulSet's controller has made it the owner of its claims.
-    pub fn takes_claims_along(&self) -> bool {
+    pub fn takes_pvcs_along(&self) -> bool {
         let policy =
             |set: &Object| set.body["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].clone();
         self.objects.get(&self.names.stateful_set()).is_some_and(|set| policy(set) == "Delete")

@@ -14,8 +14,8 @@ use etcdctl_stack::{
         vitals::Vitals,
     },
     world::observed::{
-        Claim, EtcdReading, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
-        Proposal, Revision, StopHook, StorageClass, Target, Traits, Trouble,
+        EtcdReading, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
+        Proposal, Pvc, Revision, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
 
@@ -120,7 +120,7 @@ impl Simulator {
             passwords: self.passwords(),
             pods: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.pod(ordinal)).collect()),
             revisions: Lookup::Found(state.revisions()),
-            claims: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.claim(ordinal)).collect()),
+            pvcs: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.pvc(ordinal)).collect()),
             storage_classes: Lookup::Found(
                 state.platform.as_ref().map_or(vec![class], |platform| platform.classes()),
             ),
@@ -154,8 +154,8 @@ impl Simulator {
         self.read().pod(ordinal)
     }
 
-    pub fn claim_of(&self, ordinal: usize) -> Option<Claim> {
-        self.read().claim(ordinal)
+    pub fn pvc_of(&self, ordinal: usize) -> Option<Pvc> {
+        self.read().pvc(ordinal)
     }
 
     pub fn status_of(&self, ordinal: usize) -> Option<Status> {
@@ -388,37 +388,37 @@ impl State {
         (1..).zip(&self.revisions).map(revision).collect()
     }
 
-    fn claim(&self, ordinal: usize) -> Option<Claim> {
+    fn pvc(&self, ordinal: usize) -> Option<Pvc> {
         if self.names.data_in_pods {
-            return self.pod(ordinal).map(|pod| Claim::of_pod(&pod));
+            return self.pod(ordinal).map(|pod| Pvc::of_pod(&pod));
         }
         if self.pods.get(&ordinal).is_some_and(|pod| pod.without_volume) {
             return None;
         }
-        let claim = self.claims.get(&ordinal)?;
-        Some(Claim {
-            name: self.names.claim(ordinal).name,
-            uid: claim.uid.clone(),
-            version: claim.version().into(),
-            phase: if claim.is_bound { "Bound".into() } else { "Pending".into() },
-            cluster_id: claim.recorded,
-            own_folder: claim.own_folder.clone(),
+        let pvc = self.pvcs.get(&ordinal)?;
+        Some(Pvc {
+            name: self.names.pvc(ordinal).name,
+            uid: pvc.uid.clone(),
+            version: pvc.version().into(),
+            phase: if pvc.is_bound { "Bound".into() } else { "Pending".into() },
+            cluster_id: pvc.recorded,
+            own_folder: pvc.own_folder.clone(),
             record: if self.hides_record {
                 None
             } else {
-                claim.patched["annotations"][crate::folders::RECORD].as_str().map(str::to_owned)
+                pvc.patched["annotations"][crate::folders::RECORD].as_str().map(str::to_owned)
             },
-            folder: claim.folder.clone(),
-            terminating: claim.terminating,
-            owners: self.takes_claims_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),
-            class: Some(claim.class.clone()),
-            requested: Some(claim.requested),
-            capacity: claim.is_bound.then_some(claim.capacity),
-            growing: claim.waits_for_mount().then(|| "FileSystemResizePending".to_owned()),
-            expansion_failure: claim.expansion_failure(),
-            prunable: claim.prunable,
-            finalizers: finalizers(&self.obstacles.held_claims, ordinal),
-            ..Claim::default()
+            folder: pvc.folder.clone(),
+            terminating: pvc.terminating,
+            owners: self.takes_pvcs_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),
+            class: Some(pvc.class.clone()),
+            requested: Some(pvc.requested),
+            capacity: pvc.is_bound.then_some(pvc.capacity),
+            growing: pvc.waits_for_mount().then(|| "FileSystemResizePending".to_owned()),
+            expansion_failure: pvc.expansion_failure(),
+            prunable: pvc.prunable,
+            finalizers: finalizers(&self.obstacles.held_pvcs, ordinal),
+            ..Pvc::default()
         })
     }
 }

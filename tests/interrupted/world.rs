@@ -31,7 +31,7 @@ use etcdctl_stack::{
             self, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
             journal::Snapshot,
         },
-        rules::claims::disk_waits::PvcUser,
+        rules::pvcs::disk_waits::PvcUser,
     },
 };
 use jiff::{SignedDuration, Timestamp};
@@ -40,7 +40,7 @@ use serde_json::{Value, json};
 use crate::{
     api_server::UNREACHABLE,
     folders::RECORD,
-    simulator::{Claim, Fault, Simulator, State},
+    simulator::{Fault, Pvc, Simulator, State},
 };
 
 impl Simulator {
@@ -124,11 +124,11 @@ impl World for Simulator {
         }
         let uid = state.ordinal_of(key).and_then(|ordinal| match key.kind {
             Kind::Pod => state.pods.get(&ordinal).map(|pod| pod.uid.clone()),
-            _ => state.claims.get(&ordinal).map(|claim| claim.uid.clone()),
+            _ => state.pvcs.get(&ordinal).map(|pvc| pvc.uid.clone()),
         });
         if let Some(uid) = uid {
-            let claim = state.ordinal_of(key).and_then(|ordinal| state.claims.get(&ordinal));
-            let prunable = key.kind != Kind::Pod && claim.is_some_and(|claim| claim.prunable);
+            let pvc = state.ordinal_of(key).and_then(|ordinal| state.pvcs.get(&ordinal));
+            let prunable = key.kind != Kind::Pod && pvc.is_some_and(|pvc| pvc.prunable);
             let annotations = if prunable { BTreeMap::new() } else { protected(BTreeMap::new()) };
             let body = json!({ "metadata": { "uid": uid, "annotations": annotations } });
             return Lookup::Found(Object { key: key.clone(), body });
@@ -144,8 +144,8 @@ impl World for Simulator {
         self.look_up(self.pod_of(ordinal))
     }
 
-    async fn claim(&self, ordinal: usize) -> Lookup<observed::Claim> {
-        self.look_up(self.claim_of(ordinal))
+    async fn pvc(&self, ordinal: usize) -> Lookup<observed::Pvc> {
+        self.look_up(self.pvc_of(ordinal))
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {
@@ -164,7 +164,7 @@ impl World for Simulator {
         }
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
-        let unschedulable = held.then_some(Event { at: None, claim: None, reason, message });
+        let unschedulable = held.then_some(Event { at: None, pvc: None, reason, message });
         Some(unschedulable.into_iter().chain(state.mount_event(ordinal)).collect())
     }
 
@@ -221,8 +221,8 @@ impl World for Simulator {
                 let uid = format!("claim-{}", state.fresh());
                 let size = object.body.pointer("/spec/resources/requests/storage");
                 let size = size.and_then(|size| size.as_str()?.parse().ok()).expect("a size");
-                let claim = Claim::new(uid, size, state.now);
-                state.claims.entry(ordinal).or_insert(claim);
+                let pvc = Pvc::new(uid, size, state.now);
+                state.pvcs.entry(ordinal).or_insert(pvc);
                 Ok(())
             }
             None => state.store(object, None, None),

@@ -52,10 +52,10 @@ impl State {
             merge(&mut object.body["metadata"], patch);
             return Ok(());
         }
-        let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
-        let claim = claim.filter(|claim| claim.uid == uid).ok_or(Failure::Stale("no such claim".into()))?;
-        merge(&mut claim.patched, patch);
-        claim.prunable &= !missing_protection(&json!({ "metadata": claim.patched })).is_empty();
+        let pvc = self.ordinal_of(key).and_then(|ordinal| self.pvcs.get_mut(&ordinal));
+        let pvc = pvc.filter(|pvc| pvc.uid == uid).ok_or(Failure::Stale("no such claim".into()))?;
+        merge(&mut pvc.patched, patch);
+        pvc.prunable &= !missing_protection(&json!({ "metadata": pvc.patched })).is_empty();
         Ok(())
     }
 
@@ -106,7 +106,7 @@ impl State {
     }
 
     pub fn mark_snapshots_destroyed(&mut self) -> Result<(), Failure> {
-        assert!(self.claims.is_empty() && self.pods.is_empty(), "the data still exists");
+        assert!(self.pvcs.is_empty() && self.pods.is_empty(), "the data still exists");
         let names =
             self.ailments.known.iter().filter_map(|known| Path::new(&known.path).file_stem()?.to_str());
         self.ailments.destroyed = names.map(str::to_owned).collect();

@@ -40,7 +40,7 @@ fn theirs(space: &Space) -> Vec<Object> {
         "resources": { "requests": { "cpu": "1000m" } },
     });
     let pods = json!({ "metadata": { "labels": { "app": "etcd" } }, "spec": { "containers": [container] } });
-    let claim = json!({ "metadata": { "name": "data" }, "spec": {
+    let pvc = json!({ "metadata": { "name": "data" }, "spec": {
         "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1024Mi" } } } });
     vec![
         object(
@@ -61,7 +61,7 @@ fn theirs(space: &Space) -> Vec<Object> {
             Kind::StatefulSet,
             json!({ "spec": {
             "serviceName": "x", "replicas": 0, "selector": { "matchLabels": { "app": "etcd" } }, "template": pods,
-            "volumeClaimTemplates": [claim], "updateStrategy": { "type": "OnDelete" } } }),
+            "volumeClaimTemplates": [pvc], "updateStrategy": { "type": "OnDelete" } } }),
         ),
     ]
 }
@@ -80,7 +80,7 @@ fn wanted(space: &Space) -> Vec<Object> {
         "ports": [{ "name": "client", "containerPort": 2379, "protocol": "TCP" }],
     });
     let pods = json!({ "metadata": { "labels": { "app": "etcd" } }, "spec": { "containers": [container] } });
-    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {
+    let pvc = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {
         "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } } });
     vec![
         object(
@@ -97,7 +97,7 @@ fn wanted(space: &Space) -> Vec<Object> {
             Kind::StatefulSet,
             json!({ "spec": {
             "serviceName": "x", "replicas": 0, "selector": { "matchLabels": { "app": "etcd" } }, "template": pods,
-            "volumeClaimTemplates": [claim], "updateStrategy": { "type": "OnDelete" } } }),
+            "volumeClaimTemplates": [pvc], "updateStrategy": { "type": "OnDelete" } } }),
         ),
     ]
 }

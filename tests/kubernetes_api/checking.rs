@@ -58,8 +58,8 @@ async fn rejected_pod_or_pvc_blocks_the_plan_even_if_the_stateful_set_is_accepte
     let limits = json!([{ "type": "PersistentVolumeClaim", "max": { "storage": "1Gi" } }]);
     let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "small" }, "spec": { "limits": limits } });
     space.kubectl_with(&range, &["create"]);
-    let claim = reason(&space.stack(), "plan::claim_refused").await;
-    says(&claim, &["maximum storage usage per PersistentVolumeClaim is 1Gi"]);
+    let pvc = reason(&space.stack(), "plan::claim_refused").await;
+    says(&pvc, &["maximum storage usage per PersistentVolumeClaim is 1Gi"]);
 }
 
 #[tokio::test]
@@ -127,7 +127,7 @@ async fn missing_storage_class_blocks_the_plan_although_dry_runs_pass() {
     let (observed, plan) = stopped(&desired, "plan::storage_class").await;
     let accepted = |proposal: &Proposal| matches!(proposal, Proposal::Accepted { .. });
     assert!(
-        observed.proposals.contains_key(&desired.claim.as_ref().expect("one").key)
+        observed.proposals.contains_key(&desired.pvc.as_ref().expect("one").key)
             && observed.proposals.values().all(accepted)
     );
     assert_eq!(plan.blocked.len(), 1, "{:?}", plan.blocked);
@@ -181,7 +181,7 @@ async fn values_generated_by_a_dry_run_do_not_affect_the_plan_digest() {
 #[ignore = "needs a real Kubernetes: make test-all"]
 async fn other_stacks_in_the_namespace_are_found_by_their_pvcs() {
     let space = Space::new("stacks");
-    let claim = |name: &str, stack: &str, cluster: Option<&str>| {
+    let pvc = |name: &str, stack: &str, cluster: Option<&str>| {
         json!({
             "apiVersion": "v1",
             "kind": "PersistentVolumeClaim",
@@ -190,10 +190,10 @@ async fn other_stacks_in_the_namespace_are_found_by_their_pvcs() {
         })
     };
     for one in [
-        claim("data-payments-0", "payments", Some("c1")),
-        claim("data-payments-1", "payments", Some("c1")),
-        claim("data-orders-0", "orders", Some("c2")),
-        claim("data-empty-0", "empty", None),
+        pvc("data-payments-0", "payments", Some("c1")),
+        pvc("data-payments-1", "payments", Some("c1")),
+        pvc("data-orders-0", "orders", Some("c2")),
+        pvc("data-empty-0", "empty", None),
     ] {
         space.kubectl_with(&one, &["create"]);
     }

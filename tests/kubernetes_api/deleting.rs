@@ -76,23 +76,23 @@ async fn deleted_pvc_stays_terminating_until_its_pod_is_gone() {
     let space = Space::new("claim");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let names = space.stack().names;
-    let mut wanted = space.stack().claim.expect("one");
+    let mut wanted = space.stack().pvc.expect("one");
     // It never gets a volume.
     wanted.body["spec"]["storageClassName"] = json!("");
-    let claim = writer.create(&wanted).await.unwrap();
+    let pvc = writer.create(&wanted).await.unwrap();
     let mut pod = space.pod("orders-0");
     let node = kubectl(&["get", "nodes", "-o", "jsonpath={.items[0].metadata.name}"]);
     pod.body["spec"]["nodeName"] = json!(node);
     pod.body["spec"]["volumes"] =
-        json!([{ "name": "data", "persistentVolumeClaim": { "claimName": claim.key.name } }]);
+        json!([{ "name": "data", "persistentVolumeClaim": { "claimName": pvc.key.name } }]);
     let pod = eventually("the service account", async || writer.create(&pod).await.ok()).await;
 
-    writer.delete(&claim.key, claim.uid().unwrap()).await.expect("it is deleted, as far as the server says");
+    writer.delete(&pvc.key, pvc.uid().unwrap()).await.expect("it is deleted, as far as the server says");
     tokio::time::sleep(Duration::from_secs(2)).await;
-    let Lookup::Found(left) = reader.claim(&names, 0).await else { panic!("a pod uses it") };
-    assert_eq!((Some(left.uid.as_str()), left.terminating), (claim.uid(), true));
+    let Lookup::Found(left) = reader.pvc(&names, 0).await else { panic!("a pod uses it") };
+    assert_eq!((Some(left.uid.as_str()), left.terminating), (pvc.uid(), true));
     space.kubectl(&["delete", "pod", &pod.key.name, "--force", "--grace-period=0"]);
-    eventually("its end", async || reader.claim(&names, 0).await.is_absent().then_some(())).await;
+    eventually("its end", async || reader.pvc(&names, 0).await.is_absent().then_some(())).await;
 }
 
 #[tokio::test]

@@ -108,7 +108,7 @@ async fn namespace_scan_finds_objects_that_are_not_part_of_the_stack() {
     })
     .await;
     let objects = desired.objects().into_iter().map(|object| object.key.clone());
-    let ours: Vec<ObjectKey> = objects.chain([desired.names.claim(0)]).collect();
+    let ours: Vec<ObjectKey> = objects.chain([desired.names.pvc(0)]).collect();
     let none = reader.neighbours(&desired.names, &ours).await.unwrap();
     assert_eq!((none.describe(), none.describe_unread()), (None, None));
 

@@ -200,8 +200,8 @@ async fn pvc_expansion_requires_the_observed_uid_and_resource_version() {
         json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
     // Without a class, no provisioner writes to it.
     spec["storageClassName"] = json!("");
-    let claim = space.object(Kind::PersistentVolumeClaim, "data", json!({ "spec": spec }));
-    let made = writer.create(&claim).await.unwrap();
+    let pvc = space.object(Kind::PersistentVolumeClaim, "data", json!({ "spec": spec }));
+    let made = writer.create(&pvc).await.unwrap();
     let (uid, version) = (made.uid().unwrap(), made.resource_version().unwrap());
     let size = "2Gi".parse().unwrap();
     stale(writer.grow(&made.key, "another", version, size).await);
@@ -232,7 +232,7 @@ async fn headless_client_service_is_recreated_because_an_apply_cannot_give_it_an
 }
 
 /// A policy that adds to the claim template of each StatefulSet.
-fn labels_claims(space: &Space) -> ClusterWide {
+fn labels_pvcs(space: &Space) -> ClusterWide {
     let expression = "[JSONPatch{op: \"add\", path: \"/spec/volumeClaimTemplates/0/metadata/labels/team\", value: \"db\"}]";
     let mutation = json!({ "patchType": "JSONPatch", "jsonPatch": { "expression": expression } });
     ClusterWide::policy(space, "apps", "statefulsets", &mutation)
@@ -245,7 +245,7 @@ async fn stateful_set_is_not_recreated_when_a_policy_adds_fields_to_its_pvc_temp
     let reader = cluster().await.reader();
     let wanted = space.stack();
     let key = wanted.names.stateful_set();
-    let _policy = labels_claims(&space);
+    let _policy = labels_pvcs(&space);
     let team = |body: &serde_json::Value| {
         body.pointer("/spec/volumeClaimTemplates/0/metadata/labels/team") == Some(&json!("db"))
     };

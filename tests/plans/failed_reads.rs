@@ -37,7 +37,7 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
         ("version", |to| to.live.kubernetes = None),
         ("pods", |to| to.live.pods = failed()),
         ("revisions", |to| to.live.revisions = failed()),
-        ("PVCs", |to| to.live.claims = failed()),
+        ("PVCs", |to| to.live.pvcs = failed()),
         ("StorageClasses", |to| to.live.storage_classes = failed()),
         ("nodes", |to| to.live.nodes = failed()),
         ("volumes", |to| to.live.volumes = failed()),

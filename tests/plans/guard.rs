@@ -117,7 +117,7 @@ fn guard_is_inactive_if_paused_or_a_run_is_unfinished_or_no_cluster_can_be_read(
         world.live.lease = Lookup::Found(LeaseHolder { identity: "ada@laptop".into(), until: days(1) });
     };
     let cases: [(Change, Inactive); 5] = [
-        (&|world| world.live.claims = Lookup::Failed("forbidden".into()), Inactive::Unreadable),
+        (&|world| world.live.pvcs = Lookup::Failed("forbidden".into()), Inactive::Unreadable),
         (&interrupted, Inactive::RunUnfinished),
         (&running, Inactive::RunInProgress),
         (&|world| world.journal().run = None, Inactive::NoCluster),

@@ -68,7 +68,7 @@ fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
     let mut world = in_pods::founded();
     world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
-    world.claims().pop();
+    world.pvcs().pop();
     world.reading().statuses.remove("orders-2");
     // Without a quorum, a member that is being replaced would come back too, if it had a volume.
     world.intent.replace.insert("orders-2".into());
@@ -85,7 +85,7 @@ fn scale_up_from_zero_with_a_lost_pvc_is_blocked_if_members_may_start_without_da
         world.body(&names.stateful_set())["spec"]["replicas"] = 0.into();
         (world.members, world.live.pods) = (Members::NotRunning, Lookup::Found(Vec::new()));
         world.handshakes.clear();
-        world.claims().remove(0);
+        world.pvcs().remove(0);
         if !is_sealed {
             let open = window(&world.desired.stack, &names, &Window::Founding);
             world.store(open);

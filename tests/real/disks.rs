@@ -53,7 +53,7 @@ impl Driver {
 /// Returns a field of each of the first three members' PVCs.
 fn of_pvcs(place: &Place, pointer: &str) -> [String; 3] {
     [0, 1, 2].map(|ordinal| {
-        let pvc = place.get("pvc", &place.claim(&place.member(ordinal)));
+        let pvc = place.get("pvc", &place.pvc(&place.member(ordinal)));
         pvc.pointer(pointer).and_then(|field| field.as_str()).unwrap_or_default().to_owned()
     })
 }

@@ -31,8 +31,8 @@ fn install_provisioner() -> Option<Script> {
     Some(script)
 }
 
-fn volume_of(place: &Place, claim: &str) -> String {
-    place.kubectl(&["get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}"]).stdout
+fn volume_of(place: &Place, pvc: &str) -> String {
+    place.kubectl(&["get", "pvc", pvc, "-o", "jsonpath={.spec.volumeName}"]).stdout
 }
 
 #[track_caller]
@@ -79,14 +79,14 @@ fn soak_compressed_backup_on_a_provisioned_pvc_is_restored() {
     let Some(_provisioner) = install_provisioner() else { return };
     let backup = format!("[backup]\nclaim = 'backups'\nimage = '{IMAGE}'\ncompress = true\n");
     let place = Place::with_namespace("orders", &format!("{}{STORAGE}{backup}", members(3)));
-    let claim = json!({
+    let pvc = json!({
         "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" },
         "spec": {
             "storageClassName": "local-path", "accessModes": ["ReadWriteOnce"],
             "resources": { "requests": { "storage": "1Gi" } },
         },
     });
-    place.gets(&claim.to_string());
+    place.gets(&pvc.to_string());
     says(&place.apply(&[]), &["the backup has passed its test"]);
     place.put(&["key", "saved"]);
     let snapshot = place.tool("backup", &[]).expect(0).stdout.trim().to_owned();

@@ -22,9 +22,9 @@ use crate::{
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
-fn allowed(claims: &[&str], downtime: bool) -> Allowances {
-    let claims: BTreeSet<String> = claims.iter().map(|claim| (*claim).to_owned()).collect();
-    Allowances { data_loss: Which::These(claims), downtime, ..Allowances::default() }
+fn allowed(pvcs: &[&str], downtime: bool) -> Allowances {
+    let pvcs: BTreeSet<String> = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
+    Allowances { data_loss: Which::These(pvcs), downtime, ..Allowances::default() }
 }
 
 #[test]
@@ -282,7 +282,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 
 /// What is live after a run for this plan was killed.
 fn killed(plan: &Draft, who: &str) -> Live {
-    let replaced = Replaced { id: None, started: true, claim_uid: None };
+    let replaced = Replaced { id: None, started: true, pvc_uid: None };
     let run = Run {
         digest: "c04d5e77".repeat(8),
         actions: action_hashes(&plan.steps),
@@ -369,10 +369,10 @@ fn plan_json_reports_data_loss_and_restarts_and_the_allowances_they_need() {
     );
     let lowest = json!({ "step": 2, "members": 4, "quorum": 3, "can_lose": 1 });
     assert_eq!(summary["members"], json!({ "before": 5, "after": 3, "lowest": lowest }));
-    let claim = &json["resource_changes"][1];
-    assert_eq!(claim["address"], "PersistentVolumeClaim/etcd-orders/data-orders-4");
+    let pvc = &json["resource_changes"][1];
+    assert_eq!(pvc["address"], "PersistentVolumeClaim/etcd-orders/data-orders-4");
     assert_eq!(
-        (&claim["change"]["actions"], &claim["kind"]),
+        (&pvc["change"]["actions"], &pvc["kind"]),
         (&json!(["delete"]), &json!("PersistentVolumeClaim"))
     );
     assert_eq!(json["steps"][2]["costs"], json!([{ "cost": "data_loss", "claim": "data-orders-4" }]));

@@ -27,7 +27,7 @@ fn ends(end: Ending, verb: Verb) -> Draft {
     (step.title, step.actions, step.costs) = ("delete it".into(), Vec::new(), Vec::new());
     if end == Ending::Destroy {
         step.costs = vec![
-            Cost::DataLoss { claim: "data-orders-0".into() },
+            Cost::DataLoss { pvc: "data-orders-0".into() },
             Cost::Deletion { object: "Secret/orders-peer-ca".parse().expect("an object") },
         ];
         plan.voters.after = 0;

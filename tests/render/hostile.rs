@@ -144,7 +144,7 @@ impl Texts {
     fn step(&self, step: &mut Step) {
         step.title = self.next();
         step.costs.push(match self.at.get() % 5 {
-            0 => Cost::DataLoss { claim: self.next() },
+            0 => Cost::DataLoss { pvc: self.next() },
             1 => Cost::Downtime { member: self.next() },
             2 => Cost::Restart { member: self.next() },
             3 => Cost::Rollback,

@@ -147,7 +147,7 @@ pub fn conflict() -> Draft {
 fn destroy() -> Draft {
     let mut plan = worlds::unchanged();
     let costs = vec![
-        Cost::DataLoss { claim: "data-orders-0".into() },
+        Cost::DataLoss { pvc: "data-orders-0".into() },
         Cost::Deletion { object: "Secret/orders-peer-ca".parse().expect("an object") },
     ];
     plan.intended.end = Some(Ending::Destroy);

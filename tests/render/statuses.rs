@@ -41,7 +41,7 @@ fn empty() -> Observed {
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
         pods: Lookup::Found(Vec::new()),
         revisions: Lookup::Found(Vec::new()),
-        claims: Lookup::Found(Vec::new()),
+        pvcs: Lookup::Found(Vec::new()),
         storage_classes: Lookup::Failed("not asked".into()),
         nodes: Lookup::Absent,
         volumes: Lookup::Absent,
@@ -406,7 +406,7 @@ fn status_shows_no_leader_after_the_leader_and_quorum_are_lost() {
     reading.linearizable = false;
     reading.statuses = BTreeMap::from([(name(0), Ok(status(0)))]);
     // Without claims, the other two would be lost.
-    observed.live.claims = Lookup::Failed("not asked".into());
+    observed.live.pvcs = Lookup::Failed("not asked".into());
     let text = text(&observed);
     shows(
         &text,

@@ -81,7 +81,7 @@ pub fn create() -> Draft {
 /// Volumes that grow, and the StatefulSet made anew to adopt the running pods.
 pub fn larger() -> Draft {
     let size = |path: &str| vec![field(path, Some("8Gi".into()), Some("16Gi".into()))];
-    let claim = Change {
+    let pvc = Change {
         verb: Verb::Update,
         fields: size("spec.resources.requests.storage"),
         ..made(key(Kind::PersistentVolumeClaim, "data-orders-0"), json!({}))
@@ -96,7 +96,7 @@ pub fn larger() -> Draft {
     let anew =
         "recreate StatefulSet/etcd-orders/orders without restarting its pods: storage size 8Gi -> 16Gi";
     Draft {
-        changes: vec![stateful_set, claim],
+        changes: vec![stateful_set, pvc],
         steps: vec![step(grow, Some(3)), step(anew, Some(3))],
         can_lose: 1,
         ..unchanged()
@@ -144,10 +144,10 @@ pub fn shrink() -> Draft {
         )
     };
     let delete = |ordinal: usize| {
-        let claim = format!("data-orders-{ordinal}");
+        let pvc = format!("data-orders-{ordinal}");
         let title =
-            format!("delete PersistentVolumeClaim/etcd-orders/{claim}: `storage.on_scale_down` is `delete`");
-        Step { costs: vec![Cost::DataLoss { claim }], ..step(&title, Some(ordinal)) }
+            format!("delete PersistentVolumeClaim/etcd-orders/{pvc}: `storage.on_scale_down` is `delete`");
+        Step { costs: vec![Cost::DataLoss { pvc }], ..step(&title, Some(ordinal)) }
     };
     Draft {
         changes: vec![changed(vec![field("spec.replicas", Some(5.into()), Some(3.into()))])],
@@ -205,12 +205,12 @@ pub fn restart_alone() -> Draft {
 
 /// One of three removed, emptied and joined anew.
 pub fn replace() -> Draft {
-    let empty = Action::Empty { ordinal: 1, name: "orders-1".into(), claim_uid: "5a0e".into() };
+    let empty = Action::Empty { ordinal: 1, name: "orders-1".into(), pvc_uid: "5a0e".into() };
     let title = "delete PersistentVolumeClaim/etcd-orders/data-orders-1 and the pod of orders-1, then wait \
                  until both are recreated";
     let emptied = Step {
         actions: vec![empty],
-        costs: vec![Cost::DataLoss { claim: "data-orders-1".into() }],
+        costs: vec![Cost::DataLoss { pvc: "data-orders-1".into() }],
         ..step(title, Some(2))
     };
     Draft {

@@ -49,7 +49,7 @@ pub fn environment() -> Vec<(String, String)> {
 pub(crate) fn has_credentials(cloud: Cloud) -> bool {
     let names: &[&str] = match cloud {
         Cloud::S3 => &["AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_"],
-        Cloud::Claim => &[],
+        Cloud::Pvc => &[],
         Cloud::Google => &["GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_SERVICE_ACCOUNT", "GOOGLE_BEARER_TOKEN"],
         Cloud::Azure => &[
             "AZURE_STORAGE_KEY",
@@ -191,7 +191,7 @@ impl Settings {
     /// Explains why no client could be built, without repeating any value. The library does not say which variable it
     /// has rejected, so we look for one without which it builds a client.
     fn describe_invalid_settings(&self, error: &object_store::Error) -> String {
-        if self.bucket.cloud == Cloud::Claim {
+        if self.bucket.cloud == Cloud::Pvc {
             return format!("only a pod can read PVC `{}`", self.bucket.bucket);
         }
         if let Some(message) = describe_incomplete_settings(error) {
@@ -242,7 +242,7 @@ impl Settings {
                 }
                 Box::new(builder.build()?)
             }
-            Cloud::Claim => {
+            Cloud::Pvc => {
                 Box::new(LocalFileSystem::new_with_prefix(self.bucket.pvc_mount_path())?.with_fsync(true))
             }
             Cloud::Google => {
@@ -262,7 +262,7 @@ impl Settings {
             Cloud::S3 => Some("AWS_"),
             Cloud::Google => Some("GOOGLE_"),
             Cloud::Azure => Some("AZURE_"),
-            Cloud::Claim => None,
+            Cloud::Pvc => None,
         };
         self.variables.iter().filter(move |(name, _)| prefix.is_some_and(|prefix| name.starts_with(prefix)))
     }

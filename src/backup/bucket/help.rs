@@ -91,7 +91,7 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<M
 fn credentials_help(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
-        Cloud::Claim => {
+        Cloud::Pvc => {
             return "check `backup.image` and the backup PVC. The PVC must exist in the stack's namespace, \
                  contain the file, and be accessible to the user that etcd runs as"
                 .to_owned();

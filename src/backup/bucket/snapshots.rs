@@ -150,7 +150,7 @@ impl Bucket {
         let stored = upload.await;
         // After a failed upload, delete the metadata only on a PVC. A server might still complete the upload, and the
         // snapshot would then need its metadata.
-        if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
+        if stored.is_err() && to.cloud == Cloud::Pvc && matches!(self.size(to).await, Ok(None)) {
             for (address, _) in &metadata {
                 drop(self.delete(address).await);
             }

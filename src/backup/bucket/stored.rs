@@ -21,7 +21,7 @@ pub fn require_safe_for_credentials(backup: &Backup, env_vars: &[(String, String
             env_vars.iter().any(|(name, _)| name == "AWS_ACCESS_KEY_ID")
                 && !has(&["AWS_SESSION_TOKEN", "AWS_TOKEN", "AWS_SSE_CUSTOMER_KEY_BASE64"])
         }
-        Cloud::Google | Cloud::Claim => false,
+        Cloud::Google | Cloud::Pvc => false,
         Cloud::Azure => {
             env_vars
                 .iter()

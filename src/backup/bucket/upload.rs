@@ -54,7 +54,7 @@ impl Bucket {
 
     /// Uploads a file, and retries for as long as `purpose` allows.
     async fn put_for(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
-        if to.cloud == Cloud::Claim
+        if to.cloud == Cloud::Pvc
             && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
         {
             delete_abandoned_uploads(folder);
@@ -189,7 +189,7 @@ impl Bucket {
 /// retry could help. The new message includes advice, because a pod's separate help text never reaches the user.
 fn explain_full_pvc(to: &Address, error: Error) -> Error {
     match error {
-        Error::Refused { what, reason } if to.cloud == Cloud::Claim && is_out_of_space(&reason) => {
+        Error::Refused { what, reason } if to.cloud == Cloud::Pvc && is_out_of_space(&reason) => {
             Error::PvcFull { what }
         }
         other => other,

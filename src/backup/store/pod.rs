@@ -28,7 +28,7 @@ use crate::{
         transfer::Update,
     },
     world::rules::{
-        claims::disk_waits::describe_start_wait,
+        pvcs::disk_waits::describe_start_wait,
         restorer::{OLDER_IMAGE, Progress, progress},
     },
 };
@@ -131,11 +131,8 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
         Err(why) => why,
     };
     pods.delete_relay_pod(&mut state).await;
-    if let Some(claim) = address.pvc_name() {
-        return Err(bucket::Error::Refused {
-            what: format!("starting a pod with PVC `{claim}`"),
-            reason: why,
-        });
+    if let Some(pvc) = address.pvc_name() {
+        return Err(bucket::Error::Refused { what: format!("starting a pod with PVC `{pvc}`"), reason: why });
     }
     report(Update::Note(format!(
         "cannot read {} from a pod, so trying from this machine instead: {why}",

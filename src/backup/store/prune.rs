@@ -120,7 +120,7 @@ impl Store<'_> {
         match first_failure {
             None => Ok(()),
             // The advice for a PVC is about reading it, which has worked.
-            Some(error) if below.cloud == Cloud::Claim => Err(error.message()),
+            Some(error) if below.cloud == Cloud::Pvc => Err(error.message()),
             Some(error) => Err(error.with_help()),
         }
     }

@@ -7,7 +7,7 @@ use crate::{
     clients::kubernetes::Reader,
     desired::{backup_pvc_key, require_node},
     value::object::Object,
-    world::rules::claims::disk_waits::{PvcUser, find_pvc_user},
+    world::rules::pvcs::disk_waits::{PvcUser, find_pvc_user},
 };
 
 /// Returns the pod that keeps the backup PVC of `pod` attached to one node. Returns `None` if `pod` mounts no such PVC,

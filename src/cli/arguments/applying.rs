@@ -117,7 +117,7 @@ impl Applies {
             format!("--step-timeout={}ms", step_timeout.as_millis()),
             format!("--lock-timeout={}ms", lock_timeout.as_millis()),
         ];
-        flags.extend(allow_data_loss.iter().map(|claim| format!("--allow-data-loss={claim}")));
+        flags.extend(allow_data_loss.iter().map(|pvc| format!("--allow-data-loss={pvc}")));
         flags.extend(allow_delete.iter().map(|object| format!("--allow-delete={object}")));
         flags.extend(allow_downtime.then(|| "--allow-downtime".to_owned()));
         flags.extend(allow_rollback.then(|| "--allow-rollback".to_owned()));

@@ -211,10 +211,10 @@ impl Intents {
     /// The allowances that were given.
     pub fn allowances(&self) -> Allowances {
         let Allowed { deletion, allow_downtime, allow_rollback } = &self.allowed;
-        let Deletion { allow_data_loss: claims, allow_delete } = deletion;
-        let data_loss = match claims.iter().any(|claim| claim == "all") {
+        let Deletion { allow_data_loss: pvcs, allow_delete } = deletion;
+        let data_loss = match pvcs.iter().any(|pvc| pvc == "all") {
             true => Which::All,
-            false => Which::These(claims.iter().cloned().collect::<BTreeSet<String>>()),
+            false => Which::These(pvcs.iter().cloned().collect::<BTreeSet<String>>()),
         };
         let delete = Which::These(allow_delete.iter().cloned().collect());
         Allowances { data_loss, delete, downtime: *allow_downtime, rollback: *allow_rollback }
@@ -222,9 +222,9 @@ impl Intents {
 
     /// The first flag that only makes sense for a single stack.
     pub fn single_stack_flag(&self) -> Option<String> {
-        let Deletion { allow_data_loss: claims, allow_delete } = &self.allowed.deletion;
+        let Deletion { allow_data_loss: pvcs, allow_delete } = &self.allowed.deletion;
         let table = [
-            ("--allow-data-loss PVC", claims.iter().any(|claim| claim != "all")),
+            ("--allow-data-loss PVC", pvcs.iter().any(|pvc| pvc != "all")),
             ("--allow-delete", allow_delete.iter().any(|named| Safeguard::named(named).is_none())),
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
@@ -309,8 +309,8 @@ mod tests {
 
     #[test]
     fn allow_data_loss_all_overrides_named_pvcs() {
-        let typed = |claims: &[&str]| {
-            let allow_data_loss = claims.iter().map(|claim| (*claim).to_owned()).collect();
+        let typed = |pvcs: &[&str]| {
+            let allow_data_loss = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
             let deletion = Deletion { allow_data_loss, ..Deletion::default() };
             let allowed = Allowed { deletion, ..Allowed::default() };
             let intents = Intents { allowed, ..Intents::default() };

@@ -52,7 +52,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     if !arguments.delete.is_empty() {
         let loaded = match chart_pvc {
             Some(pvc) if chart_pvc::is_named_for_deletion(arguments, &loaded, output).await => {
-                pvc.as_backup_claim
+                pvc.as_backup_pvc
             }
             _ => loaded,
         };

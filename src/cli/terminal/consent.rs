@@ -44,19 +44,18 @@ pub fn explain_unneeded_allowance(
     if plan.is_empty() || !plan.is_applicable() {
         return None;
     }
-    let may_be_deleted_already = |claim: &String| {
-        unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.claim(ordinal).name == *claim)
-    };
-    let (claims, objects) = allowances.beside_the_plan(plan);
-    let claims: Vec<String> = claims.into_iter().filter(|claim| !may_be_deleted_already(claim)).collect();
+    let may_be_deleted_already =
+        |pvc: &String| unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.pvc(ordinal).name == *pvc);
+    let (pvcs, objects) = allowances.beside_the_plan(plan);
+    let pvcs: Vec<String> = pvcs.into_iter().filter(|pvc| !may_be_deleted_already(pvc)).collect();
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
-    if !claims.is_empty() {
-        let what = format!("--allow-data-loss names {}, which the plan does not delete", claims.join(", "));
+    if !pvcs.is_empty() {
+        let what = format!("--allow-data-loss names {}, which the plan does not delete", pvcs.join(", "));
         let Consent { data_loss, at_risk, .. } = needed(plan);
         let help = match data_loss.as_slice() {
             [] if !at_risk.is_empty() => format!("the plan risks the data of {}", at_risk.join(", ")),
             [] => "remove the flag: the plan deletes no data".to_owned(),
-            claims => format!("the plan deletes the data of {}", claims.join(", ")),
+            pvcs => format!("the plan deletes the data of {}", pvcs.join(", ")),
         };
         return Some((what, help));
     }
@@ -151,14 +150,11 @@ fn safeguard_warnings(plan: &Plan) -> Message {
 }
 
 /// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
-fn autoscaler_warning(claims: &[String]) -> String {
-    match claims {
+fn autoscaler_warning(pvcs: &[String]) -> String {
+    match pvcs {
         [] => String::new(),
-        claims => {
-            format!(
-                "The autoscaler may delete the data of {} when it removes empty nodes. ",
-                claims.join(", ")
-            )
+        pvcs => {
+            format!("The autoscaler may delete the data of {} when it removes empty nodes. ", pvcs.join(", "))
         }
     }
 }
@@ -285,9 +281,9 @@ mod tests {
     }
 
     /// Builds a plan that only deletes the data of one PVC.
-    fn plan_deleting_pvc(claim: &str) -> Plan {
+    fn plan_deleting_pvc(pvc: &str) -> Plan {
         let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
-        let costs = vec![Cost::DataLoss { claim: claim.into() }];
+        let costs = vec![Cost::DataLoss { pvc: pvc.into() }];
         let step = Step { costs, ..Step::new("delete it", Vec::new()) };
         let made =
             plan(PlanInputs::new(&desired(&stack()), &observed, &Intent::default(), Timestamp::UNIX_EPOCH));
@@ -312,16 +308,16 @@ mod tests {
         );
     }
 
-    fn allow(claims: &[&str]) -> Allowances {
-        let claims = claims.iter().map(|claim| (*claim).to_owned()).collect();
-        Allowances { data_loss: Which::These(claims), ..Allowances::default() }
+    fn allow(pvcs: &[&str]) -> Allowances {
+        let pvcs = pvcs.iter().map(|pvc| (*pvc).to_owned()).collect();
+        Allowances { data_loss: Which::These(pvcs), ..Allowances::default() }
     }
 
     #[test]
     fn allow_data_loss_is_rejected_for_a_pvc_that_the_plan_does_not_delete() {
         let plan = plan_deleting_pvc("data-orders-4");
         let names = Names::of(&stack());
-        let wrong = |claims: &[&str]| explain_unneeded_allowance(&allow(claims), &plan, &names, None);
+        let wrong = |pvcs: &[&str]| explain_unneeded_allowance(&allow(pvcs), &plan, &names, None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
         assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
@@ -342,8 +338,8 @@ mod tests {
         };
         let plan = plan_deleting_pvc("data-orders-3");
         let names = Names::of(&stack());
-        let wrong = |claims: &[&str]| {
-            explain_unneeded_allowance(&allow(claims), &plan, &names, Some(&unfinished)).is_some()
+        let wrong = |pvcs: &[&str]| {
+            explain_unneeded_allowance(&allow(pvcs), &plan, &names, Some(&unfinished)).is_some()
         };
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
     }

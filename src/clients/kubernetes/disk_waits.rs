@@ -23,7 +23,7 @@ impl Reader {
             return Vec::new();
         }
         let events = self.events(&key, metadata_field(&pvc, "uid")).await;
-        events.into_iter().map(|event| Event { claim: Some(key.name.clone()), ..event }).collect()
+        events.into_iter().map(|event| Event { pvc: Some(key.name.clone()), ..event }).collect()
     }
 
     /// Lists all pods of a namespace, whoever created them. Empty if they cannot be listed.

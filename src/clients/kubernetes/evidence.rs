@@ -57,7 +57,7 @@ impl Reader {
         let event = |event: &Value| {
             let reason = event["reason"].as_str()?;
             Some(Event {
-                claim: None,
+                pvc: None,
                 reason: redact_and_shorten(reason),
                 message: redact_text(&hook::redact_kubelet_message(reason, event["message"].as_str()?)),
                 at: last_seen(event).parse().ok(),
@@ -119,13 +119,12 @@ impl Reader {
         // Keep only the newest probe failure. Older ones may date from before the process was up.
         let mut probes = 0..;
         warnings.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
-        if let Lookup::Found(claim) = self.claim(names, ordinal).await
-            && (claim.phase != "Bound" || claim.growing.is_some() || claim.is_expanding())
+        if let Lookup::Found(pvc) = self.pvc(names, ordinal).await
+            && (pvc.phase != "Bound" || pvc.growing.is_some() || pvc.is_expanding())
         {
-            let mut events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
-            events.retain(|event| claim.phase != "Bound" || !event.is_about_provisioning());
-            warnings
-                .extend(events.into_iter().map(|event| Event { claim: Some(claim.name.clone()), ..event }));
+            let mut events = self.events_since(&names.pvc(ordinal), &pvc.uid, "").await?;
+            events.retain(|event| pvc.phase != "Bound" || !event.is_about_provisioning());
+            warnings.extend(events.into_iter().map(|event| Event { pvc: Some(pvc.name.clone()), ..event }));
         }
         Ok(warnings)
     }

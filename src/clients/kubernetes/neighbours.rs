@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn a_copied_label_does_not_make_an_object_part_of_the_stack() {
         let names = Names::for_tests();
-        let mine = [names.server_secret(), names.stateful_set(), names.claim(0), names.journal()];
+        let mine = [names.server_secret(), names.stateful_set(), names.pvc(0), names.journal()];
         let ours = StackObjects::of(&names, mine.iter());
         let others = |kind: &str, name: &str| {
             let metadata = json!({ "name": name, "labels": { STACK_LABEL: "orders" } });

@@ -10,13 +10,13 @@ use crate::{
     desired::{CLUSTER_ID, FOLDER, OWN_FOLDER, STACK_LABEL, VOLUME_RECORD, missing_protection},
     value::{
         certificate::Side,
-        claim_metadata::ClaimMetadata,
         hook::{program, redact_container_status},
         object::{ZONE, etcd_container, items},
         options::{has_self_signed_peers, option, port_of},
+        pvc_metadata::PvcMetadata,
         quantity::Quantity,
     },
-    world::observed::{Claim, LastExit, Needs, Node, Pod, Revision, StopHook, Traits, Trouble, Volume},
+    world::observed::{LastExit, Needs, Node, Pod, Pvc, Revision, StopHook, Traits, Trouble, Volume},
 };
 
 /// The termination reason of a container that exceeded its memory limit.
@@ -71,7 +71,7 @@ pub fn pod(value: &Value) -> Pod {
             && !listens_without_tls(value, Side::Peer),
         stop_hook: foreign_pre_stop_hook(value),
         foreign: None,
-        mounts_no_claim: !mounts_own_pvc(value),
+        mounts_no_pvc: !mounts_own_pvc(value),
         restarts: etcd_container(value, STATES)
             .and_then(|state| state["restartCount"].as_i64())
             .and_then(|count| i32::try_from(count).ok())
@@ -123,8 +123,8 @@ fn foreign_finalizers(value: &Value) -> Vec<String> {
 /// Whether the pod has a volume whose PVC is named after the pod, as a StatefulSet's PVCs are.
 fn mounts_own_pvc(pod: &Value) -> bool {
     let volumes = items(&pod["spec"]["volumes"]);
-    let mut claims = volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str());
-    claims.any(|claim| claim.ends_with(&format!("-{}", name(pod))))
+    let mut pvcs = volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str());
+    pvcs.any(|pvc| pvc.ends_with(&format!("-{}", name(pod))))
 }
 
 /// Parses a ControllerRevision, which stores a StatefulSet's pod template as a strategic merge patch.
@@ -331,9 +331,9 @@ fn parse_reason_and_message(value: &Value) -> Trouble {
 }
 
 /// Parses a member's PVC.
-pub fn claim(value: &Value) -> Claim {
+pub fn pvc(value: &Value) -> Pvc {
     let annotation = |name: &str| value["metadata"]["annotations"][name].as_str();
-    Claim {
+    Pvc {
         name: name(value),
         uid: metadata_field(value, "uid").to_owned(),
         version: metadata_field(value, "resourceVersion").to_owned(),
@@ -353,7 +353,7 @@ pub fn claim(value: &Value) -> Claim {
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
         finalizers: foreign_finalizers(value),
         volume: string_at(value, "/spec/volumeName"),
-        metadata: ClaimMetadata::from_pvc(value),
+        metadata: PvcMetadata::from_pvc(value),
     }
 }
 
@@ -389,15 +389,15 @@ pub fn node(value: &Value) -> Node {
 
 /// Parses a PersistentVolume.
 pub fn volume(value: &Value) -> Volume {
-    let claim = value.pointer("/spec/claimRef");
+    let claim_ref = value.pointer("/spec/claimRef");
     let modes = items(&value["spec"]["accessModes"]);
     Volume {
         name: name(value),
-        claim: claim.and_then(|claim| {
-            Some(format!("{}/{}", string_at(claim, "/namespace")?, string_at(claim, "/name")?))
+        pvc: claim_ref.and_then(|claim_ref| {
+            Some(format!("{}/{}", string_at(claim_ref, "/namespace")?, string_at(claim_ref, "/name")?))
         }),
         released: matches!(string_at(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
-        free: value.pointer("/status/phase") == Some(&json!("Available")) && claim.is_none(),
+        free: value.pointer("/status/phase") == Some(&json!("Available")) && claim_ref.is_none(),
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),
         capacity: quantity_at(value, "/spec/capacity/storage"),
@@ -594,9 +594,9 @@ mod tests {
     #[test]
     fn pvc_owners_are_parsed_as_kind_and_name() {
         let owner = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": "orders", "uid": "u" });
-        let owned = claim(&json!({ "metadata": { "ownerReferences": [owner] } }));
+        let owned = pvc(&json!({ "metadata": { "ownerReferences": [owner] } }));
         assert_eq!(owned.owners, ["StatefulSet/orders"]);
-        assert_eq!(claim(&json!({ "metadata": {} })).owners, Vec::<String>::new());
+        assert_eq!(pvc(&json!({ "metadata": {} })).owners, Vec::<String>::new());
     }
 
     #[test]

@@ -19,7 +19,7 @@ use crate::{
         references,
     },
     world::observed::{
-        Claim, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, SecretFacts, Target,
+        Journal, Live, Lookup, Neighbours, Node, Password, Pod, Pvc, Revision, SecretFacts, Target,
     },
 };
 
@@ -107,7 +107,7 @@ impl Reader {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.get_all(keys.clone());
-        let (objects, pods, claims, journal, (lease, pause, failed_backup_test)) = tokio::join!(
+        let (objects, pods, pvcs, journal, (lease, pause, failed_backup_test)) = tokio::join!(
             objects,
             pods,
             self.list_pvcs(names),
@@ -139,14 +139,14 @@ impl Reader {
             Ok((key, found))
         });
         let objects = objects.collect::<Result<BTreeMap<_, _>, Error>>()?;
-        let Pvcs { claims, stacks, provisioners } = claims?;
+        let Pvcs { pvcs, stacks, provisioners } = pvcs?;
         let pods = pods?;
-        let in_pods = |pods: Vec<Pod>| pods.iter().map(Claim::of_pod).collect();
+        let in_pods = |pods: Vec<Pod>| pods.iter().map(Pvc::of_pod).collect();
         Ok(Live {
             target,
             objects,
             secrets,
-            claims: if names.data_in_pods { pods.clone().map(in_pods) } else { claims },
+            pvcs: if names.data_in_pods { pods.clone().map(in_pods) } else { pvcs },
             pods,
             journal,
             install_id,
@@ -307,11 +307,11 @@ impl Reader {
     }
 
     /// Reads a member's PVC. If the stack keeps its data in pods, the result describes the pod instead.
-    pub async fn claim(&self, names: &Names, ordinal: usize) -> Lookup<Claim> {
+    pub async fn pvc(&self, names: &Names, ordinal: usize) -> Lookup<Pvc> {
         if names.data_in_pods {
-            return self.pod(names, ordinal).await.map(|pod| Claim::of_pod(&pod));
+            return self.pod(names, ordinal).await.map(|pod| Pvc::of_pod(&pod));
         }
-        to_lookup(self.get(&names.claim(ordinal)).await, |body| parse::claim(&body))
+        to_lookup(self.get(&names.pvc(ordinal)).await, |body| parse::pvc(&body))
     }
 
     /// Reads a node. Uses a field selector, so that the `list` permission is enough.
@@ -402,9 +402,9 @@ impl Reader {
     async fn list_pvcs(&self, names: &Names) -> Result<Pvcs, Error> {
         let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
         let wanted: Vec<String> =
-            (0..crate::desired::ORDINALS).map(|ordinal| names.claim(ordinal).name).collect();
+            (0..crate::desired::ORDINALS).map(|ordinal| names.pvc(ordinal).name).collect();
         let owned = |body: &Value| LabelledPvc {
-            claim: parse::claim(body),
+            pvc: parse::pvc(body),
             stack: body["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned),
             provisioner: parse::provisioner(body),
         };
@@ -412,19 +412,19 @@ impl Reader {
         let list = async { Ok::<_, Error>(self.http.list_items(&path).await?.map(parsed)) };
         let list = self.http.cached_or_fetch(&path, list).await?;
         let stacks = list.found().map(|all| count_other_stacks_pvcs(names, all)).unwrap_or_default();
-        let is_wanted = |claim: &&Claim| wanted.contains(&claim.name);
+        let is_wanted = |pvc: &&Pvc| wanted.contains(&pvc.name);
         let listed = list.found().into_iter().flat_map(|all| all.iter());
         let provisioners =
-            listed.filter_map(|pvc| Some((pvc.claim.name.clone(), pvc.provisioner.clone()?))).collect();
-        let claims = list.map(|all| all.iter().map(|pvc| &pvc.claim).filter(is_wanted).cloned().collect());
-        Ok(Pvcs { claims, stacks, provisioners })
+            listed.filter_map(|pvc| Some((pvc.pvc.name.clone(), pvc.provisioner.clone()?))).collect();
+        let pvcs = list.map(|all| all.iter().map(|pvc| &pvc.pvc).filter(is_wanted).cloned().collect());
+        Ok(Pvcs { pvcs, stacks, provisioners })
     }
 }
 
 /// What the PVCs of a namespace show.
 struct Pvcs {
     /// The stack's own PVCs.
-    claims: Lookup<Vec<Claim>>,
+    pvcs: Lookup<Vec<Pvc>>,
     /// For each other stack, the number of PVCs that hold data.
     stacks: BTreeMap<String, usize>,
     /// The provisioner of each PVC that names one.
@@ -433,7 +433,7 @@ struct Pvcs {
 
 /// A PVC, the value of its stack label, and its provisioner.
 struct LabelledPvc {
-    claim: Claim,
+    pvc: Pvc,
     stack: Option<String>,
     provisioner: Option<String>,
 }
@@ -454,9 +454,9 @@ fn is_from_our_template(names: &Names, pod: &Value) -> bool {
 }
 
 /// Counts the PVCs that hold data, for each other stack.
-fn count_other_stacks_pvcs(names: &Names, claims: &[LabelledPvc]) -> BTreeMap<String, usize> {
+fn count_other_stacks_pvcs(names: &Names, pvcs: &[LabelledPvc]) -> BTreeMap<String, usize> {
     let mut stacks = BTreeMap::new();
-    for LabelledPvc { stack, .. } in claims.iter().filter(|pvc| pvc.claim.cluster_id.is_some()) {
+    for LabelledPvc { stack, .. } in pvcs.iter().filter(|pvc| pvc.pvc.cluster_id.is_some()) {
         if let Some(stack) = stack.as_deref().filter(|stack| *stack != names.stack) {
             *stacks.entry(stack.to_owned()).or_default() += 1;
         }

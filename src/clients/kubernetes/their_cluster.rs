@@ -8,7 +8,7 @@ use crate::{
         object::{Kind, Object, ObjectKey},
         options::Starts,
     },
-    world::observed::{Claim, Lookup, Pod},
+    world::observed::{Lookup, Pod, Pvc},
 };
 
 /// A StatefulSet and its related objects.
@@ -20,7 +20,7 @@ pub struct TheirCluster {
     /// The pods that the StatefulSet owns.
     pub pods: Vec<Pod>,
     /// The PVCs named after the StatefulSet's claim template.
-    pub claims: Vec<Claim>,
+    pub pvcs: Vec<Pvc>,
 }
 
 impl Reader {
@@ -28,7 +28,7 @@ impl Reader {
     pub async fn their_cluster(&self, key: &ObjectKey) -> Result<Option<TheirCluster>, Error> {
         let Some(body) = self.get(key).await? else { return Ok(None) };
         let stateful_set = Object { key: key.clone(), body };
-        let (services, pods, claims) = tokio::join!(
+        let (services, pods, pvcs) = tokio::join!(
             self.list_objects(Kind::Service, key.namespace.as_deref()),
             self.list_owned_pods(&stateful_set),
             self.list_objects(Kind::PersistentVolumeClaim, key.namespace.as_deref()),
@@ -39,12 +39,12 @@ impl Reader {
             Object { key: ObjectKey { kind: Kind::Service, namespace, name }, body }
         };
         let pods = pods?.iter().map(parse::pod).collect();
-        let prefix = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
+        let prefix = stateful_set.pvc_template().map(|template| format!("{template}-{}-", key.name));
         let belongs_to_member =
-            |claim: &Claim| prefix.as_ref().is_some_and(|prefix| is_prefix_plus_ordinal(prefix, &claim.name));
-        let claims = claims?.iter().map(parse::claim).filter(belongs_to_member).collect();
+            |pvc: &Pvc| prefix.as_ref().is_some_and(|prefix| is_prefix_plus_ordinal(prefix, &pvc.name));
+        let pvcs = pvcs?.iter().map(parse::pvc).filter(belongs_to_member).collect();
         let services = services?.into_iter().map(service).collect();
-        Ok(Some(TheirCluster { stateful_set, services, pods, claims }))
+        Ok(Some(TheirCluster { stateful_set, services, pods, pvcs }))
     }
 
     /// The options that the members of a StatefulSet run with.

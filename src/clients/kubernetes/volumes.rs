@@ -24,7 +24,7 @@ impl Reader {
     ///
     /// As [`Reader::live`].
     pub async fn volumes(&self, desired: &Desired) -> Result<Lookup<Vec<Volume>>, Error> {
-        if desired.claim.is_none() {
+        if desired.pvc.is_none() {
             return Ok(Lookup::Absent);
         }
         let class = match desired.stack.storage.class.as_deref() {
@@ -46,7 +46,7 @@ impl Reader {
     /// Reads the volume that a PVC is bound to. Returns [`Lookup::Absent`] if the PVC is missing or unbound, or if its
     /// volume is gone.
     pub(crate) async fn volume_of_pvc(&self, pvc: &ObjectKey) -> Result<Lookup<Volume>, Error> {
-        let name = match to_lookup_unless_fatal(self.get(pvc).await, |body| parse::claim(&body).volume)? {
+        let name = match to_lookup_unless_fatal(self.get(pvc).await, |body| parse::pvc(&body).volume)? {
             Lookup::Found(Some(name)) => name,
             Lookup::Found(None) | Lookup::Absent => return Ok(Lookup::Absent),
             Lookup::Failed(reason) => return Ok(Lookup::Failed(reason)),
@@ -70,7 +70,7 @@ impl Reader {
         let volumes =
             self.list_volumes_matching(|listed| listed.ignores_fs_group && !listed.volume.released).await?;
         let prefix = format!("{namespace}/");
-        let pvc = |volume: &Volume| volume.claim.as_ref()?.strip_prefix(&prefix).map(str::to_owned);
+        let pvc = |volume: &Volume| volume.pvc.as_ref()?.strip_prefix(&prefix).map(str::to_owned);
         Ok(volumes.found().into_iter().flatten().filter_map(pvc).collect())
     }
 

@@ -52,13 +52,13 @@ fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
         }
         Repair::Sizes => {
             let sizes: Vec<String> = guard.sizes.iter().map(u8::to_string).collect();
-            let claims = match stack.storage.kind {
+            let pvcs = match stack.storage.kind {
                 StorageKind::Volume => {
                     format!(", and delete the claims of former members for that, {limited}")
                 }
                 StorageKind::Memory | StorageKind::Node => String::new(),
             };
-            format!("may resize the cluster to {} members when it is scaled{claims}", sizes.join(" or "))
+            format!("may resize the cluster to {} members when it is scaled{pvcs}", sizes.join(" or "))
         }
     }
 }

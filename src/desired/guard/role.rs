@@ -99,9 +99,9 @@ pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repa
             patch.push(names.bootstrap());
             delete.extend(members().map(|ordinal| names.pod(ordinal)));
         }
-        if repair.deletes_claims(names.data_in_pods) {
-            patch.extend(members().map(|ordinal| names.claim(ordinal)));
-            delete.extend(members().map(|ordinal| names.claim(ordinal)));
+        if repair.deletes_pvcs(names.data_in_pods) {
+            patch.extend(members().map(|ordinal| names.pvc(ordinal)));
+            delete.extend(members().map(|ordinal| names.pvc(ordinal)));
         }
         if repair == Repair::Certificates {
             let leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());

@@ -164,8 +164,8 @@ pub fn relay_pod(stack: &Stack, backup: &Backup, key: ObjectKey, hash: &str) -> 
     pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::DEADLINE_SECONDS);
     disk::clear_disk_request(&mut pod.body["spec"]);
     let volumes = pod.body["spec"]["volumes"].as_array_mut()?;
-    for claim in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
-        claim["readOnly"] = json!(stack.is_on_read_only_pvc(&backup.bucket));
+    for pvc in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
+        pvc["readOnly"] = json!(stack.is_on_read_only_pvc(&backup.bucket));
     }
     Some(pod)
 }

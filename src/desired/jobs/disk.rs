@@ -37,9 +37,9 @@ pub fn needed(spec: &Value, bytes: u64) -> Quantity {
 pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
         // Cloud providers allocate volumes in whole gibibytes.
-        Some(claim) => {
+        Some(pvc) => {
             let whole = Quantity::from_bytes(size.bytes().div_ceil(1 << 30).saturating_mul(1 << 30));
-            let request = &mut claim["resources"]["requests"]["storage"];
+            let request = &mut pvc["resources"]["requests"]["storage"];
             let minimum = request.as_str().and_then(|size| size.parse().ok()).unwrap_or(Quantity::ZERO);
             *request = json!(whole.max(minimum));
         }

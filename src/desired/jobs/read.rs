@@ -47,13 +47,12 @@ pub fn volume_reader_pod(
     for container in [&mut restore, &mut serve] {
         container["resources"] = colocated_resources(stack, ContainerKind::Regular);
     }
-    let claim =
-        json!({ "name": "data", "persistentVolumeClaim": { "claimName": names.claim(ordinal).name } });
+    let pvc = json!({ "name": "data", "persistentVolumeClaim": { "claimName": names.pvc(ordinal).name } });
     let mut spec = json!({
         "terminationGracePeriodSeconds": 1,
         "activeDeadlineSeconds": schedule::DEADLINE_SECONDS,
         "containers": [serve],
-        "volumes": [{ "name": "incoming", "emptyDir": {} }, claim],
+        "volumes": [{ "name": "incoming", "emptyDir": {} }, pvc],
     });
     // The pod holds one restored database of unknown size, so allow for the full quota.
     let disk_limit = disk::needed(&spec, stack.etcd.quota);

@@ -77,13 +77,13 @@ fn restore_pod_with_flags(stack: &Stack, names: &Names, flags: &[&str]) -> Objec
     let mut restorer = container(stack, "restore", "etcdutl", json!(arguments), mounts);
     restorer["env"] =
         json!([{ "name": "POD_UID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.uid" } } }]);
-    let claim = json!({ "claimName": names.claim(0).name });
+    let pvc = json!({ "claimName": names.pvc(0).name });
     let mut pod = pod(stack, names, "restore");
     let (receiver_resources, restore_requests) = split_member_resources(stack);
     pod.body["spec"]["initContainers"][0]["resources"] = receiver_resources;
     restorer["resources"]["requests"] = restore_requests;
     pod.body["spec"]["containers"] = json!([restorer]);
-    append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
+    append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": pvc })]);
     // Use the members' affinity. If this pod is the volume's first consumer, its node determines where the member can
     // run.
     if let Some(affinity) = &stack.placement.affinity {

@@ -77,12 +77,12 @@ pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Sta
         colocate_with_member(spec, names, 0);
     }
     if !staging.is_shared {
-        let mut claim = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": staging.size } } });
+        let mut pvc = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": staging.size } } });
         if let Some(class) = &staging.class {
-            claim["storageClassName"] = json!(class);
+            pvc["storageClassName"] = json!(class);
         }
         spec["volumes"][0] =
-            json!({ "name": "incoming", "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
+            json!({ "name": "incoming", "ephemeral": { "volumeClaimTemplate": { "spec": pvc } } });
         spec["volumes"] =
             items(&spec["volumes"]).filter(|volume| volume["name"] != "data").cloned().collect();
         spec["containers"][0]["volumeMounts"] = json!([shared_mount()]);

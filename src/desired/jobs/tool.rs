@@ -73,14 +73,14 @@ pub fn encoding_arguments(backup: &Backup) -> impl Iterator<Item = String> {
 
 /// Gives a container the credentials and mounts for the bucket. `pod` is its pod or pod template.
 pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
-    if let Some(claim) = backup.bucket.pvc_name() {
+    if let Some(pvc) = backup.bucket.pvc_name() {
         append(
             &mut container["volumeMounts"],
             [json!({ "name": BACKUP_VOLUME, "mountPath": backup.bucket.pvc_mount_path() })],
         );
         append(
             &mut pod["spec"]["volumes"],
-            [json!({ "name": BACKUP_VOLUME, "persistentVolumeClaim": { "claimName": claim } })],
+            [json!({ "name": BACKUP_VOLUME, "persistentVolumeClaim": { "claimName": pvc } })],
         );
     }
     if let Some(secret) = &pods.secret {

@@ -18,7 +18,7 @@ use crate::{
         certificate::{Usage, Writes},
         object::{Kind, Object, ObjectKey},
     },
-    world::observed::{Claim, Conflict, Lookup, Pod, SecretFacts},
+    world::observed::{Conflict, Lookup, Pod, Pvc, SecretFacts},
 };
 
 /// How long to retry a failing read from the API server.
@@ -56,7 +56,7 @@ impl<W: World> Run<'_, W> {
             }
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_pre_stop_hook(*ordinal).await,
             Action::BeginFounding => self.begin_bootstrap().await,
-            Action::DiscardBootstrapClaim { claim: _, uid, may_hold_data } => {
+            Action::DiscardBootstrapPvc { pvc: _, uid, may_hold_data } => {
                 self.discard_bootstrap_pvc(uid, *may_hold_data).await
             }
             Action::RecordCluster => self.record_cluster_id().await,
@@ -64,8 +64,8 @@ impl<W: World> Run<'_, W> {
             Action::Promote { ordinal, name, peer_url } => {
                 self.promote_learner(*ordinal, name, peer_url).await
             }
-            Action::RecordMember { ordinal, name, peer_url, claim } => {
-                self.record_member(*ordinal, name, peer_url, claim.as_ref()).await
+            Action::RecordMember { ordinal, name, peer_url, pvc } => {
+                self.record_member(*ordinal, name, peer_url, pvc.as_ref()).await
             }
             Action::Snapshot => self.save_and_record_snapshot().await,
             Action::SaveSurvivors { ordinals } => self.save_survivor_snapshots(ordinals).await,
@@ -77,13 +77,13 @@ impl<W: World> Run<'_, W> {
             }
             Action::ForgetCluster => self.forget_cluster().await,
             Action::ForgetMember { name } => self.forget_member(name).await,
-            Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_member_pvc(*ordinal, uid).await,
+            Action::DeletePvc { ordinal, pvc: _, uid } => self.delete_member_pvc(*ordinal, uid).await,
             Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {
                 self.delete_if_ours(key, uid).await
             }
             Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
             Action::StageSnapshot { snapshot, pod } => self.stage_snapshot(snapshot, pod).await,
-            Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,
+            Action::Restore { snapshot, pvc, pod } => self.restore(snapshot.as_ref(), pvc, pod).await,
             Action::PutKeysBack { keys, max_request } => {
                 Box::pin(self.restore_keys(keys, *max_request)).await
             }
@@ -91,21 +91,19 @@ impl<W: World> Run<'_, W> {
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
             Action::Release { key, uid } => self.release(key, uid).await,
             Action::DeleteRecords => self.delete_journal_and_lock().await,
-            Action::Empty { ordinal, name: _, claim_uid } => {
-                self.delete_pvc_and_pod(*ordinal, claim_uid).await
-            }
-            Action::RecreateUnboundClaim { ordinal, claim: _, uid } => {
+            Action::Empty { ordinal, name: _, pvc_uid } => self.delete_pvc_and_pod(*ordinal, pvc_uid).await,
+            Action::RecreateUnboundPvc { ordinal, pvc: _, uid } => {
                 self.delete_unbound_pvc_and_pod(*ordinal, uid).await
             }
             Action::Restart { ordinal, name, pod_uid, why, hand_over } => {
                 self.restart(*ordinal, name, pod_uid, *why, hand_over).await
             }
             Action::Orphan { key, uid, replicas } => self.delete_keeping_pods(key, uid, *replicas).await,
-            Action::Grow { ordinal, claim: _, uid, size, lowers_from } => {
+            Action::Grow { ordinal, pvc: _, uid, size, lowers_from } => {
                 self.request_pvc_size(*ordinal, uid, *size, *lowers_from).await
             }
-            Action::ProtectClaim { ordinal, claim: _ } => self.protect_pvc_from_pruning(*ordinal).await,
-            Action::LabelClaim { key, uid, patch } => {
+            Action::ProtectPvc { ordinal, pvc: _ } => self.protect_pvc_from_pruning(*ordinal).await,
+            Action::LabelPvc { key, uid, patch } => {
                 self.retry_transient_failures(SOON, async |run| {
                     Ok(run.world.patch_metadata(key, uid, patch).await)
                 })
@@ -119,8 +117,8 @@ impl<W: World> Run<'_, W> {
                 self.retry_transient_failures(SOON, async |run| Ok(run.world.bind(binding, *binds).await))
                     .await
             }
-            Action::MoveIn { part, source, claim, pod } => {
-                Box::pin(self.move_in(*part, *source, claim, pod)).await
+            Action::MoveIn { part, source, pvc, pod } => {
+                Box::pin(self.move_in(*part, *source, pvc, pod)).await
             }
             Action::GiveSourceBack => self.abandon_move().await,
             Action::RequireExpect => {
@@ -140,7 +138,7 @@ impl<W: World> Run<'_, W> {
                 self.defragment(*ordinal, name, hand_over).await
             }
             Action::Disarm => self.clear_nospace_alarms().await,
-            Action::CreatePod { ordinal, claim, pod } => self.ensure_pod_and_pvc(*ordinal, claim, pod).await,
+            Action::CreatePod { ordinal, pvc, pod } => self.ensure_pod_and_pvc(*ordinal, pvc, pod).await,
             Action::StartAgain { ordinal, name, peer_url } => {
                 self.restart_joining_member(*ordinal, name, peer_url).await
             }
@@ -195,9 +193,9 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads a member's PVC. Returns `None` if it does not exist.
-    pub(super) async fn read_member_pvc(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
-        let key = self.names.claim(ordinal);
-        self.read_with_retries(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
+    pub(super) async fn read_member_pvc(&mut self, ordinal: usize) -> Result<Option<Pvc>, Halt> {
+        let key = self.names.pvc(ordinal);
+        self.read_with_retries(&format!("`{key}`"), async |world| world.pvc(ordinal).await).await
     }
 
     /// Reads a member's pod. Returns `None` if it does not exist.

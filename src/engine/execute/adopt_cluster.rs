@@ -51,11 +51,11 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn ensure_pod_and_pvc(
         &mut self,
         ordinal: usize,
-        claim: &Object,
+        pvc: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
         if self.read_member_pvc(ordinal).await?.is_none() {
-            self.world.create(claim).await?;
+            self.world.create(pvc).await?;
         }
         if let Some(live_pod) = self.pod(ordinal).await? {
             if !live_pod.terminating {

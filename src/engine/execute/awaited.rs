@@ -37,9 +37,9 @@ impl<W: World> Run<'_, W> {
             Wait::Gone { ordinal } => {
                 (*ordinal, self.pod(*ordinal).await?.map(|pod| describe_pod_deletion_wait(&pod)))
             }
-            Wait::ClaimGone { ordinal, uid } => (*ordinal, self.why_pvc_not_gone(*ordinal, uid).await?),
-            Wait::Emptied { ordinal, claim_uid } => {
-                (*ordinal, self.why_pvc_not_recreated(*ordinal, claim_uid).await?)
+            Wait::PvcGone { ordinal, uid } => (*ordinal, self.why_pvc_not_gone(*ordinal, uid).await?),
+            Wait::Emptied { ordinal, pvc_uid } => {
+                (*ordinal, self.why_pvc_not_recreated(*ordinal, pvc_uid).await?)
             }
             Wait::Restarted { ordinal, peer_url, pod_uid } => {
                 (*ordinal, self.why_not_restarted(*ordinal, peer_url, pod_uid).await?)
@@ -164,19 +164,15 @@ impl<W: World> Run<'_, W> {
 
     /// Checks that the PVC with this UID is gone. A new PVC with the same name is ignored.
     async fn why_pvc_not_gone(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
-        let claim = self.read_member_pvc(ordinal).await?.filter(|claim| claim.uid == uid);
-        Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
+        let pvc = self.read_member_pvc(ordinal).await?.filter(|pvc| pvc.uid == uid);
+        Ok(pvc.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
     /// Checks that the PVC with this UID has been replaced by a new one, and that the member has a pod again.
-    async fn why_pvc_not_recreated(
-        &mut self,
-        ordinal: usize,
-        claim_uid: &str,
-    ) -> Result<Option<String>, Halt> {
+    async fn why_pvc_not_recreated(&mut self, ordinal: usize, pvc_uid: &str) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.read_member_pvc(ordinal).await? {
-            Some(claim) if claim.uid != claim_uid && !claim.terminating => {
+            Some(pvc) if pvc.uid != pvc_uid && !pvc.terminating => {
                 let is_missing = self.pod(ordinal).await?.is_none();
                 is_missing.then(|| format!("the pod of {} to be recreated", self.names.member(ordinal)))
             }
@@ -329,31 +325,31 @@ mod tests {
         let lacks =
             |wait: &Wait| fake.run(async |run| run.check_wait_condition(wait).await).unwrap().is_some();
         let peer_url = fake.names.peer_url(1);
-        let [gone, claim, emptied, restarted] = [
+        let [gone, pvc_gone, emptied, restarted] = [
             Wait::Gone { ordinal: 1 },
-            Wait::ClaimGone { ordinal: 1, uid: "claim-1".into() },
-            Wait::Emptied { ordinal: 1, claim_uid: "claim-1".into() },
+            Wait::PvcGone { ordinal: 1, uid: "claim-1".into() },
+            Wait::Emptied { ordinal: 1, pvc_uid: "claim-1".into() },
             Wait::Restarted { ordinal: 1, peer_url, pod_uid: "pod-1".into() },
         ];
-        assert!([&gone, &claim, &emptied, &restarted].into_iter().all(lacks));
-        fake.state().claims.get_mut(&1).unwrap().terminating = true;
+        assert!([&gone, &pvc_gone, &emptied, &restarted].into_iter().all(lacks));
+        fake.state().pvcs.get_mut(&1).unwrap().terminating = true;
         fake.state().pods.get_mut(&1).unwrap().terminating = true;
-        assert!([&gone, &claim, &emptied, &restarted].into_iter().all(lacks));
+        assert!([&gone, &pvc_gone, &emptied, &restarted].into_iter().all(lacks));
         for (uid, terminating) in [("new", true), ("new", false)] {
             let mut state = fake.state();
-            let pvc = state.claims.get_mut(&1).unwrap();
+            let pvc = state.pvcs.get_mut(&1).unwrap();
             pvc.uid = uid.into();
             pvc.terminating = terminating;
             let pod = state.pods.get_mut(&1).unwrap();
             pod.uid = uid.into();
             pod.terminating = terminating;
             drop(state);
-            assert_eq!([lacks(&gone), lacks(&claim)], [true, false]);
+            assert_eq!([lacks(&gone), lacks(&pvc_gone)], [true, false]);
             assert_eq!([lacks(&emptied), lacks(&restarted)], [terminating; 2]);
         }
         fake.state().pods.remove(&1);
-        fake.state().claims.remove(&1);
-        assert_eq!([&gone, &claim, &emptied, &restarted].map(lacks), [false, false, true, true]);
+        fake.state().pvcs.remove(&1);
+        assert_eq!([&gone, &pvc_gone, &emptied, &restarted].map(lacks), [false, false, true, true]);
     }
 
     #[test]

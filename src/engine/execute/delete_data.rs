@@ -16,8 +16,8 @@ impl<W: World> Run<'_, W> {
     /// Deletes the PVC with this UID, if it still exists. Fails if its member is in etcd's member list, because the
     /// member then still needs its data.
     pub(super) async fn delete_member_pvc(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
-        let claim = self.read_member_pvc(ordinal).await?;
-        if claim.is_none_or(|claim| claim.uid != uid) {
+        let pvc = self.read_member_pvc(ordinal).await?;
+        if pvc.is_none_or(|pvc| pvc.uid != uid) {
             return Ok(());
         }
         let membership = self.wait_for_member_list().await?;
@@ -28,19 +28,19 @@ impl<W: World> Run<'_, W> {
                 member.id
             )));
         }
-        self.delete(&self.names.claim(ordinal), uid).await
+        self.delete(&self.names.pvc(ordinal), uid).await
     }
 
     /// Deletes a member's PVC and then its pod, so that the StatefulSet recreates both.
     ///
     /// The pod must be deleted because Kubernetes keeps a PVC while a pod uses it. Deleting the PVC first ensures that
     /// the new pod cannot mount the old volume.
-    pub(super) async fn delete_pvc_and_pod(&mut self, ordinal: usize, claim_uid: &str) -> Result<(), Halt> {
-        let claim = self.read_member_pvc(ordinal).await?;
-        if claim.is_none_or(|claim| claim.uid != claim_uid) {
+    pub(super) async fn delete_pvc_and_pod(&mut self, ordinal: usize, pvc_uid: &str) -> Result<(), Halt> {
+        let pvc = self.read_member_pvc(ordinal).await?;
+        if pvc.is_none_or(|pvc| pvc.uid != pvc_uid) {
             return Ok(());
         }
-        self.delete_member_pvc(ordinal, claim_uid).await?;
+        self.delete_member_pvc(ordinal, pvc_uid).await?;
         match self.pod(ordinal).await? {
             Some(pod) if !pod.terminating => self.delete(&self.names.pod(ordinal), &pod.uid).await,
             _ => Ok(()),
@@ -50,21 +50,21 @@ impl<W: World> Run<'_, W> {
     /// Deletes the PVC with this UID and then its pod, unless the PVC has been recreated. Fails if the PVC has a volume.
     /// The deletion is conditional on the `resourceVersion`, so a PVC that is bound after the check is checked again.
     pub(super) async fn delete_unbound_pvc_and_pod(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
-        let key = self.names.claim(ordinal);
+        let key = self.names.pvc(ordinal);
         let pod = self.pod(ordinal).await?;
-        if self.read_member_pvc(ordinal).await?.is_some_and(|claim| claim.uid != uid) {
+        if self.read_member_pvc(ordinal).await?.is_some_and(|pvc| pvc.uid != uid) {
             return Ok(());
         }
         self.retry_transient_failures(SECOND, async |run| {
-            let claim = run.read_member_pvc(ordinal).await?;
-            let Some(claim) = claim.filter(|claim| claim.uid == uid) else { return Ok(Ok(())) };
-            if !claim.is_unbound() {
+            let pvc = run.read_member_pvc(ordinal).await?;
+            let Some(pvc) = pvc.filter(|pvc| pvc.uid == uid) else { return Ok(Ok(())) };
+            if !pvc.is_unbound() {
                 return Err(Halt::because(format!(
                     "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
-                    claim.name
+                    pvc.name
                 )));
             }
-            let body = json!({ "metadata": { "uid": uid, "resourceVersion": claim.version } });
+            let body = json!({ "metadata": { "uid": uid, "resourceVersion": pvc.version } });
             Ok(run.world.delete_as_read(&Object { key: key.clone(), body }).await)
         })
         .await?;

@@ -8,7 +8,7 @@ use super::{
     until::{Probe, SECOND},
 };
 use crate::{
-    plan::{set_by_others, stays_because, takes_claims_along},
+    plan::{set_by_others, stays_because, takes_pvcs_along},
     value::object::{Kind, Object, ObjectKey},
 };
 
@@ -22,7 +22,7 @@ impl<W: World> Run<'_, W> {
             if let Some(why) = stays_because(&object, &run.names.stack) {
                 return Err(Halt::because(format!("`{key}` cannot be deleted, because {why}")));
             }
-            if key.kind == Kind::StatefulSet && takes_claims_along(&object) {
+            if key.kind == Kind::StatefulSet && takes_pvcs_along(&object) {
                 return Err(Halt::because(format!(
                     "deleting `{key}` would now delete its PVCs and their data"
                 )));

@@ -17,8 +17,8 @@ use crate::{
         object::{Object, ObjectKey},
     },
     world::rules::{
-        claims::disk_waits::describe_start_wait,
         memory::REPORTED_WITHIN,
+        pvcs::disk_waits::describe_start_wait,
         restorer::{Next, Progress, Task, ToSend, finished_transfers, is_of_use, progress},
     },
 };

@@ -14,8 +14,8 @@ use crate::{
         message::{Message, message},
     },
     world::{
-        observed::{Claim, Clue, Lookup, Node, Pod},
-        rules::{causes, claims::disk_waits::find_disk_event, finalizers::Hold, memory},
+        observed::{Clue, Lookup, Node, Pod, Pvc},
+        rules::{causes, finalizers::Hold, memory, pvcs::disk_waits::find_disk_event},
     },
 };
 
@@ -57,7 +57,7 @@ impl<W: World> Run<'_, W> {
             Some(trouble) => disk_event.map_or_else(|| trouble.describe(), ToString::to_string),
             None if is_pending => {
                 // The PVC's other Events are about an expansion, which does not keep a pod from starting.
-                let mut of_pod = events.iter().filter(|event| event.claim.is_none());
+                let mut of_pod = events.iter().filter(|event| event.pvc.is_none());
                 let why = disk_event.or_else(|| of_pod.find(|event| event.adds_information_to(&pod)));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }
@@ -67,8 +67,8 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the finalizers that are blocking the deletion of a member's pod or PVC.
     async fn blocking_finalizers(&self, ordinal: usize) -> Vec<Hold> {
-        let (pod, claim) = join(self.world.pod(ordinal), self.world.claim(ordinal)).await;
-        Hold::blocking_deletion(pod.found(), claim.found()).collect()
+        let (pod, pvc) = join(self.world.pod(ordinal), self.world.pvc(ordinal)).await;
+        Hold::blocking_deletion(pod.found(), pvc.found()).collect()
     }
 
     /// Returns a message if the pod's node is NotReady. Skips the check if the pod is Ready and not terminating.
@@ -107,8 +107,8 @@ impl<W: World> Run<'_, W> {
             Lookup::Absent => details.push(format!("pod {name} does not exist")),
             Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
         }
-        if let Lookup::Found(claim) = self.world.claim(ordinal).await {
-            details.extend(describe_pvc_problem(&claim));
+        if let Lookup::Found(pvc) = self.world.pvc(ordinal).await {
+            details.extend(describe_pvc_problem(&pvc));
         }
         let mut details = Vec::from_iter(details.into_iter().map(Message::from));
         details.extend(pod.found().and_then(|pod| previous_log_hint(&self.names.namespace, pod)));
@@ -251,11 +251,11 @@ fn previous_log_hint(namespace: &str, pod: &Pod) -> Option<Message> {
 
 /// Returns a message if the PVC is being deleted or has lost its volume. A Pending PVC needs no message, because its
 /// Events explain the problem.
-fn describe_pvc_problem(claim: &Claim) -> Option<String> {
-    if claim.terminating {
-        return Some(format!("PVC {} is being deleted", claim.name));
+fn describe_pvc_problem(pvc: &Pvc) -> Option<String> {
+    if pvc.terminating {
+        return Some(format!("PVC {} is being deleted", pvc.name));
     }
-    (claim.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", claim.name))
+    (pvc.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", pvc.name))
 }
 
 #[cfg(test)]
@@ -353,23 +353,22 @@ mod tests {
             ("FailedMount", "secret \"orders-server\" not found", &crashed, true),
             ("Unhealthy", "Liveness probe failed: timeout", &pod(), true),
         ] {
-            let event =
-                Event { at: None, claim: None, reason: reason.to_owned(), message: message.to_owned() };
+            let event = Event { at: None, pvc: None, reason: reason.to_owned(), message: message.to_owned() };
             assert_eq!(event.adds_information_to(pod), wanted, "{event}");
         }
     }
 
     #[test]
     fn pvc_is_reported_only_if_lost_or_terminating() {
-        let bound = Fake::of(1).state().claims[&0].clone();
-        let claim = |phase: &str| Claim { phase: phase.to_owned(), terminating: false, ..bound.clone() };
-        assert_eq!(describe_pvc_problem(&claim("Bound")), None);
+        let bound = Fake::of(1).state().pvcs[&0].clone();
+        let pvc = |phase: &str| Pvc { phase: phase.to_owned(), terminating: false, ..bound.clone() };
+        assert_eq!(describe_pvc_problem(&pvc("Bound")), None);
         assert_eq!(
-            describe_pvc_problem(&claim("Lost")).as_deref(),
+            describe_pvc_problem(&pvc("Lost")).as_deref(),
             Some("PVC data-orders-0 is Lost: its volume is gone")
         );
         assert_eq!(
-            describe_pvc_problem(&Claim { terminating: true, ..claim("Bound") }).as_deref(),
+            describe_pvc_problem(&Pvc { terminating: true, ..pvc("Bound") }).as_deref(),
             Some("PVC data-orders-0 is being deleted")
         );
     }

@@ -32,11 +32,11 @@ use crate::{
     },
     world::{
         observed::{
-            self, Claim, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            self, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
             Trouble,
             journal::{self, RecordedMember, Snapshot},
         },
-        rules::claims::disk_waits::PvcUser,
+        rules::pvcs::disk_waits::PvcUser,
     },
 };
 
@@ -47,7 +47,7 @@ pub const CLUSTER: Id = Id(0xc);
 pub struct FakeState {
     pub now: Timestamp,
     pub pods: BTreeMap<usize, Pod>,
-    pub claims: BTreeMap<usize, Claim>,
+    pub pvcs: BTreeMap<usize, Pvc>,
     pub nodes: BTreeMap<String, Node>,
     pub are_nodes_forbidden: bool,
     pub are_logs_readable: bool,
@@ -101,10 +101,10 @@ impl Fake {
             let peer_url = names.peer_url(ordinal);
             state.pods.insert(ordinal, pod(&name, ordinal));
             state.nodes.insert(format!("node-{ordinal}"), node(ordinal));
-            state.claims.insert(ordinal, claim(&names.claim(ordinal).name, ordinal));
+            state.pvcs.insert(ordinal, pvc(&names.pvc(ordinal).name, ordinal));
             state.statuses.insert(ordinal, status(ordinal));
-            let claim_uid = format!("claim-{ordinal}");
-            let recorded = RecordedMember { peer_url: peer_url.clone(), id: id(ordinal), claim_uid };
+            let pvc_uid = format!("claim-{ordinal}");
+            let recorded = RecordedMember { peer_url: peer_url.clone(), id: id(ordinal), pvc_uid };
             state.journal.members.insert(name.clone(), recorded);
             list.push(Member { name, role: Role::Voter, ..learner(ordinal, peer_url) });
         }
@@ -195,13 +195,13 @@ fn node(ordinal: usize) -> Node {
     Node { name: format!("node-{ordinal}"), ready: true, schedulable: true, ..Node::default() }
 }
 
-fn claim(name: &str, ordinal: usize) -> Claim {
-    Claim {
+fn pvc(name: &str, ordinal: usize) -> Pvc {
+    Pvc {
         uid: format!("claim-{ordinal}"),
         version: "1".into(),
         class: Some("local".into()),
         cluster_id: Some(CLUSTER),
-        ..Claim::of_pod(&pod(name, ordinal))
+        ..Pvc::of_pod(&pod(name, ordinal))
     }
 }
 
@@ -303,8 +303,8 @@ impl World for Fake {
         to_lookup(self.state().pods.get(&ordinal))
     }
 
-    async fn claim(&self, ordinal: usize) -> Lookup<Claim> {
-        to_lookup(self.state().claims.get(&ordinal))
+    async fn pvc(&self, ordinal: usize) -> Lookup<Pvc> {
+        to_lookup(self.state().pvcs.get(&ordinal))
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {

@@ -6,7 +6,7 @@ use crate::{
         message::{Message, message},
         quantity::Quantity,
     },
-    world::observed::{Claim, Event},
+    world::observed::{Event, Pvc},
 };
 
 impl<W: World> Run<'_, W> {
@@ -19,20 +19,20 @@ impl<W: World> Run<'_, W> {
         size: Quantity,
         lowers_from: Option<Quantity>,
     ) -> Result<(), Halt> {
-        let key = self.names.claim(ordinal);
+        let key = self.names.pvc(ordinal);
         self.retry_transient_failures(SOON, async |run| {
-            let claim = run.read_member_pvc(ordinal).await?;
-            let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
+            let pvc = run.read_member_pvc(ordinal).await?;
+            let Some(pvc) = pvc.filter(|pvc| pvc.uid == uid && !pvc.terminating) else {
                 return Err(Halt::because(format!(
                     "PVC `{}` was recreated after the plan was made",
                     key.name
                 )));
             };
-            let is_lowering = lowers_from.is_some() && claim.requested == lowers_from;
-            if claim.requested >= Some(size) && !is_lowering {
+            let is_lowering = lowers_from.is_some() && pvc.requested == lowers_from;
+            if pvc.requested >= Some(size) && !is_lowering {
                 return Ok(Ok(()));
             }
-            match run.world.grow(&key, uid, &claim.version, size).await {
+            match run.world.grow(&key, uid, &pvc.version, size).await {
                 Err(Failure::Refused(reason)) if is_lowering => Err(Halt::Stopped {
                     reason,
                     details: vec![message!(
@@ -54,12 +54,8 @@ impl<W: World> Run<'_, W> {
         ordinal: usize,
         size: Quantity,
     ) -> Result<Option<String>, Halt> {
-        let claim = self.read_growing_pvc(ordinal).await?;
-        if claim.waits_for_restart() {
-            Ok(None)
-        } else {
-            self.why_capacity_is_less(ordinal, &claim, size).await
-        }
+        let pvc = self.read_growing_pvc(ordinal).await?;
+        if pvc.waits_for_restart() { Ok(None) } else { self.why_capacity_is_less(ordinal, &pvc, size).await }
     }
 
     /// Like `why_volume_too_small`, but also waits for the file system.
@@ -68,33 +64,33 @@ impl<W: World> Run<'_, W> {
         ordinal: usize,
         size: Quantity,
     ) -> Result<Option<String>, Halt> {
-        let claim = self.read_growing_pvc(ordinal).await?;
-        self.why_capacity_is_less(ordinal, &claim, size).await
+        let pvc = self.read_growing_pvc(ordinal).await?;
+        self.why_capacity_is_less(ordinal, &pvc, size).await
     }
 
-    async fn read_growing_pvc(&mut self, ordinal: usize) -> Result<Claim, Halt> {
-        let claim = self.read_member_pvc(ordinal).await?;
-        claim.ok_or_else(|| Halt::because(format!("PVC `{}` is gone", self.names.claim(ordinal).name)))
+    async fn read_growing_pvc(&mut self, ordinal: usize) -> Result<Pvc, Halt> {
+        let pvc = self.read_member_pvc(ordinal).await?;
+        pvc.ok_or_else(|| Halt::because(format!("PVC `{}` is gone", self.names.pvc(ordinal).name)))
     }
 
     /// Fails if the expansion cannot finish by itself.
     async fn why_capacity_is_less(
         &self,
         ordinal: usize,
-        claim: &Claim,
+        pvc: &Pvc,
         size: Quantity,
     ) -> Result<Option<String>, Halt> {
-        if claim.capacity >= Some(size) {
+        if pvc.capacity >= Some(size) {
             return Ok(None);
         }
-        if let Some(fix) = claim.suggest_expansion_fix() {
+        if let Some(fix) = pvc.suggest_expansion_fix() {
             return Err(Halt::Stopped {
                 reason: message!(
                     "the volume of {name} has not grown to {size}",
                     name = self.names.member(ordinal),
                     size
                 ),
-                details: claim
+                details: pvc
                     .describe_pending_expansion()
                     .into_iter()
                     .map(Message::from)
@@ -102,9 +98,9 @@ impl<W: World> Run<'_, W> {
                     .collect(),
             });
         }
-        let name = &claim.name;
-        let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
-        Ok(Some(if claim.waits_for_restart() {
+        let name = &pvc.name;
+        let has = pvc.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
+        Ok(Some(if pvc.waits_for_restart() {
             format!(
                 "the file system of PVC {name} to grow from {has} to {size}: some storage drivers do not \
                  resize it until the pod restarts, so the next plan includes a restart"
@@ -116,10 +112,10 @@ impl<W: World> Run<'_, W> {
 
     /// Builds the error for a volume that has not grown in time, from its PVC and that PVC's Events.
     pub(super) async fn diagnose_growth_timeout(&self, ordinal: usize, reason: String) -> Halt {
-        let claim = self.world.claim(ordinal).await;
-        let mut details = Vec::from_iter(claim.found().and_then(Claim::describe_pending_expansion));
+        let pvc = self.world.pvc(ordinal).await;
+        let mut details = Vec::from_iter(pvc.found().and_then(Pvc::describe_pending_expansion));
         let events = self.world.events(ordinal).await.unwrap_or_default();
-        details.extend(events.iter().filter(|event| event.claim.is_some()).map(Event::to_string));
+        details.extend(events.iter().filter(|event| event.pvc.is_some()).map(Event::to_string));
         Halt::with_details(reason, details)
     }
 }

@@ -43,10 +43,10 @@ use crate::{
     },
     world::{
         observed::{
-            self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            self, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
             journal::Snapshot,
         },
-        rules::claims::disk_waits::PvcUser,
+        rules::pvcs::disk_waits::PvcUser,
     },
 };
 
@@ -275,8 +275,8 @@ impl World for LiveWorld {
         self.reader.pod(&self.names, ordinal).await
     }
 
-    async fn claim(&self, ordinal: usize) -> Lookup<Claim> {
-        self.reader.claim(&self.names, ordinal).await
+    async fn pvc(&self, ordinal: usize) -> Lookup<Pvc> {
+        self.reader.pvc(&self.names, ordinal).await
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {

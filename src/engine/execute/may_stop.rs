@@ -74,8 +74,8 @@ impl<W: World> Run<'_, W> {
             let Some(pod) = self.pod(stop.ordinal).await? else { continue };
             // Skip members that are clearly down, so that their repair does not wait for the others to respond.
             if pod.ready || self.world.status(stop.ordinal).await.is_ok_and(|status| status.leader.0 != 0) {
-                let claim = if stop.deletes_claim { self.read_member_pvc(stop.ordinal).await? } else { None };
-                members.push((stop, pod, claim));
+                let pvc = if stop.deletes_pvc { self.read_member_pvc(stop.ordinal).await? } else { None };
+                members.push((stop, pod, pvc));
             }
         }
         if members.is_empty() {
@@ -102,16 +102,16 @@ impl<W: World> Run<'_, W> {
         let mut evidence = Evidence {
             reading: reading.as_ref(),
             pod: None,
-            claim: None,
+            pvc: None,
             admission: admission.as_ref(),
             mounted: mounted.map(|(key, secret)| (key.clone(), secret.found())).collect(),
             misfit: misfit.filter(|misfit| misfit.is_certain && uses_tls),
             trusted_finalizers: &self.names.trusted_finalizers,
             now: self.world.now(),
         };
-        Ok(members.iter().find_map(|(stop, pod, claim)| {
+        Ok(members.iter().find_map(|(stop, pod, pvc)| {
             evidence.pod = Some(pod);
-            evidence.claim = claim.as_ref();
+            evidence.pvc = pvc.as_ref();
             let obstacle = obstacles(stop, &evidence).into_iter().next()?;
             if evidence.serves() { Some((stop.name.as_str(), obstacle)) } else { None }
         }))

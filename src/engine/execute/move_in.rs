@@ -63,20 +63,20 @@ enum SourceOutcome {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Carries out one part of a move. `source` is the source's cluster ID, `claim` is the first member's PVC, and
+    /// Carries out one part of a move. `source` is the source's cluster ID, `pvc` is the first member's PVC, and
     /// `pod` is the helper pod that restores the snapshot onto that PVC.
     pub(super) async fn move_in(
         &mut self,
         part: MovePart,
         source: Id,
-        claim: &Object,
+        pvc: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
         match part {
-            MovePart::Prepare => self.prepare_move(source, claim, pod).await,
+            MovePart::Prepare => self.prepare_move(source, pvc, pod).await,
             MovePart::Fence => self.block_source_writes().await,
-            MovePart::Copy => self.copy_source(claim, pod).await,
-            MovePart::Stop => self.stop_source(claim, pod).await,
+            MovePart::Copy => self.copy_source(pvc, pod).await,
+            MovePart::Stop => self.stop_source(pvc, pod).await,
         }
     }
 
@@ -99,7 +99,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// Before that, records which fence alarm the move will use. An alarm left over from an earlier move is reused.
     /// Otherwise the alarm gets a random member ID.
-    async fn prepare_move(&mut self, cluster_id: Id, claim: &Object, pod: &Object) -> Result<(), Halt> {
+    async fn prepare_move(&mut self, cluster_id: Id, pvc: &Object, pod: &Object) -> Result<(), Halt> {
         match self.leftover_fence().await? {
             Some(fence) => self.record_move(fence, Phase::Fenced, None).await?,
             None => {
@@ -114,7 +114,7 @@ impl<W: World> Run<'_, W> {
             "the trial restore took {seconds} s. Expect writes to be blocked for up to that long, plus \
              the time it takes to stop the source cluster"
         ));
-        self.ensure_first_pvc(claim).await?;
+        self.ensure_first_pvc(pvc).await?;
         self.start_receiver(&pod).await
     }
 
@@ -154,12 +154,12 @@ impl<W: World> Run<'_, W> {
     /// Saves a snapshot of the source, restores it onto the first member's volume, and records the copy.
     ///
     /// The source's position is read first, so that a later comparison detects changes made during the snapshot.
-    async fn copy_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
+    async fn copy_source(&mut self, pvc: &Object, pod: &Object) -> Result<(), Halt> {
         let fence = self.recorded_move()?.fence;
         let position = self.read_source_position(fence).await?;
         let (file, hash) = self.save_source(fence.cluster_id, pod).await?;
         (self.events)(Event::StepSaved { number: self.number, path: file.path.clone() });
-        self.restore(Some(&file), claim, pod).await?;
+        self.restore(Some(&file), pvc, pod).await?;
         self.record_move(fence, Phase::Fenced, Some(Copied { position, sha256: file.sha256, hash })).await
     }
 
@@ -198,7 +198,7 @@ impl<W: World> Run<'_, W> {
 
     /// Asks the user to stop the source. If the source has changed since it was copied, fences and copies it again.
     /// Fails if that keeps happening.
-    async fn stop_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
+    async fn stop_source(&mut self, pvc: &Object, pod: &Object) -> Result<(), Halt> {
         for _ in 0..MAX_ATTEMPTS {
             if self.stop_source_if_unchanged().await? {
                 return Ok(());
@@ -212,7 +212,7 @@ impl<W: World> Run<'_, W> {
                     .to_owned(),
             );
             self.block_source_writes().await?;
-            self.copy_source(claim, pod).await?;
+            self.copy_source(pvc, pod).await?;
         }
         Err(Halt::because(
             "the source cluster's data keeps changing after it is copied: suspend any job or operator that \
@@ -283,9 +283,9 @@ impl<W: World> Run<'_, W> {
     /// At the end of a `destroy`, drops the copy of the source from the journal, unless clients may have written to
     /// that copy. The caller writes the journal.
     pub(super) async fn discard_unused_copy(&mut self) -> Result<(), Halt> {
-        let claims = self.member_pvcs().await?;
+        let pvcs = self.member_pvcs().await?;
         let served = &mut self.volumes.record.served;
-        if Unfinished::from_journal(&self.journal, served, Some(&claims))
+        if Unfinished::from_journal(&self.journal, served, Some(&pvcs))
             .is_some_and(Unfinished::is_copy_dispensable)
         {
             self.journal.forget_moved_data();
@@ -343,12 +343,12 @@ impl<W: World> Run<'_, W> {
         if self.journal.moving.is_none() {
             return;
         }
-        let claims = match self.world.claim(0).await {
+        let pvcs = match self.world.pvc(0).await {
             Lookup::Failed(_) => None,
             lookup => Some(Vec::from_iter(lookup.found().cloned())),
         };
         let Some(mut moving) =
-            Unfinished::from_journal(&self.journal, &self.volumes.record.served, claims.as_deref())
+            Unfinished::from_journal(&self.journal, &self.volumes.record.served, pvcs.as_deref())
         else {
             return;
         };

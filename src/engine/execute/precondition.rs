@@ -19,8 +19,8 @@ use crate::{
         quantity::count,
     },
     world::{
-        observed::Claim,
-        rules::claims::{Doubt, doubt},
+        observed::Pvc,
+        rules::pvcs::{Doubt, doubt},
     },
 };
 
@@ -34,8 +34,8 @@ impl<W: World> Run<'_, W> {
                 Some(_) => Ok(()),
                 None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
             },
-            Precondition::ClaimAbsent { ordinal } => self.require_pvc_absent(*ordinal).await,
-            Precondition::SameFoundingClaim => self.record_bootstrap_pvc().await,
+            Precondition::PvcAbsent { ordinal } => self.require_pvc_absent(*ordinal).await,
+            Precondition::SameBootstrapPvc => self.record_bootstrap_pvc().await,
             Precondition::VotersHealthy
             | Precondition::Removable { .. }
             | Precondition::MayPause { .. }
@@ -48,8 +48,8 @@ impl<W: World> Run<'_, W> {
                     Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
                 }
             },
-            Precondition::ClaimIsNot { ordinal, uid } => self.require_pvc_replaced(*ordinal, uid).await,
-            Precondition::ClaimsStay { ordinals } => self.require_pvcs_retained(ordinals).await,
+            Precondition::PvcIsNot { ordinal, uid } => self.require_pvc_replaced(*ordinal, uid).await,
+            Precondition::PvcsStay { ordinals } => self.require_pvcs_retained(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.require_snapshot_staged(pod).await,
             Precondition::SnapshotReadable => self.require_snapshot_readable().await,
             Precondition::StreamerStarted => self.wait_for_streamer().await,
@@ -60,7 +60,7 @@ impl<W: World> Run<'_, W> {
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
             Precondition::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
             Precondition::SetByThese { key, these } => self.require_same_managers(key, these).await,
-            Precondition::RecordedClaims { ordinals } => self.require_pvcs_hold_data(ordinals).await,
+            Precondition::RecordedPvcs { ordinals } => self.require_pvcs_hold_data(ordinals).await,
             Precondition::Sealed => self.require_bootstrap_list_sealed().await,
             Precondition::FirstListed { members } => self.require_planned_membership(*members).await,
             Precondition::NoOtherLearner { peer_url } => self.require_no_other_learner(peer_url).await,
@@ -169,7 +169,7 @@ impl<W: World> Run<'_, W> {
     /// Fails if the PVC at this ordinal still has `uid`, and so still holds the data of the removed member.
     async fn require_pvc_replaced(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         match self.read_member_pvc(ordinal).await? {
-            Some(claim) if claim.uid == uid => Err(Halt::because(format!(
+            Some(pvc) if pvc.uid == uid => Err(Halt::because(format!(
                 "{} still belongs to the removed member, but a joining member needs an empty volume",
                 self.names.holder(ordinal)
             ))),
@@ -200,7 +200,7 @@ impl<W: World> Run<'_, W> {
     /// with the StatefulSet or pod. Missing PVCs are ignored.
     async fn require_pvcs_retained(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            let Some(Claim { name, owners, terminating, .. }) = self.read_member_pvc(*ordinal).await? else {
+            let Some(Pvc { name, owners, terminating, .. }) = self.read_member_pvc(*ordinal).await? else {
                 continue;
             };
             if !owners.is_empty() {
@@ -221,12 +221,12 @@ impl<W: World> Run<'_, W> {
     /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
     /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.
     pub(super) async fn why_pvc_not_trusted(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
-        let claim = self.read_member_pvc(ordinal).await?;
+        let pvc = self.read_member_pvc(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
-        let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
+        let doubt = doubt(pvc.as_ref(), recorded, self.journal.cluster_id);
         // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
-        let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
-        let is_bootstrap_pvc = claim.is_some_and(|claim| Some(&claim.uid) == bootstrap_uid);
+        let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
+        let is_bootstrap_pvc = pvc.is_some_and(|pvc| Some(&pvc.uid) == bootstrap_uid);
         Ok(match doubt {
             Some(Doubt::Recreated) => None,
             Some(Doubt::Unrecorded) if is_bootstrap_pvc && self.journal.members.is_empty() => None,
@@ -243,7 +243,7 @@ mod tests {
     #[test]
     fn members_are_not_stopped_if_a_pvc_has_an_owner_or_is_terminating() {
         let fake = Fake::of(2);
-        let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
+        let precondition = Precondition::PvcsStay { ordinals: vec![0, 1, 2] };
         let failure_reason =
             |fake: &Fake| match fake.run(async |run| run.require_precondition(&precondition).await) {
                 Ok(()) => None,
@@ -251,10 +251,10 @@ mod tests {
                 Err(other) => panic!("{other:?}"),
             };
         assert_eq!(failure_reason(&fake), None);
-        fake.state().claims.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
+        fake.state().pvcs.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
         let why = "PVC `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";
         assert_eq!(failure_reason(&fake).as_deref(), Some(why));
-        fake.state().claims.get_mut(&0).expect("one").terminating = true;
+        fake.state().pvcs.get_mut(&0).expect("one").terminating = true;
         let why = "PVC `data-orders-0` is being deleted";
         assert_eq!(failure_reason(&fake).as_deref(), Some(why));
     }

@@ -10,7 +10,7 @@ use crate::{desired::missing_protection, value::object::ObjectKey};
 impl<W: World> Run<'_, W> {
     /// Protects a member's PVC from Argo CD, unless the PVC is protected already.
     pub(super) async fn protect_pvc_from_pruning(&mut self, ordinal: usize) -> Result<(), Halt> {
-        let key = self.names.claim(ordinal);
+        let key = self.names.pvc(ordinal);
         self.retry_transient_failures(SOON, async |run| run.add_prune_protection(&key).await).await
     }
 

@@ -124,14 +124,14 @@ impl<W: World> Run<'_, W> {
         if is_rebuild {
             return Halt::because(reason);
         }
-        let claim =
-            self.names.ordinal_named(name).map(|ordinal| self.names.claim(ordinal).name).unwrap_or_default();
+        let pvc =
+            self.names.ordinal_named(name).map(|ordinal| self.names.pvc(ordinal).name).unwrap_or_default();
         Halt::Stopped {
             reason,
             details: vec![message!(
                 "that volume may have the newest data, so first try to make it readable. Only if it is \
-                 permanently lost, delete PVC {claim} and pod {name}, and apply again",
-                claim,
+                 permanently lost, delete PVC {pvc} and pod {name}, and apply again",
+                pvc,
                 name
             )],
         }

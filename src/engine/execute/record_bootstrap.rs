@@ -15,7 +15,7 @@ use crate::{
     value::{member::Alarm, object::Object},
     world::{
         observed::journal::{BootstrapRecord, Made},
-        rules::claims::was_never_bound,
+        rules::pvcs::was_never_bound,
     },
 };
 
@@ -24,7 +24,7 @@ impl<W: World> Run<'_, W> {
     /// may hold the cluster's data.
     pub(super) async fn begin_bootstrap(&mut self) -> Result<(), Halt> {
         let started_at = self.world.now();
-        self.journal.founding.get_or_insert(BootstrapRecord { started_at, claim_uid: None, snapshot: None });
+        self.journal.founding.get_or_insert(BootstrapRecord { started_at, pvc_uid: None, snapshot: None });
         // A new cluster has no users.
         self.journal.auth = Made::default();
         self.write_journal().await
@@ -37,11 +37,11 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods {
             return Ok(());
         }
-        let recorded_uid = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
-        let name = self.names.claim(0).name;
+        let recorded_uid = self.journal.founding.as_ref().and_then(|founding| founding.pvc_uid.clone());
+        let name = self.names.pvc(0).name;
         let danger = "the original volume may have held the cluster's data";
         match (self.read_member_pvc(0).await?, recorded_uid) {
-            (Some(claim), Some(uid)) if claim.uid == uid => Ok(()),
+            (Some(pvc), Some(uid)) if pvc.uid == uid => Ok(()),
             (Some(_), Some(_)) => {
                 Err(Halt::because(format!("PVC `{name}` was recreated during the bootstrap: {danger}")))
             }
@@ -49,9 +49,9 @@ impl<W: World> Run<'_, W> {
                 Err(Halt::because(format!("PVC `{name}` was deleted during the bootstrap: {danger}")))
             }
             (None, None) => Ok(()),
-            (Some(claim), None) => {
+            (Some(pvc), None) => {
                 if let Some(founding) = &mut self.journal.founding {
-                    founding.claim_uid = Some(claim.uid);
+                    founding.pvc_uid = Some(pvc.uid);
                     self.write_journal().await?;
                 }
                 Ok(())
@@ -69,24 +69,24 @@ impl<W: World> Run<'_, W> {
     /// the journal, which blocks the bootstrap. The deletion is conditional on the `resourceVersion`, so a PVC that is
     /// bound after the check is checked again.
     pub(super) async fn discard_bootstrap_pvc(&mut self, uid: &str, may_hold_data: bool) -> Result<(), Halt> {
-        let key = self.names.claim(0);
+        let key = self.names.pvc(0);
         self.retry_transient_failures(SECOND, async |run| {
-            let claim = run.read_member_pvc(0).await?.filter(|claim| claim.uid == uid);
+            let pvc = run.read_member_pvc(0).await?.filter(|pvc| pvc.uid == uid);
             let Some(bootstrap) = &mut run.journal.founding else { return Ok(Ok(())) };
             if !may_hold_data {
-                let Some(claim) = &claim else { return Ok(Ok(())) };
-                if !was_never_bound(claim, bootstrap) {
+                let Some(pvc) = &pvc else { return Ok(Ok(())) };
+                if !was_never_bound(pvc, bootstrap) {
                     return Err(Halt::because(format!(
                         "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
-                        claim.name
+                        pvc.name
                     )));
                 }
             }
-            if bootstrap.claim_uid.take_if(|recorded| recorded == uid).is_some() {
+            if bootstrap.pvc_uid.take_if(|recorded| recorded == uid).is_some() {
                 run.write_journal().await?;
             }
-            let Some(claim) = claim else { return Ok(Ok(())) };
-            let body = json!({ "metadata": { "uid": uid, "resourceVersion": claim.version } });
+            let Some(pvc) = pvc else { return Ok(Ok(())) };
+            let body = json!({ "metadata": { "uid": uid, "resourceVersion": pvc.version } });
             Ok(run.world.delete_as_read(&Object { key: key.clone(), body }).await)
         })
         .await?;

@@ -174,13 +174,13 @@ impl<W: World> Run<'_, W> {
     /// Records a member with its ID and the UID of its PVC, and annotates the PVC with the cluster ID and the data
     /// directory. Fails unless the member's own status and the member list agree on its ID.
     ///
-    /// `claim` is the metadata to apply to the PVC; `None` if the member keeps its data in its pod.
+    /// `pvc` is the metadata to apply to the PVC; `None` if the member keeps its data in its pod.
     pub(super) async fn record_member(
         &mut self,
         ordinal: usize,
         name: &str,
         peer_url: &str,
-        claim: Option<&Object>,
+        pvc: Option<&Object>,
     ) -> Result<(), Halt> {
         let status = self.wait_for_status(ordinal).await?;
         let membership = self.wait_for_member_list().await?;
@@ -193,38 +193,30 @@ impl<W: World> Run<'_, W> {
             );
             return Err(Halt::because(reason));
         }
-        let Some(live_claim) = self.read_member_pvc(ordinal).await? else {
+        let Some(live_pvc) = self.read_member_pvc(ordinal).await? else {
             return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
         // Only compare with the bootstrap PVC while no member is recorded. After that, the first member's PVC may
         // legitimately have been replaced, or restored by a backup tool.
         let none_recorded = self.journal.members.is_empty();
-        let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
-        if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_claim.uid) {
-            return Err(Halt::because(format!(
-                "PVC `{}` was recreated after the bootstrap",
-                live_claim.name
-            )));
+        let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.pvc_uid.as_ref());
+        if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_pvc.uid) {
+            return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", live_pvc.name)));
         }
-        let recorded = RecordedMember {
-            peer_url: peer_url.to_owned(),
-            id: listed.id,
-            claim_uid: live_claim.uid.clone(),
-        };
+        let recorded =
+            RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, pvc_uid: live_pvc.uid.clone() };
         self.journal.members.insert(name.to_owned(), recorded);
         self.write_journal().await?;
-        let Some(mut claim) = claim.cloned() else { return Ok(()) };
-        if live_claim.prunable {
+        let Some(mut pvc) = pvc.cloned() else { return Ok(()) };
+        if live_pvc.prunable {
             self.protect_pvc_from_pruning(ordinal).await?;
         }
         let mut take = Vec::new();
         if let Some(folder) = &self.journal.folder {
-            claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
-            take.extend(
-                self.read_live_object(&claim.key).await?.iter().flat_map(foreign_annotation_conflicts),
-            );
+            pvc.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
+            take.extend(self.read_live_object(&pvc.key).await?.iter().flat_map(foreign_annotation_conflicts));
         }
-        self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
+        self.apply(&pvc, &Expects::Uid(live_pvc.uid), &[Fill::ClusterId], &take).await
     }
 
     /// Writes the journal, and then the annotations on the peer Service and the PVCs. Does nothing once this run
@@ -253,9 +245,9 @@ impl<W: World> Run<'_, W> {
 
 /// Returns the conflicts on a PVC's cluster ID and data directory annotations. Forcing these conflicts takes the
 /// annotations from other field managers, such as a backup tool that has restored the PVC.
-fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
+fn foreign_annotation_conflicts(pvc: &Object) -> Vec<Conflict> {
     let annotations = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
-    let owners = field::owners(&claim.body);
+    let owners = field::owners(&pvc.body);
     let conflicts_with = |owner: &field::Owner| {
         let owned = annotations.iter().filter(|path| !owner.is_us() && owner.fields.contains(*path));
         owned

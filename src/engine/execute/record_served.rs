@@ -26,7 +26,7 @@ use crate::{
         source::Demands,
     },
     world::observed::{
-        Claim, Lookup, Served, VolumeRecord,
+        Lookup, Pvc, Served, VolumeRecord,
         journal::{Ending, RecordedMember, Restored},
     },
 };
@@ -59,17 +59,17 @@ impl<W: World> Run<'_, W> {
     /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, in the same way as the planner.
     pub(super) async fn reconcile_data_dirs(&mut self) -> Result<(), Halt> {
         let bootstrap_folder = self.read_bootstrap_data_dir().await?;
-        let claims = self.member_pvcs().await?;
+        let pvcs = self.member_pvcs().await?;
         let sources = Sources {
             journal: std::mem::take(&mut self.journal),
             bootstrap_folder: bootstrap_folder.as_deref(),
-            claims: &claims,
+            pvcs: &pvcs,
         };
         let Reconciled { journal, record, unreadable } = reconcile(self.names, sources);
         self.journal = journal;
         self.volumes = Volumes { record, written: None, is_stored_unreadable: unreadable.is_some() };
         // If both the journal and the ConfigMap were deleted, only the PVCs know a named directory.
-        let annotated = claims.into_iter().find_map(|claim| claim.folder);
+        let annotated = pvcs.into_iter().find_map(|pvc| pvc.folder);
         let named =
             annotated.filter(|folder| self.journal.folder.is_none() && data_directory::is_named(folder));
         self.switch_journal_data_dir(bootstrap_folder.or(named));
@@ -77,20 +77,20 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The members' PVCs, ordered by ordinal. Empty if the members have no volumes.
-    pub(super) async fn member_pvcs(&mut self) -> Result<Vec<Claim>, Halt> {
+    pub(super) async fn member_pvcs(&mut self) -> Result<Vec<Pvc>, Halt> {
         if self.names.data_in_pods {
             return Ok(Vec::new());
         }
-        let lookups = join_all((0..ORDINALS).map(|ordinal| self.world.claim(ordinal))).await;
-        let mut claims = Vec::new();
+        let lookups = join_all((0..ORDINALS).map(|ordinal| self.world.pvc(ordinal))).await;
+        let mut pvcs = Vec::new();
         for (ordinal, lookup) in lookups.into_iter().enumerate() {
             match lookup {
-                Lookup::Found(claim) => claims.push(claim),
+                Lookup::Found(pvc) => pvcs.push(pvc),
                 Lookup::Absent => {}
-                Lookup::Failed(_) => claims.extend(self.read_member_pvc(ordinal).await?),
+                Lookup::Failed(_) => pvcs.extend(self.read_member_pvc(ordinal).await?),
             }
         }
-        Ok(claims)
+        Ok(pvcs)
     }
 
     /// Records whether the members are serving clients from the active data directory. If `plan` stops the cluster,
@@ -159,11 +159,8 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             let Some(peer_url) = member.peer_urls.first().cloned() else { return Ok(()) };
-            let Some(claim) = self.read_member_pvc(ordinal).await? else { return Ok(()) };
-            voters.push((
-                member.name.clone(),
-                RecordedMember { peer_url, id: member.id, claim_uid: claim.uid },
-            ));
+            let Some(pvc) = self.read_member_pvc(ordinal).await? else { return Ok(()) };
+            voters.push((member.name.clone(), RecordedMember { peer_url, id: member.id, pvc_uid: pvc.uid }));
         }
         self.journal.members.extend(voters);
         Ok(())
@@ -213,16 +210,16 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         self.retry_transient_failures(SOON, async |run| {
-            let claims = run.member_pvcs().await?;
+            let pvcs = run.member_pvcs().await?;
             let record = &run.volumes.record;
-            if claims.is_empty() || !record.should_be_written(&run.journal, &folder, &claims) {
+            if pvcs.is_empty() || !record.should_be_written(&run.journal, &folder, &pvcs) {
                 return Ok(Ok(()));
             }
             let text = record.text();
             let annotation = [(VOLUME_RECORD.to_owned(), text.clone())].into();
-            for claim in claims.iter().filter(|claim| claim.record.as_ref() != Some(&text)) {
-                let key = ObjectKey { name: claim.name.clone(), ..run.names.claim(0) };
-                if let Err(failure) = run.world.annotate(&key, &claim.uid, &annotation).await {
+            for pvc in pvcs.iter().filter(|pvc| pvc.record.as_ref() != Some(&text)) {
+                let key = ObjectKey { name: pvc.name.clone(), ..run.names.pvc(0) };
+                if let Err(failure) = run.world.annotate(&key, &pvc.uid, &annotation).await {
                     return Ok(Err(failure));
                 }
             }

@@ -67,8 +67,8 @@ impl<W: World> Run<'_, W> {
     async fn record_removed_member_pvc(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal
-            && let Some(claim) = self.read_member_pvc(ordinal).await?
-            && self.journal.left.insert(claim.uid)
+            && let Some(pvc) = self.read_member_pvc(ordinal).await?
+            && self.journal.left.insert(pvc.uid)
         {
             self.write_journal().await?;
         }

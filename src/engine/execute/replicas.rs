@@ -20,7 +20,7 @@ use crate::{
         object::{Kind, Object},
         quantity::count,
     },
-    world::{observed::journal, rules::claims::Doubt},
+    world::{observed::journal, rules::pvcs::Doubt},
 };
 
 impl<W: World> Run<'_, W> {

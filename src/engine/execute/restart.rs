@@ -15,7 +15,7 @@ use super::{
 use crate::{
     plan::{Command, Precondition, RestartReason},
     value::{member::Role, message::message},
-    world::{observed::Pod, rules::claims::Doubt},
+    world::{observed::Pod, rules::pvcs::Doubt},
 };
 
 /// The reasons that Kubernetes reports for a container whose process has exited.
@@ -70,7 +70,7 @@ impl<W: World> Run<'_, W> {
         let is_planned = |pod: &Pod| pod.uid == pod_uid && !pod.terminating;
         let Some(pod) = self.pod(ordinal).await?.filter(is_planned) else { return Ok(()) };
         let grown = why == RestartReason::Volume
-            && self.read_member_pvc(ordinal).await?.is_none_or(|claim| !claim.waits_for_restart());
+            && self.read_member_pvc(ordinal).await?.is_none_or(|pvc| !pvc.waits_for_restart());
         if grown || (template.is_some() && pod.revision == template) {
             self.left_alone.insert(pod.uid);
             return Ok(());
@@ -131,7 +131,7 @@ impl<W: World> Run<'_, W> {
         let holds_data = if self.names.data_in_pods {
             self.journal.members.contains_key(&name)
         } else {
-            self.pod(ordinal).await?.is_some_and(|pod| pod.mounts_no_claim)
+            self.pod(ordinal).await?.is_some_and(|pod| pod.mounts_no_pvc)
         };
         if holds_data {
             return Err(Halt::because(format!(
@@ -141,9 +141,9 @@ impl<W: World> Run<'_, W> {
         match self.why_pvc_not_trusted(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(message!(
-                "PVC `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
+                "PVC `{pvc}` {doubt}: restarting `{name}` could lose its data; {replace} \
                  rebuilds it from the other members",
-                claim = self.names.claim(ordinal).name,
+                pvc = self.names.pvc(ordinal).name,
                 doubt,
                 name,
                 replace = Command::replace(&name),
@@ -267,7 +267,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns true if the pod should mount a PVC but does not. Terminating pods are ignored.
     fn is_missing_pvc_mount(&self, pod: &Pod) -> bool {
-        pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
+        pod.mounts_no_pvc && !pod.terminating && !self.names.data_in_pods
     }
 }
 
@@ -290,7 +290,7 @@ mod tests {
     fn restarting_together_deletes_no_pod_if_a_later_member_would_lose_its_data() {
         let fake = Fake::of(3);
         fake.set_observed_template(2, "closed-to-clients");
-        fake.state().claims.get_mut(&2).unwrap().terminating = true;
+        fake.state().pvcs.get_mut(&2).unwrap().terminating = true;
         let ended = fake.run(async |run| run.restart_together(&[0, 1, 2]).await);
         assert!(
             matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.text().contains("data-orders-2")),
@@ -302,13 +302,13 @@ mod tests {
     #[test]
     fn restart_fails_if_it_could_lose_the_members_data() {
         let changes: [fn(&mut FakeState); 4] = [
-            |state| state.pods.get_mut(&1).unwrap().mounts_no_claim = true,
-            |state| state.claims.get_mut(&1).unwrap().terminating = true,
-            |state| drop(state.claims.remove(&1)),
+            |state| state.pods.get_mut(&1).unwrap().mounts_no_pvc = true,
+            |state| state.pvcs.get_mut(&1).unwrap().terminating = true,
+            |state| drop(state.pvcs.remove(&1)),
             |state| {
-                let claim = state.claims.get_mut(&1).unwrap();
-                claim.uid = "other".into();
-                claim.cluster_id = None;
+                let pvc = state.pvcs.get_mut(&1).unwrap();
+                pvc.uid = "other".into();
+                pvc.cluster_id = None;
             },
         ];
         for change in changes {
@@ -328,7 +328,7 @@ mod tests {
     fn running_pod_of_a_joining_member_is_deleted_if_it_mounts_no_pvc() {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
             let fake = Fake::of(3);
-            fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
+            fake.state().pods.get_mut(&1).unwrap().mounts_no_pvc = lacks_volume;
             fake.state().membership.as_mut().unwrap().members[1].name.clear();
             fake.run(async |run| run.restart_joining_member(1, "orders-1", &run.names.peer_url(1)).await)
                 .unwrap();

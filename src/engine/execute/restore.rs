@@ -159,12 +159,12 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn restore(
         &mut self,
         snapshot: Option<&SnapshotFile>,
-        claim: &Object,
+        pvc: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
         let file = snapshot.cloned().map_or_else(|| self.snapshot_to_restore(), Ok)?;
         if self.find_restored_data_dir(&file.sha256).await?.is_none() {
-            let claim_uid = self.prepare_restore_pvc(claim).await?;
+            let pvc_uid = self.prepare_restore_pvc(pvc).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
             if let Some(held) = self.read_live_object(&holder(self.names)).await?
                 && is_of_use(&held, &pod, SNAPSHOT_LABEL)
@@ -181,7 +181,7 @@ impl<W: World> Run<'_, W> {
                 self.delete_helper_pod(&holder(self.names)).await?;
             }
             let uid = restored?;
-            self.record_restored_data_dir(restored_folder(&uid), &file.sha256, claim_uid).await?;
+            self.record_restored_data_dir(restored_folder(&uid), &file.sha256, pvc_uid).await?;
         }
         // Neither pod writes to the restored data directory any more, so the first member need not wait until they
         // are gone.
@@ -198,12 +198,12 @@ impl<W: World> Run<'_, W> {
     /// Returns the unused data directory into which this snapshot was restored. Returns `None` if there is none, or
     /// if the first member's PVC has been deleted or recreated since.
     pub(super) async fn find_restored_data_dir(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
-        let Some(claim) = self.read_member_pvc(0).await? else { return Ok(None) };
+        let Some(pvc) = self.read_member_pvc(0).await? else { return Ok(None) };
         let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
             dormant.founding.as_ref().is_some_and(|founding| {
                 dormant.is_new
                     && founding.snapshot.as_deref() == Some(sha256)
-                    && founding.claim_uid.as_ref() == Some(&claim.uid)
+                    && founding.pvc_uid.as_ref() == Some(&pvc.uid)
             })
         };
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
@@ -211,7 +211,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes
     /// any leftover restorer pod, because that pod's work was lost with the old PVC.
-    async fn prepare_restore_pvc(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
+    async fn prepare_restore_pvc(&mut self, pvc: &Object) -> Result<Option<String>, Halt> {
         if let Some(existing) = self.read_member_pvc(0).await? {
             return Ok(Some(existing.uid));
         }
@@ -219,44 +219,44 @@ impl<W: World> Run<'_, W> {
         if let Some(uid) = self.delete_helper_pod(&restorer).await? {
             self.wait_until_deleted(&restorer, &uid).await?;
         }
-        self.ensure_first_pvc(claim).await?;
+        self.ensure_first_pvc(pvc).await?;
         Ok(self.read_member_pvc(0).await?.map(|created| created.uid))
     }
 
     /// Creates the first member's PVC, unless it exists.
-    pub(super) async fn ensure_first_pvc(&mut self, claim: &Object) -> Result<(), Halt> {
+    pub(super) async fn ensure_first_pvc(&mut self, pvc: &Object) -> Result<(), Halt> {
         self.retry_transient_failures(SOON, async |run| {
             if run.read_member_pvc(0).await?.is_some() {
                 return Ok(Ok(()));
             }
-            Ok(run.world.create(claim).await)
+            Ok(run.world.create(pvc).await)
         })
         .await
     }
 
     /// Records a restored data directory in the journal as a new, unused cluster. Any earlier unused cluster is
-    /// dropped from the journal. Fails if the first member's PVC no longer has `claim_uid`.
+    /// dropped from the journal. Fails if the first member's PVC no longer has `pvc_uid`.
     async fn record_restored_data_dir(
         &mut self,
         folder: String,
         sha256: &str,
-        claim_uid: Option<String>,
+        pvc_uid: Option<String>,
     ) -> Result<(), Halt> {
-        let claim = self.read_member_pvc(0).await?;
-        if claim.as_ref().is_none_or(|claim| Some(&claim.uid) != claim_uid.as_ref()) {
-            let name = self.names.claim(0).name;
+        let pvc = self.read_member_pvc(0).await?;
+        if pvc.as_ref().is_none_or(|pvc| Some(&pvc.uid) != pvc_uid.as_ref()) {
+            let name = self.names.pvc(0).name;
             self.delete_helper_pod(&restorer(self.names)).await?;
             return Err(Halt::because(format!(
                 "PVC `{name}` was deleted while the snapshot was restored to it"
             )));
         }
         let founding =
-            BootstrapRecord { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
+            BootstrapRecord { started_at: self.world.now(), pvc_uid, snapshot: Some(sha256.to_owned()) };
         let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
         // Also record the current data directory, or no run could roll back to it. A destroyed stack has no bootstrap
         // ConfigMap, but its PVC annotations may still name the directory.
         let live = self.read_live_object(&self.names.bootstrap()).await?;
-        let in_use = live.as_ref().and_then(data_folder).or_else(|| claim.as_ref()?.folder.as_deref());
+        let in_use = live.as_ref().and_then(data_folder).or_else(|| pvc.as_ref()?.folder.as_deref());
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
         let in_use = in_use.or(was_used.then(|| self.names.data_folder()));
         self.journal.folder = self.journal.folder.take().or(in_use.map(str::to_owned));

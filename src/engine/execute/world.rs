@@ -29,10 +29,10 @@ use crate::{
     },
     world::{
         observed::{
-            Claim, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
             journal::Snapshot,
         },
-        rules::claims::disk_waits::PvcUser,
+        rules::pvcs::disk_waits::PvcUser,
     },
 };
 
@@ -54,7 +54,7 @@ pub trait World {
     /// Reads a member's pod.
     async fn pod(&self, ordinal: usize) -> Lookup<Pod>;
     /// Reads a member's PVC.
-    async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
+    async fn pvc(&self, ordinal: usize) -> Lookup<Pvc>;
     /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
     /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound or expanding, the

@@ -334,11 +334,11 @@ impl<'a> Survey<'a> {
                 let file = snapshot::scratch::copy_of(Path::new(path)).unwrap_or_else(|| path.into());
                 deferred_update(snapshot::read_auth(&file), |to, value| to.live.snapshot_auth = value)
             }
-            Read::BackupClaim => {
+            Read::BackupPvc => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
-                deferred_update(found.is_absent(), |to, value| to.live.lacks_backup_claim = value)
+                deferred_update(found.is_absent(), |to, value| to.live.lacks_backup_pvc = value)
             }
             Read::BackupVolume => {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
@@ -381,7 +381,7 @@ impl<'a> Survey<'a> {
             Read::Neighbours => {
                 // An object whose name the stack uses is not a neighbour, even if someone else created it. The plan
                 // checks such objects separately.
-                let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));
+                let pvcs = (0..ORDINALS).map(|ordinal| names.pvc(ordinal));
                 // Helper pods left by an unfinished run do not count either, because the next run deletes
                 // them first.
                 let is_unfinished =
@@ -390,7 +390,7 @@ impl<'a> Survey<'a> {
                     .then(|| [restorer, holder, snapshot_pod_key, volume_reader_key].map(|pod| pod(names)));
                 // The pod that has looked for the final snapshot may still be terminating.
                 let pods = left.into_iter().flatten().chain(relay_pod_keys(names));
-                let ours: Vec<_> = live.objects.keys().cloned().chain(claims).chain(pods).collect();
+                let ours: Vec<_> = live.objects.keys().cloned().chain(pvcs).chain(pods).collect();
                 deferred_update(reader.neighbours(names, &ours).await?, |to, value| {
                     to.live.neighbours = value
                 })

@@ -27,7 +27,7 @@ use crate::{
 ///
 /// Returns the reason if the cluster cannot be adopted.
 pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, Message> {
-    let TheirCluster { stateful_set, services, pods, claims } = found;
+    let TheirCluster { stateful_set, services, pods, pvcs } = found;
     let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
     if pod_labels.get(STACK_LABEL).is_some() {
         return Err("the cluster was created by this tool, so it already has a stack file".into());
@@ -48,7 +48,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         client_service: services.iter().find(is_client_service).cloned(),
         services: services.iter().map(|service| service.key.name.clone()).collect(),
         selector,
-        volumes: claims.iter().filter_map(|claim| claim.requested).min(),
+        volumes: pvcs.iter().filter_map(|pvc| pvc.requested).min(),
         share_a_node: nodes.len() < pods.len(),
         version: tag.unwrap_or(Version::DEFAULT),
         asks_for_certificates: false,

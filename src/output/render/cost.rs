@@ -56,13 +56,12 @@ pub struct Deleted {
 
 /// Returns the PVCs and pods whose data the plan deletes.
 pub fn deleted_data(plan: &Plan) -> Vec<Deleted> {
-    let claims = needed(plan).data_loss.into_iter();
-    claims
-        .map(|claim| Deleted {
-            recreated: plan.steps.iter().any(|step| wipes_member_data(step, &claim)),
-            key: ObjectKey::new(pod_or_pvc_kind(plan, &claim), &plan.namespace, &claim),
-        })
-        .collect()
+    let pvcs = needed(plan).data_loss.into_iter();
+    pvcs.map(|pvc| Deleted {
+        recreated: plan.steps.iter().any(|step| wipes_member_data(step, &pvc)),
+        key: ObjectKey::new(pod_or_pvc_kind(plan, &pvc), &plan.namespace, &pvc),
+    })
+    .collect()
 }
 
 /// Returns whether `name` refers to a pod or a PVC. A pod is named `STACK-ORDINAL`, and its PVC has an additional
@@ -73,8 +72,8 @@ fn pod_or_pvc_kind(plan: &Plan, name: &str) -> Kind {
     if is_pod { Kind::Pod } else { Kind::PersistentVolumeClaim }
 }
 
-fn wipes_member_data(step: &Step, claim: &str) -> bool {
-    step.costs.contains(&Cost::DataLoss { claim: claim.to_owned() })
+fn wipes_member_data(step: &Step, pvc: &str) -> bool {
+    step.costs.contains(&Cost::DataLoss { pvc: pvc.to_owned() })
         && step.actions.iter().any(|action| matches!(action, Action::Empty { .. }))
 }
 

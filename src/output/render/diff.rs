@@ -22,7 +22,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
         return String::new();
     }
     let mut text = format!("{}\n", style.bold("Objects"));
-    let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
+    let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|pvc| &pvc.key));
     let longest = keys.map(|key| escaped(key).width()).max().unwrap_or(0);
     // Labels such as "verified" form a column next to the names if there is room. Otherwise each label goes below its
     // name.
@@ -44,8 +44,8 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
             text.push_str(&format!("      full object:\n{}", render_full_value(&change.wanted, 8, style)));
         }
     }
-    for claim in &deleted {
-        text.push_str(&deleted_data_line(claim, column, style));
+    for pvc in &deleted {
+        text.push_str(&deleted_data_line(pvc, column, style));
     }
     text.push_str(&new_objects_notice(plan, detail, style));
     if !plan.unchanged.is_empty() {
@@ -69,8 +69,8 @@ fn new_objects_notice(plan: &Plan, detail: Detail, style: Style) -> String {
 }
 
 /// Renders the line for a PVC or pod whose data the plan deletes.
-fn deleted_data_line(claim: &Deleted, column: Option<usize>, style: Style) -> String {
-    let Deleted { key, recreated } = claim;
+fn deleted_data_line(pvc: &Deleted, column: Option<usize>, style: Style) -> String {
+    let Deleted { key, recreated } = pvc;
     let (symbol, after) = if *recreated { ("±", ", recreated empty") } else { ("-", "") };
     let symbol = style.bad(symbol);
     let fate = style.bad("DELETES DATA");

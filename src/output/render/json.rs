@@ -192,16 +192,16 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
     let mut needs = |code: &str, flag: &str, what: String| {
         all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it").into())))
     };
-    for claim in &missing.data_loss {
-        let what = format!("the plan deletes the data of PVC `{claim}`");
-        needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
+    for pvc in &missing.data_loss {
+        let what = format!("the plan deletes the data of PVC `{pvc}`");
+        needs("plan::needs_data_loss", &format!("--allow-data-loss {pvc}"), what);
     }
-    for claim in &missing.at_risk {
+    for pvc in &missing.at_risk {
         let what = format!(
-            "the autoscaler may delete the data of PVC `{claim}` when it removes the PVC's \
+            "the autoscaler may delete the data of PVC `{pvc}` when it removes the PVC's \
             node for being empty"
         );
-        needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
+        needs("plan::needs_data_loss", &format!("--allow-data-loss {pvc}"), what);
     }
     for object in &missing.delete {
         let what = match Safeguard::named(object) {

@@ -214,8 +214,8 @@ fn describe_ephemeral_storage(spec: &Value, container: &Value) -> Option<String>
 }
 
 fn describe_pvc_storage(spec: &Value) -> String {
-    let claim = &spec["volumeClaimTemplates"][0]["spec"];
-    let class = match claim["storageClassName"].as_str() {
+    let pvc = &spec["volumeClaimTemplates"][0]["spec"];
+    let class = match pvc["storageClassName"].as_str() {
         None => "default class".to_owned(),
         Some("") => "no class".to_owned(),
         Some(name) => format!("class {name}"),
@@ -226,7 +226,7 @@ fn describe_pvc_storage(spec: &Value) -> String {
     } else {
         ""
     };
-    format!("{} each, {class}{kept}", words(&claim["resources"]["requests"]["storage"]))
+    format!("{} each, {class}{kept}", words(&pvc["resources"]["requests"]["storage"]))
 }
 
 /// Lists the most important etcd flags and counts the rest. With `-v`, lists them all.

@@ -19,7 +19,7 @@ use crate::{
         object::{Kind, ObjectKey},
         version::PLAN_SEMANTICS,
     },
-    world::observed::{Claim, Intended, Live, Lookup, Members, Observed, Proposal},
+    world::observed::{Intended, Live, Lookup, Members, Observed, Proposal, Pvc},
 };
 
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
@@ -38,8 +38,8 @@ pub struct Basis {
     pub objects: BTreeMap<ObjectKey, String>,
     /// The UID of each member's PVC and whether it is being deleted: plain text, not a
     /// hash.
-    #[serde(default)]
-    pub claims: BTreeMap<String, String>,
+    #[serde(rename = "claims", default)]
+    pub pvcs: BTreeMap<String, String>,
     /// The foreign fields of each object.
     #[schemars(with = "BTreeMap<String, String>")]
     pub foreign: BTreeMap<ObjectKey, String>,
@@ -73,7 +73,7 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
             .chain(&imported)
             .map(|key| (key.clone(), sha256(&object_input(plan, observed, key))))
             .collect(),
-        claims: observed.live.claims.found().into_iter().flatten().map(pvc_entry).collect(),
+        pvcs: observed.live.pvcs.found().into_iter().flatten().map(pvc_entry).collect(),
         foreign: keys().filter_map(foreign).collect(),
         members: sha256(&membership_input(&observed.members)),
         steps: sha256(&json!({
@@ -84,7 +84,7 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
     }
 }
 
-fn pvc_entry(Claim { name, uid, terminating, .. }: &Claim) -> (String, String) {
+fn pvc_entry(Pvc { name, uid, terminating, .. }: &Pvc) -> (String, String) {
     let suffix = if *terminating { ", being deleted" } else { "" };
     (name.clone(), format!("uid {uid}{suffix}"))
 }
@@ -152,10 +152,10 @@ fn foreign_field_input(foreign: &Foreign) -> Value {
 fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
     match action {
         Action::RemoveMember { id, peer_url, .. } => Some(json!([peer_url, id])),
-        Action::DeleteClaim { claim, uid, .. }
-        | Action::DiscardBootstrapClaim { claim, uid, .. }
-        | Action::RecreateUnboundClaim { claim, uid, .. } => Some(json!([claim, uid])),
-        Action::Empty { name, claim_uid, .. } => Some(json!([name, claim_uid])),
+        Action::DeletePvc { pvc, uid, .. }
+        | Action::DiscardBootstrapPvc { pvc, uid, .. }
+        | Action::RecreateUnboundPvc { pvc, uid, .. } => Some(json!([pvc, uid])),
+        Action::Empty { name, pvc_uid, .. } => Some(json!([name, pvc_uid])),
         Action::Adopt { object, uid, .. } => Some(json!([object.key.to_string(), uid])),
         Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {
             Some(json!([key.to_string(), uid]))
@@ -181,11 +181,11 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Orphan { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::PutKeysBack { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster

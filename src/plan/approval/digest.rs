@@ -56,7 +56,7 @@ impl Part {
             Part::Stack => json!(basis.stack),
             Part::AskedFor => json!(basis.asked_for),
             Part::Cluster => json!(basis.cluster),
-            Part::Objects => json!([basis.objects, basis.claims]),
+            Part::Objects => json!([basis.objects, basis.pvcs]),
             Part::Foreign => json!(basis.foreign),
             Part::Members => json!(basis.members),
             Part::Steps => json!(basis.steps),

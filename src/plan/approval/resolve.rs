@@ -114,7 +114,7 @@ fn resolve_replacements(
         // A Helm chart's start script might have re-added the member with a new ID, so always use a voter's current
         // ID.
         if known.is_voter() || !replace.contains_key(&known.name) {
-            replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, claim_uid: None });
+            replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, pvc_uid: None });
         }
     }
     if desired.names.data_in_pods && roster.has_quorum() {
@@ -243,14 +243,14 @@ fn resolve_member_to_replace(
         ));
     };
     let recorded = known.record.filter(|recorded| known.id() == Some(recorded.id));
-    let is_used = !desired.names.data_in_pods && known.claim.is_some_and(|claim| claim.cluster_id.is_some());
+    let is_used = !desired.names.data_in_pods && known.pvc.is_some_and(|pvc| pvc.cluster_id.is_some());
     // If the PVC is gone, there is nothing to delete, because the member will get a new PVC anyway.
-    let is_gone = !desired.names.data_in_pods && known.claim.is_none();
-    let claim_uid = if is_used || is_gone { None } else { recorded.map(|recorded| &recorded.claim_uid) };
+    let is_gone = !desired.names.data_in_pods && known.pvc.is_none();
+    let pvc_uid = if is_used || is_gone { None } else { recorded.map(|recorded| &recorded.pvc_uid) };
     Ok(Replaced {
         id: known.id(),
         started: known.listed.is_none_or(|member| !member.name.is_empty()),
-        claim_uid: claim_uid.or(known.claim.map(|claim| &claim.uid)).cloned(),
+        pvc_uid: pvc_uid.or(known.pvc.map(|pvc| &pvc.uid)).cloned(),
     })
 }
 

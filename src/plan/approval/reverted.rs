@@ -34,14 +34,14 @@ pub fn cancel_replacements(
         return None;
     }
     let is_needless = |known: &&Known<'_>| {
-        let (Some(old), Some(claim)) = (replace.get(&known.name), known.claim) else { return false };
+        let (Some(old), Some(pvc)) = (replace.get(&known.name), known.pvc) else { return false };
         let is_sound =
             known.is_voter() && roster.ailment(known).is_none() && known.recorded_pvc_problem().is_none();
         is_sound
             && old.id == known.id()
             && !intent.replace.contains(&known.name)
-            && matches_storage(claim, &earlier, live) != Some(true)
-            && matches_storage(claim, current, live) != Some(false)
+            && matches_storage(pvc, &earlier, live) != Some(true)
+            && matches_storage(pvc, current, live) != Some(false)
     };
     let cancelled: Vec<&str> =
         roster.members().filter(is_needless).map(|known| known.name.as_str()).collect();

@@ -225,7 +225,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::SetAside { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginFounding
-        | Action::DiscardBootstrapClaim { .. }
+        | Action::DiscardBootstrapPvc { .. }
         | Action::RecordCluster
         | Action::AddLearner { .. }
         | Action::Promote { .. }
@@ -234,7 +234,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::ReadVolumes { .. }
         | Action::ForgetCluster
         | Action::ForgetMember { .. }
-        | Action::DeleteClaim { .. }
+        | Action::DeletePvc { .. }
         | Action::Delete { .. }
         | Action::Restore { .. }
         | Action::PutKeysBack { .. }
@@ -243,8 +243,8 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::DeleteNamespace { .. }
         | Action::Empty { .. }
         | Action::Orphan { .. }
-        | Action::ProtectClaim { .. }
-        | Action::LabelClaim { .. }
+        | Action::ProtectPvc { .. }
+        | Action::LabelPvc { .. }
         | Action::Bind { .. }
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
@@ -252,7 +252,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::RevokeCertificates { .. }
         | Action::StopRequiringExpect { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }
@@ -332,7 +332,7 @@ mod tests {
     #[test]
     fn pvc_deletion_hash_changes_with_the_uid() {
         let delete = |uid: &str| {
-            action_hash(&Action::DeleteClaim { ordinal: 3, claim: "data-orders-3".into(), uid: uid.into() })
+            action_hash(&Action::DeletePvc { ordinal: 3, pvc: "data-orders-3".into(), uid: uid.into() })
         };
         assert_ne!(delete("a"), delete("b"));
     }

@@ -32,7 +32,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
     }
     let mounting = match &live.backup_volume {
         Some(Lookup::Found(volume)) => mounting(desired, live, volume),
-        // An unbound PVC gets its volume where its first pod runs. `data::backup_claim` reports a missing PVC.
+        // An unbound PVC gets its volume where its first pod runs. `data::backup_pvc` reports a missing PVC.
         Some(Lookup::Absent) => Mounting::Possible,
         Some(Lookup::Failed(reason)) => Mounting::Unknown(reason.clone()),
         None => Mounting::Unknown(NOBODY_ASKED.to_owned()),

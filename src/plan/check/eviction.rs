@@ -124,7 +124,7 @@ fn check_nodes(desired: &Desired, live: &Live, findings: &mut Findings) {
         findings.unchecked.push(reason.clone());
     }
     for Displaced { ordinal, current, destination } in displaced_members(desired, live) {
-        let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
+        let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
         let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
         let may_get_new_node = placement::has_autoscaler(desired, live) && !is_tied;
         match (destination, &live.volumes) {

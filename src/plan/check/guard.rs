@@ -66,7 +66,7 @@ pub fn enables_limited_volume_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
     desired.names.has_unique_data_path(&data_folder(desired, live))
-        && desired.claim.is_some()
+        && desired.pvc.is_some()
         && repairs_in_mandate(&mandate.body).contains(&Repair::LostVolume)
         && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])
 }

@@ -102,8 +102,8 @@ pub fn find_node_after_replacements<'a>(
 }
 
 fn is_free_for(desired: &Desired, ordinal: usize, old_volume: OldVolume, volume: &Volume) -> bool {
-    let old_pvc = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
-    volume.free || (old_volume == OldVolume::Reusable && volume.emptied && volume.claim == Some(old_pvc))
+    let old_pvc = format!("{}/{}", desired.names.namespace, desired.names.pvc(ordinal).name);
+    volume.free || (old_volume == OldVolume::Reusable && volume.emptied && volume.pvc == Some(old_pvc))
 }
 
 /// Returns true if the volumes are known to be statically provisioned, and none could take a new PVC for `ordinal`.
@@ -125,7 +125,7 @@ pub fn find_node_for_restart<'a>(
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     // A scale-down comes before the restarts.
     let others = other_members(desired, live, ordinal, desired.stack.members.into(), promised);
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
+    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
     let current = live.pod(&desired.names.member(ordinal)).and_then(|pod| pod.node.as_ref());
     let mut candidates = Vec::from_iter(nodes);
     candidates.sort_by_key(|node| (Some(&node.name) != current, count_members_on(node, &others)));
@@ -231,7 +231,7 @@ pub fn stranded_volume<'a>(
     volumes: &'a [Volume],
     ordinal: usize,
 ) -> Option<&'a Volume> {
-    let volume = volume_bound_to(volumes, &desired.names.claim(ordinal))?;
+    let volume = volume_bound_to(volumes, &desired.names.pvc(ordinal))?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
     reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
@@ -240,7 +240,7 @@ pub fn stranded_volume<'a>(
 /// Returns true if a member's volume can only be reached from nodes that `[placement]` excludes. Returns false if the
 /// volume, the nodes or their labels are unknown.
 pub fn is_volume_on_excluded_nodes(desired: &Desired, live: &Live, ordinal: usize) -> bool {
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
+    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
     let (Some(volume), Some(nodes)) = (volume, live.nodes.found()) else { return false };
     let reached = Vec::from_iter(nodes.iter().filter(|node| selects_node(&volume.nodes, node)));
     let is_excluded =
@@ -328,8 +328,8 @@ fn no_free_volume_reason(
 }
 
 fn can_bind(desired: &Desired, volume: &Volume) -> bool {
-    let Some(claim) = &desired.claim else { return false };
-    let spec = &claim.body["spec"];
+    let Some(pvc) = &desired.pvc else { return false };
+    let spec = &pvc.body["spec"];
     let size =
         spec["resources"]["requests"]["storage"].as_str().and_then(|size| size.parse::<Quantity>().ok());
     let mode = spec["volumeMode"].as_str().unwrap_or("Filesystem");

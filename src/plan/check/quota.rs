@@ -20,7 +20,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Claim, Lookup, Quota, Scope},
+        observed::{Lookup, Pvc, Quota, Scope},
         roster::Known,
     },
 };
@@ -48,13 +48,13 @@ pub fn check_quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blo
 /// Returns how storage use changes in each StorageClass when members are replaced. Only includes members whose new
 /// PVC has a different class or size. The old PVC counts as a negative amount.
 fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
-    if given.desired.claim.is_none() {
+    if given.desired.pvc.is_none() {
         return Vec::new();
     }
     let storage = &given.desired.stack.storage;
     let members = given.roster.members().filter(|known| given.intended.replace.contains_key(&known.name));
     let changes = members.filter_map(|known| {
-        let old = known.claim?;
+        let old = known.pvc?;
         let class = storage.class.clone().or_else(|| old.class.clone());
         let size = old.requested?;
         (class != old.class || size != storage.size)
@@ -65,16 +65,16 @@ fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
 
 /// The inputs for computing how much more of each resource the members need.
 struct Demand<'a> {
-    /// The desired number of members. `pods` and `claims` count the members that already have a pod or a PVC.
+    /// The desired number of members. `pods` and `pvcs` count the members that already have a pod or a PVC.
     members: usize,
     pods: usize,
-    claims: usize,
+    pvcs: usize,
     /// A new pod after admission. Without a live pod template, existing pods are assumed to match it.
     pod: &'a Value,
     live_template: Option<&'a Value>,
     /// A new pod before admission.
     wanted: &'a Value,
-    claim: &'a Value,
+    pvc: &'a Value,
     /// The StorageClass and size change of each volume that is expanded or replaced.
     growth: Vec<(Option<String>, Quantity)>,
     /// Advice on lowering `limits.memory`, for when the stack file does not set it explicitly.
@@ -91,19 +91,19 @@ impl<'a> Demand<'a> {
         let stored = |next: Option<Object>, first: &'a Object| {
             &admitted_object(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
         };
-        let claim = desired.claim.as_ref().map(|first| stored(next_pvc(desired, &observed.live), first));
+        let pvc = desired.pvc.as_ref().map(|first| stored(next_pvc(desired, &observed.live), first));
         let set = observed.live.object(&desired.names.stateful_set());
         Demand {
             members,
             pods: roster.members().take(members).filter(has_pod).count(),
-            claims: match &desired.claim {
-                Some(_) => roster.members().take(members).filter(|known| known.claim.is_some()).count(),
+            pvcs: match &desired.pvc {
+                Some(_) => roster.members().take(members).filter(|known| known.pvc.is_some()).count(),
                 None => members,
             },
             pod: stored(next_pod(desired, &observed.live), &desired.pod),
             live_template: set.and_then(|set| set.body.pointer("/spec/template")),
             wanted: &desired.pod.body,
-            claim: claim.unwrap_or(&Value::Null),
+            pvc: pvc.unwrap_or(&Value::Null),
             growth: Vec::new(),
             memory_advice: memory_limit_advice(desired),
         }
@@ -115,7 +115,7 @@ impl<'a> Demand<'a> {
             names.iter().any(|name| self.additional_compute(kind, name).is_positive())
         };
         let grows = !self.growth.is_empty();
-        grows || self.members > self.pods || self.members > self.claims || more("requests") || more("limits")
+        grows || self.members > self.pods || self.members > self.pvcs || more("requests") || more("limits")
     }
 
     /// Returns a reason to block the plan for each resource that would exceed the quota.
@@ -168,10 +168,10 @@ impl<'a> Demand<'a> {
 
     /// Returns how much more of the quota resource `name` the members need, or `None` if they do not use that
     /// resource.
-    fn needed_amount(&self, name: &str, with_claims: bool) -> Option<Quantity> {
+    fn needed_amount(&self, name: &str, with_pvcs: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
-        let claims = self.members - self.claims.min(self.members);
-        let storage = || parse_quantity(self.claim.pointer("/spec/resources/requests/storage")) * claims;
+        let pvcs = self.members - self.pvcs.min(self.members);
+        let storage = || parse_quantity(self.pvc.pointer("/spec/resources/requests/storage")) * pvcs;
         let growth = |class: Option<&str>| {
             let of_class =
                 self.growth.iter().filter(|(pvc_class, _)| class.is_none() || pvc_class.as_deref() == class);
@@ -180,15 +180,13 @@ impl<'a> Demand<'a> {
         let of_class = name.split_once(".storageclass.storage.k8s.io/");
         match (name, of_class) {
             ("pods" | "count/pods", _) => Some(count(self.members - self.pods.min(self.members))),
-            ("persistentvolumeclaims" | "count/persistentvolumeclaims", _) if with_claims => {
-                Some(count(claims))
-            }
-            ("requests.storage", _) if with_claims => Some(storage() + growth(None)),
-            (_, Some((class, what))) if with_claims => {
-                let is_new = self.claim["spec"]["storageClassName"] == class;
+            ("persistentvolumeclaims" | "count/persistentvolumeclaims", _) if with_pvcs => Some(count(pvcs)),
+            ("requests.storage", _) if with_pvcs => Some(storage() + growth(None)),
+            (_, Some((class, what))) if with_pvcs => {
+                let is_new = self.pvc["spec"]["storageClassName"] == class;
                 let new = |amount: Quantity| if is_new { amount } else { Quantity::ZERO };
                 let is_size = what == "requests.storage";
-                Some(if is_size { new(storage()) + growth(Some(class)) } else { new(count(claims)) })
+                Some(if is_size { new(storage()) + growth(Some(class)) } else { new(count(pvcs)) })
             }
             ("cpu" | "memory" | "ephemeral-storage", _) => Some(self.additional_compute("requests", name)),
             _ => {
@@ -246,15 +244,15 @@ fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, 
     let is_grown = |ordinal: usize| {
         actions().any(|action| matches!(action, Action::Grow { ordinal: grown, .. } if *grown == ordinal))
     };
-    let more = |claim: &Claim| {
-        let requested = claim.requested.filter(|requested| *requested < size)?;
-        Some((claim.class.clone(), size - requested))
+    let more = |pvc: &Pvc| {
+        let requested = pvc.requested.filter(|requested| *requested < size)?;
+        Some((pvc.class.clone(), size - requested))
     };
     given
         .roster
         .members()
         .filter(|known| is_grown(known.ordinal))
-        .filter_map(|known| more(known.claim?))
+        .filter_map(|known| more(known.pvc?))
         .collect()
 }
 

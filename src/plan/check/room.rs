@@ -176,7 +176,7 @@ pub fn check_room_beside_members<'a>(
         return Some(unchecked(Check::VOLUMES, reason));
     }
     let reasons = found.err()?;
-    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
+    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.pvc(ordinal)));
     let is_tied = volume.is_some_and(|volume| !volume.is_mountable_on_new_nodes());
     let help = if reasons.contains_key(placement::REPELLED) {
         RELAX_FIRST_HELP.into()

@@ -45,11 +45,11 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>) -> Checked {
 /// provisioner may be installed while the run waits.
 fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
     given.roster.members().find_map(|known| {
-        let claim = known.claim.filter(|claim| claim.class.as_ref() == Some(&class.name))?;
+        let pvc = known.pvc.filter(|pvc| pvc.class.as_ref() == Some(&class.name))?;
         let cause = known.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
         Some(WarningCode::PvcPending.warning(format!(
             "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
-            claim.name,
+            pvc.name,
             class.name,
             cause.suggest_fix(&known.name)
         )))
@@ -61,9 +61,8 @@ fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning
     let live = &given.observed.live;
     let name = &class.name;
     let has_several_nodes = live.nodes.found().is_some_and(|nodes| nodes.len() > 1);
-    let mut claims = live.claims.found().into_iter().flatten();
-    let has_provided_volume =
-        claims.any(|claim| claim.class.as_ref() == Some(name) && claim.phase == "Bound");
+    let mut pvcs = live.pvcs.found().into_iter().flatten();
+    let has_provided_volume = pvcs.any(|pvc| pvc.class.as_ref() == Some(name) && pvc.phase == "Bound");
     match class.provisioner.as_deref()? {
         // https://github.com/kubernetes/minikube/issues/12360
         "k8s.io/minikube-hostpath" if has_several_nodes => {

@@ -20,7 +20,7 @@ impl Comparison {
             .and_then(|set| set.body["spec"]["template"]["spec"]["securityContext"]["runAsUser"].as_i64());
         // An adoption has its own warning.
         let is_ours = running.is_some_and(|set| set.label(STACK_LABEL).is_some());
-        if is_ours && before == Some(0) && wanted.run_as_user != 0 && desired.claim.is_some() {
+        if is_ours && before == Some(0) && wanted.run_as_user != 0 && desired.pvc.is_some() {
             self.warnings.push(WarningCode::NoLongerRoot.warning(
                 "members will no longer run as root. They will be unable to read their data on volumes that \
                  ignore `fsGroup`, such as `hostPath` and most NFS volumes. If you use such volumes, keep \

@@ -39,7 +39,7 @@ pub fn check_location_unchanged(desired: &Desired, live: &Live) -> Option<Blocke
                     parse_data_folder(&live.journal.found()?.place.as_ref()?.folder),
                 );
             }
-            let annotated_pvc = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
+            let annotated_pvc = live.pvcs.found()?.iter().find(|pvc| pvc.cluster_id.is_some())?;
             return check_data_folder(desired, annotated_pvc.own_folder.as_deref());
         };
         let etcd = set.etcd()?;
@@ -62,17 +62,17 @@ fn check_recorded_location(
     active: Option<&String>,
 ) -> Option<Blocked> {
     let wanted = desired.names.data_place();
-    if recorded.claim == wanted.claim
+    if recorded.pvc == wanted.pvc
         && let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.folder))
     {
         return Some(reason);
     }
     let quoted = |value: &str| Some(format!("\"{value}\""));
-    let (key, place, old) = match (&recorded.claim, &wanted.claim) {
+    let (key, place, old) = match (&recorded.pvc, &wanted.pvc) {
         (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), Some("its old value".to_owned())),
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), quoted("volume")),
-        (Some(claim), Some(wanted_claim)) if claim != wanted_claim => {
-            ("inherited.claim", format!("on the PVCs `{claim}-{}-*`", desired.names.stack), quoted(claim))
+        (Some(pvc), Some(wanted_pvc)) if pvc != wanted_pvc => {
+            ("inherited.claim", format!("on the PVCs `{pvc}-{}-*`", desired.names.stack), quoted(pvc))
         }
         _ if recorded.folder != wanted.folder => {
             let place = match active {

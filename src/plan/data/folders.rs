@@ -10,7 +10,7 @@ use super::reconcile::{Reconciled, Sources, reconcile};
 use crate::{
     desired::{self, Desired},
     plan::model::facts::{data_folder, recorded_cluster},
-    world::observed::{Claim, Journal, Live, Lookup, VolumeRecord},
+    world::observed::{Journal, Live, Lookup, Pvc, VolumeRecord},
 };
 
 /// Returns `live` with a corrected journal and volume record (an annotation on the PVCs). The next run would store
@@ -23,14 +23,14 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
         return live;
     }
     let Reconciled { journal, record, unreadable } = reconcile_live_records(desired, &live);
-    if let Lookup::Found(claims) = &mut live.claims
+    if let Lookup::Found(pvcs) = &mut live.pvcs
         && unreadable.is_none()
         && record.should_be_written(
             &journal,
             journal.folder.as_deref().unwrap_or(desired.names.data_folder()),
-            claims,
+            pvcs,
         )
-        && let Some(first) = claims.first_mut()
+        && let Some(first) = pvcs.first_mut()
     {
         first.record = Some(record.text());
     }
@@ -44,14 +44,14 @@ fn reconcile_live_records(desired: &Desired, live: &Live) -> Reconciled {
     let sources = Sources {
         journal: live.journal.found().cloned().unwrap_or_default(),
         bootstrap_folder: live.object(&desired.names.bootstrap()).and_then(desired::data_folder),
-        claims: live.claims.found().map_or(&[], Vec::as_slice),
+        pvcs: live.pvcs.found().map_or(&[], Vec::as_slice),
     };
     reconcile(&desired.names, sources)
 }
 
 /// The first member's PVC. `None` if it was not found, or if members have no volumes.
-fn first_member_pvc<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
-    if desired.names.data_in_pods { None } else { live.claim(&desired.names.claim(0).name) }
+fn first_member_pvc<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Pvc> {
+    if desired.names.data_in_pods { None } else { live.pvc(&desired.names.pvc(0).name) }
 }
 
 /// Returns the reconciled volume record, or an error if the record stored on the PVCs cannot be parsed.
@@ -91,7 +91,7 @@ pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     founding
         .zip(first_member_pvc(desired, live))
-        .is_some_and(|(founding, claim)| founding.claim_uid.as_ref().is_none_or(|uid| *uid == claim.uid))
+        .is_some_and(|(founding, pvc)| founding.pvc_uid.as_ref().is_none_or(|uid| *uid == pvc.uid))
 }
 
 /// Returns true if a restore would replace data that clients may have used.
@@ -104,9 +104,8 @@ pub fn would_replace_used_data(desired: &Desired, live: &Live) -> bool {
     let has_created_pvc = |journal: &Journal| {
         journal.moving.is_some() || journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some())
     };
-    let is_explained =
-        |claim: &Claim| claim.record.is_some() || live.journal.found().is_some_and(has_created_pvc);
+    let is_explained = |pvc: &Pvc| pvc.record.is_some() || live.journal.found().is_some_and(has_created_pvc);
     has_served
         || !matches!(recorded_cluster(desired, live), Ok(None))
-        || first_member_pvc(desired, live).is_some_and(|claim| !is_explained(claim))
+        || first_member_pvc(desired, live).is_some_and(|pvc| !is_explained(pvc))
 }

@@ -33,13 +33,13 @@ pub fn members_to_replace<'a>(
 ) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
     let highest = roster.highest_listed_ordinal();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
-        let claim_uid = member.record.map(|record| record.claim_uid.clone());
+        let pvc_uid = member.record.map(|record| record.pvc_uid.clone());
         let is_gone = match member.listed {
             Some(_) => member.has_started() && !member.has_data_in_pod(),
             // A run that was replacing the member was interrupted, or someone removed the member.
             None => member.record.is_some(),
         };
-        is_gone.then(|| (member, Replaced { id: member.id(), started: true, claim_uid }))
+        is_gone.then(|| (member, Replaced { id: member.id(), started: true, pvc_uid }))
     })
 }
 

@@ -161,7 +161,7 @@ fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option
 fn require_ready_to_move(desired: &Desired, live: &Live) -> Result<(), Blocked> {
     let has_data = active_folder(desired, live).is_some();
     let has_started_move = recorded_move(live).is_some() || has_unfinished_move_run(live);
-    if has_data || !has_started_move && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
+    if has_data || !has_started_move && live.pvcs.found().is_some_and(|pvcs| !pvcs.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
         return Err(cannot_move(reason, "move into a stack with another name, or leave out `--move-in`"));
     }
@@ -285,12 +285,9 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
             "wait for you to stop the source: after that, the move cannot be abandoned".to_owned()
         }
     };
-    let action = intended.move_source_id().zip(desired.claim_of(0));
-    Step::new(
-        title,
-        Vec::from_iter(action.map(|(source, claim)| Action::MoveIn { part, source, claim, pod })),
-    )
-    .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
+    let action = intended.move_source_id().zip(desired.pvc_of(0));
+    Step::new(title, Vec::from_iter(action.map(|(source, pvc)| Action::MoveIn { part, source, pvc, pod })))
+        .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
 }
 
 /// Returns the warnings for a move: which cluster is the source, what its clients need, and how the stack differs

@@ -26,11 +26,11 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
     let journal = live.journal.found()?;
     let folder = data_folder(desired, live);
     let (code, reason) = if has_lost_restored_volume(live, roster) {
-        let claim = desired.names.claim(0).name;
+        let pvc = desired.names.pvc(0).name;
         (
-            Code::BootstrapClaim,
+            Code::BootstrapPvc,
             format!(
-                "the restored data in the directory `{folder}` was only on PVC `{claim}`, which was deleted \
+                "the restored data in the directory `{folder}` was only on PVC `{pvc}`, which was deleted \
                  or replaced"
             ),
         )

@@ -19,7 +19,7 @@
 use crate::{
     desired::{Names, VOLUME_RECORD, restored_folder},
     value::{member::Id, source::Phase},
-    world::observed::{Claim, DormantCluster, Journal, Served, VolumeRecord, journal::Source},
+    world::observed::{DormantCluster, Journal, Pvc, Served, VolumeRecord, journal::Source},
 };
 
 /// The inputs to `reconcile`, as they are stored in Kubernetes.
@@ -29,7 +29,7 @@ pub(crate) struct Sources<'a> {
     /// The data directory that the bootstrap ConfigMap names, or `None` if there is no ConfigMap.
     pub bootstrap_folder: Option<&'a str>,
     /// The members' PVCs, ordered by ordinal.
-    pub claims: &'a [Claim],
+    pub pvcs: &'a [Pvc],
 }
 
 /// The journal and the volume record, corrected to agree with each other. Reconciling them again changes nothing.
@@ -44,17 +44,15 @@ pub(crate) struct Reconciled {
 /// Resolves disagreements between the journal, the bootstrap ConfigMap and the PVCs. Both plans and runs use the
 /// result.
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
-    let Sources { mut journal, bootstrap_folder, claims } = sources;
+    let Sources { mut journal, bootstrap_folder, pvcs } = sources;
     match bootstrap_folder {
         Some(folder) => journal.follow_bootstrap(folder),
         // The bootstrap has put nothing on a volume yet, so it can start as a new one would.
-        None if claims.is_empty() => {
-            names.named_folder().iter().for_each(|new| journal.follow_bootstrap(new))
-        }
+        None if pvcs.is_empty() => names.named_folder().iter().for_each(|new| journal.follow_bootstrap(new)),
         None => {}
     }
-    let annotations = PvcAnnotations::of(names, claims);
-    let (stored, unreadable) = match newest_volume_record(claims) {
+    let annotations = PvcAnnotations::of(names, pvcs);
+    let (stored, unreadable) = match newest_volume_record(pvcs) {
         Ok(stored) => (stored.filter(|record| !is_record_outdated(record, &annotations)), None),
         Err(problem) => (None, Some(problem)),
     };
@@ -76,7 +74,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
                 guard,
                 auth,
                 expect_required_since,
-                ..record.to_journal(claims, bootstrap_folder)
+                ..record.to_journal(pvcs, bootstrap_folder)
             };
             accept_inherited_folder(names, &mut journal);
         }
@@ -101,9 +99,8 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
 
 /// Parses the volume record of the first PVC that has one. Runs update the PVCs in order, so that record is the
 /// newest.
-fn newest_volume_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
-    let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
-    else {
+fn newest_volume_record(pvcs: &[Pvc]) -> Result<Option<VolumeRecord>, String> {
+    let Some((name, text)) = pvcs.iter().find_map(|pvc| Some((&pvc.name, pvc.record.as_ref()?))) else {
         return Ok(None);
     };
     VolumeRecord::parse(text).map(Some).map_err(|problem| {
@@ -121,11 +118,11 @@ struct PvcAnnotations<'a> {
 }
 
 impl<'a> PvcAnnotations<'a> {
-    fn of(names: &'a Names, claims: &'a [Claim]) -> Self {
-        let claim = claims.iter().find(|claim| claim.cluster_id.is_some());
+    fn of(names: &'a Names, pvcs: &'a [Pvc]) -> Self {
+        let pvc = pvcs.iter().find(|pvc| pvc.cluster_id.is_some());
         PvcAnnotations {
-            cluster_id: claim.and_then(|claim| claim.cluster_id),
-            folder: claim.and_then(|claim| claim.folder.as_deref()),
+            cluster_id: pvc.and_then(|pvc| pvc.cluster_id),
+            folder: pvc.and_then(|pvc| pvc.folder.as_deref()),
             default_folder: names.data_folder(),
         }
     }

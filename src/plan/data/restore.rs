@@ -38,7 +38,7 @@ use crate::{
     },
     world::{
         observed::{
-            Claim, Intended, Live, Observed,
+            Intended, Live, Observed, Pvc,
             journal::{Restored, Run, Source},
         },
         roster::{Known, Roster},
@@ -280,8 +280,8 @@ pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> 
 /// Explains what a restore does with the data on the members' volumes, and whether it can be undone. Returns `None`
 /// for a move, or if there is no such data.
 ///
-/// `saves_snapshot` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes undersized PVCs.
-pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> Option<Warning> {
+/// `saves_snapshot` is true if the plan saves a snapshot. `deletes_pvcs` is true if it deletes undersized PVCs.
+pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Option<Warning> {
     let live = &given.observed.live;
     let roster = given.roster;
     let restored = given.restore?;
@@ -313,7 +313,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
     Some(match &restored.source {
         // The members never had volumes, so there is no old data to warn about.
         Source::Snapshot { .. }
-            if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) =>
+            if journal.members.is_empty() && live.pvcs.found().is_some_and(Vec::is_empty) =>
         {
             return None;
         }
@@ -323,7 +323,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                 true => "writes will be lost unless at least one member has saved them to its database",
                 false => "any writes that were not replicated to a surviving member will be lost",
             };
-            let old = match deletes_claims {
+            let old = match deletes_pvcs {
                 true => "The old, smaller volumes will be deleted. From then until the first member \
                     starts, the saved snapshot is the only copy of the data"
                     .to_owned(),
@@ -345,7 +345,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                 recover = Command::recover(),
             ))
         }
-        Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
+        Source::Snapshot { .. } if live.pvcs.found().is_some_and(Vec::is_empty) => return None,
         Source::Snapshot { .. }
             if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
@@ -471,12 +471,12 @@ fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
 
 /// Returns true if the PVC has nothing in the active data directory, so a member can treat it as empty. This is the
 /// case if the cluster was restored into a new directory and none of its members has used the PVC.
-pub fn lacks_active_data(live: &Live, claim: &Claim) -> bool {
+pub fn lacks_active_data(live: &Live, pvc: &Pvc) -> bool {
     live.journal.found().is_some_and(|journal| {
-        let is_recorded = journal.members.values().any(|member| member.claim_uid == claim.uid);
-        let was_used = is_recorded || journal.left.contains(&claim.uid);
+        let is_recorded = journal.members.values().any(|member| member.pvc_uid == pvc.uid);
+        let was_used = is_recorded || journal.left.contains(&pvc.uid);
         journal.is_restored()
             && !was_used
-            && (claim.cluster_id.is_none() || claim.cluster_id != journal.cluster_id)
+            && (pvc.cluster_id.is_none() || pvc.cluster_id != journal.cluster_id)
     })
 }

@@ -269,12 +269,12 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::CreateNamespace { .. }
         | Action::Defragment { .. }
         | Action::Delete { .. }
-        | Action::DeleteClaim { .. }
+        | Action::DeletePvc { .. }
         | Action::DeleteNamespace { .. }
         | Action::DeleteRecords
         | Action::Disarm
         | Action::DisarmStopHook { .. }
-        | Action::DiscardBootstrapClaim { .. }
+        | Action::DiscardBootstrapPvc { .. }
         | Action::Downgrade { .. }
         | Action::Empty { .. }
         | Action::EndPods { .. }
@@ -284,17 +284,17 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Orphan { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::PutKeysBack { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

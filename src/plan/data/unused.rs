@@ -10,6 +10,6 @@ use crate::world::roster::Known;
 pub fn is_unused(member: &Known<'_>) -> bool {
     member.listed.is_none()
         && member.record.is_none()
-        && member.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating)
+        && member.pvc.is_some_and(|pvc| pvc.cluster_id.is_none() && !pvc.terminating)
         && member.has_logged_empty_volume()
 }

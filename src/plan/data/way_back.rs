@@ -209,12 +209,12 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::CreatePod { .. }
         | Action::Defragment { .. }
         | Action::Delete { .. }
-        | Action::DeleteClaim { .. }
+        | Action::DeletePvc { .. }
         | Action::DeleteNamespace { .. }
         | Action::DeleteRecords
         | Action::Disarm
         | Action::DisarmStopHook { .. }
-        | Action::DiscardBootstrapClaim { .. }
+        | Action::DiscardBootstrapPvc { .. }
         | Action::Downgrade { .. }
         | Action::Empty { .. }
         | Action::EndPods { .. }
@@ -224,15 +224,15 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Orphan { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

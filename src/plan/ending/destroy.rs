@@ -29,7 +29,7 @@ use crate::{
         object::{Kind, Named, ObjectKey},
     },
     world::{
-        observed::{Claim, Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
+        observed::{Intended, Journal, Live, Lookup, Members, Observed, Pvc, journal::Ending},
         roster::Roster,
     },
 };
@@ -40,15 +40,15 @@ mod namespace;
 mod recreated;
 mod snapshot;
 
-pub use keeping::takes_claims_along;
+pub use keeping::takes_pvcs_along;
 
 /// Adds the steps and warnings for destroying the stack to `plan`, or the reasons that block it.
 pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
-    let without_claims;
+    let without_pvcs;
     let observed = if desired.names.data_in_pods {
-        let claims = Lookup::Found(Vec::new());
-        without_claims = Observed { live: Live { claims, ..observed.live.clone() }, ..observed.clone() };
-        &without_claims
+        let pvcs = Lookup::Found(Vec::new());
+        without_pvcs = Observed { live: Live { pvcs, ..observed.live.clone() }, ..observed.clone() };
+        &without_pvcs
     } else {
         observed
     };
@@ -68,7 +68,7 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
         return plan.blocked.push(reason);
     }
     let mut deletions =
-        Deletions { claims: pvcs_to_delete(plan, desired, live), ..objects_to_delete(plan, desired, live) };
+        Deletions { pvcs: pvcs_to_delete(plan, desired, live), ..objects_to_delete(plan, desired, live) };
     deletions.namespace = namespace::namespace_to_delete(plan, desired, live, &deletions);
     deletions.pods = pods_to_stop(desired, live, &deletions);
     if !deletions.pods.is_empty()
@@ -94,7 +94,7 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
     }
     // If there is no journal, the run creates a new journal. The run must delete that journal too, or later plans would
     // report the deleted data as missing.
-    let records = live.has_journal_or_lock() || !deletions.claims.is_empty() || plan.recorded.is_some();
+    let records = live.has_journal_or_lock() || !deletions.pvcs.is_empty() || plan.recorded.is_some();
     deletions.records =
         records && deletions.namespace.is_none() && kept_pvcs(live, &deletions).next().is_none();
     warn_about_kept_objects(plan, desired, observed, roster, &deletions);
@@ -112,10 +112,10 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
 fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
     let set = observed.live.object(&names.stateful_set())?;
-    let claim = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
-    let key = match claim {
-        _ if claim.is_none() != names.data_in_pods => "storage.kind",
-        Some(claim) if claim != names.inherited.claim => "inherited.claim",
+    let template_name = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
+    let key = match template_name {
+        _ if template_name.is_none() != names.data_in_pods => "storage.kind",
+        Some(template_name) if template_name != names.inherited.claim => "inherited.claim",
         _ => return None,
     };
     Some(Blocked::because(
@@ -178,22 +178,22 @@ fn resolve_delete_requests(plan: &mut Draft, desired: &Desired, live: &Live, int
 
 /// Whether a stack could ever have an object with this name.
 fn could_belong_to_stack(desired: &Desired, named: &Named) -> bool {
-    let claims = (0..ORDINALS).map(|ordinal| desired.names.claim(ordinal));
+    let pvcs = (0..ORDINALS).map(|ordinal| desired.names.pvc(ordinal));
     let objects = desired.objects().into_iter().map(|object| object.key.clone());
-    claims.chain(objects).any(|key| named.is(&key))
+    pvcs.chain(objects).any(|key| named.is(&key))
 }
 
 fn find_key_and_uid(desired: &Desired, live: &Live, named: &Named) -> Option<(ObjectKey, String)> {
     if named.kind == Kind::PersistentVolumeClaim {
-        let claim = live.claim(&named.name)?;
-        return Some((pvc_key(desired, claim), claim.uid.clone()));
+        let pvc = live.pvc(&named.name)?;
+        return Some((pvc_key(desired, pvc), pvc.uid.clone()));
     }
     let (key, found) = live.objects.iter().find(|(key, _)| named.is(key))?;
     Some((key.clone(), found.found()?.uid()?.to_owned()))
 }
 
-pub fn pvc_key(desired: &Desired, claim: &Claim) -> ObjectKey {
-    ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name)
+pub fn pvc_key(desired: &Desired, pvc: &Pvc) -> ObjectKey {
+    ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &pvc.name)
 }
 
 fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
@@ -239,46 +239,46 @@ fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deleti
 /// Selects the PVCs to delete, each with its reason. A PVC is deleted if `--delete` names it. If `storage.on_destroy`
 /// is `delete`, every PVC with this cluster's data is deleted too.
 fn pvcs_to_delete(plan: &Draft, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
-    let deletes_by_default = desired.destroys_claims();
-    let claims = live.claims.found().into_iter().flatten();
-    let targets = claims.filter_map(|claim| {
-        let key = pvc_key(desired, claim);
-        let why = if plan.intended.delete.uid(&key) == Some(&claim.uid) {
+    let deletes_by_default = desired.destroys_pvcs();
+    let pvcs = live.pvcs.found().into_iter().flatten();
+    let targets = pvcs.filter_map(|pvc| {
+        let key = pvc_key(desired, pvc);
+        let why = if plan.intended.delete.uid(&key) == Some(&pvc.uid) {
             "requested with `--delete`"
-        } else if deletes_by_default && holds_cluster_data(plan, live, claim) {
+        } else if deletes_by_default && holds_cluster_data(plan, live, pvc) {
             "`storage.on_destroy` is `delete`"
         } else {
             return None;
         };
-        Some((Target { key, uid: claim.uid.clone() }, why))
+        Some((Target { key, uid: pvc.uid.clone() }, why))
     });
     targets.collect()
 }
 
 /// Returns true if the journal or the PVC's annotation shows that the PVC belongs to this cluster.
-fn holds_cluster_data(plan: &Draft, live: &Live, claim: &Claim) -> bool {
+fn holds_cluster_data(plan: &Draft, live: &Live, pvc: &Pvc) -> bool {
     let journal = live.journal.found();
     let is_member_pvc =
-        journal.is_some_and(|journal| journal.members.values().any(|record| record.claim_uid == claim.uid));
-    let bootstrap_pvc_uid = journal.and_then(|journal| journal.founding.as_ref()?.claim_uid.as_ref());
+        journal.is_some_and(|journal| journal.members.values().any(|record| record.pvc_uid == pvc.uid));
+    let bootstrap_pvc_uid = journal.and_then(|journal| journal.founding.as_ref()?.pvc_uid.as_ref());
     is_member_pvc
-        || bootstrap_pvc_uid == Some(&claim.uid)
-        || (plan.recorded.is_some() && claim.cluster_id == plan.recorded)
+        || bootstrap_pvc_uid == Some(&pvc.uid)
+        || (plan.recorded.is_some() && pvc.cluster_id == plan.recorded)
 }
 
-fn kept_pvcs<'a>(live: &'a Live, deletions: &'a Deletions) -> impl Iterator<Item = &'a Claim> {
-    let all = live.claims.found().into_iter().flatten();
-    all.filter(|claim| !deletions.claims.iter().any(|(target, _)| target.uid == claim.uid))
+fn kept_pvcs<'a>(live: &'a Live, deletions: &'a Deletions) -> impl Iterator<Item = &'a Pvc> {
+    let all = live.pvcs.found().into_iter().flatten();
+    all.filter(|pvc| !deletions.pvcs.iter().any(|(target, _)| target.uid == pvc.uid))
 }
 
 /// Lists the PVCs and CA Secrets that are kept, in the form that `--delete` accepts.
 fn kept_pvc_and_ca_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
-    let claims = kept_pvcs(live, deletions).map(|claim| Named::from(&pvc_key(desired, claim)).to_string());
+    let pvcs = kept_pvcs(live, deletions).map(|pvc| Named::from(&pvc_key(desired, pvc)).to_string());
     let ca_secrets = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
         let exists = live.object(key).is_some();
         exists && is_ca_secret(desired, key) && !deletions.has(key)
     });
-    claims.chain(ca_secrets.map(|key| Named::from(key).to_string())).collect()
+    pvcs.chain(ca_secrets.map(|key| Named::from(key).to_string())).collect()
 }
 
 fn warn_about_kept_objects(
@@ -294,14 +294,14 @@ fn warn_about_kept_objects(
     if !kept.is_empty() {
         let apply = if kept_pvcs(live, deletions).next().is_none() {
             "`apply` would use them for a new, empty cluster"
-        } else if deletions.claims.is_empty()
+        } else if deletions.pvcs.is_empty()
             && (is_moving_in || served::find_missing_writes(desired, observed).is_some())
         {
             "The PVCs keep all their data"
-        } else if deletions.claims.is_empty() && snapshot::may_have_moved_out(desired, live) {
+        } else if deletions.pvcs.is_empty() && snapshot::may_have_moved_out(desired, live) {
             "If you moved the data to another stack with `--move-in`, do not apply this stack file again. \
              Otherwise `apply` brings the cluster back from the kept objects"
-        } else if deletions.claims.is_empty() {
+        } else if deletions.pvcs.is_empty() {
             "`apply` with the same stack file brings the cluster back from the kept objects"
         } else {
             "Without the deleted PVCs, `apply` cannot bring the cluster back"

@@ -123,10 +123,10 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::CreateNamespace { .. }
         | Action::CreatePod { .. }
         | Action::Defragment { .. }
-        | Action::DeleteClaim { .. }
+        | Action::DeletePvc { .. }
         | Action::Disarm
         | Action::DisarmStopHook { .. }
-        | Action::DiscardBootstrapClaim { .. }
+        | Action::DiscardBootstrapPvc { .. }
         | Action::Downgrade { .. }
         | Action::Empty { .. }
         | Action::EndPods { .. }
@@ -136,16 +136,16 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::GiveSourceBack
         | Action::Grow { .. }
         | Action::Issue { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::MoveIn { .. }
         | Action::Promote { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::PutKeysBack { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Release { .. }
         | Action::RemoveField { .. }
         | Action::RemoveMember { .. }

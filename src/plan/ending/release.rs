@@ -44,7 +44,7 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     if targets.is_empty() && !has_records {
         return;
     }
-    let is_on_volume = live.claims.found().into_iter().flatten().any(|claim| claim.record.is_some());
+    let is_on_volume = live.pvcs.found().into_iter().flatten().any(|pvc| pvc.record.is_some());
     let will_be_on_volume = is_on_volume || served::find_missing_writes(desired, observed).is_some();
     if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
         let warning = "the journal will be deleted, so `--restore previous` will no longer be able to return to the data from \
@@ -56,8 +56,8 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     }
     plan.warnings.extend(interrupted_join_warning(desired, live));
     plan.warnings.extend(downgrade_warning(observed));
-    let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
-    targets.extend(claims.map(|claim| Target { key: pvc_key(desired, claim), uid: claim.uid.clone() }));
+    let pvcs = live.pvcs.found().into_iter().flatten().filter(|pvc| pvc.cluster_id.is_some());
+    targets.extend(pvcs.map(|pvc| Target { key: pvc_key(desired, pvc), uid: pvc.uid.clone() }));
     // The guard is deleted, because it cannot work without the journal.
     let belongs_to_guard = |Target { key, .. }: &Target| {
         key.kind != Kind::Secret && key.kind != Kind::Service && *key == desired.names.guard(key.kind)
@@ -78,7 +78,7 @@ pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
 fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
-    let is_annotated = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
+    let is_annotated = live.pvcs.found().into_iter().flatten().any(|pvc| pvc.cluster_id.is_some());
     let has_restored_data = live.is_restored() && folders::has_unrecorded_cluster(desired, live);
     // An adoption annotates the PVCs only after it has restarted the members.
     let should_be_annotated =

@@ -103,7 +103,7 @@ fn has_our_pod_template(names: &Names, set: &Object) -> bool {
 /// Warns if a member would not come back after its pod is deleted.
 fn restart_warning(names: &Names, roster: &Roster<'_>, set: Option<&Object>) -> Option<Warning> {
     let key = names.stateful_set();
-    let has_no_volume = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_claim));
+    let has_no_volume = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_pvc));
     let problem = match set {
         None => format!("`{key}` does not exist, so a deleted pod is not recreated"),
         Some(set) if has_no_volume && has_our_pod_template(names, set) => format!(

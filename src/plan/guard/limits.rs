@@ -118,7 +118,7 @@ fn exceeded_limit(
             .any(|earlier| earlier.repair == repair && earlier.subject == lost.subject)
     });
     let limit = desired.stack.guard.as_ref()?.max_replacements;
-    let deletes_pvc = |entry: &Counted| entry.repair.deletes_claims(false) && !entry.subject.is_empty();
+    let deletes_pvc = |entry: &Counted| entry.repair.deletes_pvcs(false) && !entry.subject.is_empty();
     if repair == Repair::LostVolume
         && let Some(Counted { subject, .. }) = lost_again
     {

@@ -98,7 +98,7 @@ fn repair_allows(
             let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
             leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(Known::answer).is_none()
         }),
-        Action::Empty { ordinal, .. } | Action::DeleteClaim { ordinal, .. } => {
+        Action::Empty { ordinal, .. } | Action::DeletePvc { ordinal, .. } => {
             is_replaced(*ordinal)
                 || repair == Repair::Sizes
                     && is_unrecorded(*ordinal)
@@ -110,7 +110,7 @@ fn repair_allows(
         Action::Apply { object, .. } if object.key == names.stateful_set() => repair.scales(),
         Action::Apply { object, .. } if object.key.kind == Kind::PersistentVolumeClaim => {
             let mut leaving = roster.members().skip(desired.stack.members.into());
-            repair == Repair::Sizes && leaving.any(|known| names.claim(known.ordinal) == object.key)
+            repair == Repair::Sizes && leaving.any(|known| names.pvc(known.ordinal) == object.key)
         }
         Action::Apply { object, .. } => {
             repair == Repair::Sizes && desired.size_dependent_objects().any(|key| key == object.key)

@@ -13,13 +13,13 @@ use crate::{
         compare::template::Template,
         members::{
             member_state::outdated_members,
-            procedures::{Discard, FirstClaim, State},
+            procedures::{Discard, FirstPvc, State},
         },
         model::given::Given,
     },
     world::{
-        observed::{Claim, Pod, journal::BootstrapRecord},
-        rules::claims::was_never_bound,
+        observed::{Pod, Pvc, journal::BootstrapRecord},
+        rules::pvcs::was_never_bound,
     },
 };
 
@@ -27,28 +27,25 @@ use crate::{
 pub fn objects_to_discard(given: Given<'_>, state: &State, template: &Template) -> Discard {
     let Some(bootstrap) = stuck_bootstrap(given) else { return Discard::default() };
     let has_stateful_set = given.observed.live.object(&given.desired.names.stateful_set()).is_some();
-    let Some(claim) = given.roster.at(0).and_then(|known| known.claim) else {
+    let Some(pvc) = given.roster.at(0).and_then(|known| known.pvc) else {
         // The API server may have refused the PVC, for example because it exceeds a quota.
-        return Discard { stateful_set: state.recreate.is_due, claim: None };
+        return Discard { stateful_set: state.recreate.is_due, pvc: None };
     };
     // Without a StatefulSet, an interrupted run may have deleted the old volume claim template already.
-    let has_new_claim_template = state.recreate.is_due || !has_stateful_set;
-    let (first, is_unsuitable) = if was_never_bound(claim, bootstrap) {
+    let has_new_pvc_template = state.recreate.is_due || !has_stateful_set;
+    let (first, is_unsuitable) = if was_never_bound(pvc, bootstrap) {
         // The scheduler may have chosen a node for the PVC that does not suit the new pod template.
         let has_new_pod_template = outdated_members(given, template).contains(&0);
         (
-            FirstClaim::NeverBound,
-            has_new_claim_template || has_new_pod_template || lacks_default_class(given, claim),
+            FirstPvc::NeverBound,
+            has_new_pvc_template || has_new_pod_template || lacks_default_class(given, pvc),
         )
     } else {
         let is_misplaced = placement::is_volume_on_excluded_nodes(given.desired, &given.observed.live, 0);
-        (
-            FirstClaim::MayHoldData,
-            has_new_claim_template && has_other_class_or_size(given, claim) || is_misplaced,
-        )
+        (FirstPvc::MayHoldData, has_new_pvc_template && has_other_class_or_size(given, pvc) || is_misplaced)
     };
-    if is_unsuitable || claim.terminating {
-        Discard { stateful_set: has_stateful_set, claim: Some(first) }
+    if is_unsuitable || pvc.terminating {
+        Discard { stateful_set: has_stateful_set, pvc: Some(first) }
     } else {
         Discard::default()
     }
@@ -63,19 +60,19 @@ fn stuck_bootstrap(given: Given<'_>) -> Option<&BootstrapRecord> {
         |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.trouble.is_some());
     let is_down = given.roster.reading.is_none() && live.pods.found()?.iter().all(cannot_start);
     let is_first_cluster = given.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
-    let has_pvcs = !given.desired.names.data_in_pods && live.claims.found().is_some();
+    let has_pvcs = !given.desired.names.data_in_pods && live.pvcs.found().is_some();
     if is_down && is_first_cluster && has_pvcs { journal.founding.as_ref() } else { None }
 }
 
 /// Whether the stack file names no class, and the cluster's default is now another class than the PVC's.
-fn lacks_default_class(given: Given<'_>, claim: &Claim) -> bool {
+fn lacks_default_class(given: Given<'_>, pvc: &Pvc) -> bool {
     let mut classes = given.observed.live.storage_classes.found().into_iter().flatten();
     given.desired.stack.storage.class.is_none()
-        && classes.any(|class| class.is_default && claim.class.as_ref().is_some_and(|own| *own != class.name))
+        && classes.any(|class| class.is_default && pvc.class.as_ref().is_some_and(|own| *own != class.name))
 }
 
-fn has_other_class_or_size(given: Given<'_>, claim: &Claim) -> bool {
+fn has_other_class_or_size(given: Given<'_>, pvc: &Pvc) -> bool {
     let storage = &given.desired.stack.storage;
-    let has_other_class = storage.class.is_some() && claim.class != storage.class;
-    has_other_class || claim.requested.is_some_and(|size| size != storage.size)
+    let has_other_class = storage.class.is_some() && pvc.class != storage.class;
+    has_other_class || pvc.requested.is_some_and(|size| size != storage.size)
 }

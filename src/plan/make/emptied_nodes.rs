@@ -36,7 +36,7 @@ const KEEP: [&str; 2] =
 
 /// A PVC that the plan keeps, and the node that its member runs on.
 struct KeptPvc<'a> {
-    claim: String,
+    pvc: String,
     node: &'a str,
     locality: Locality,
 }
@@ -75,9 +75,7 @@ pub fn add_autoscaler_risk(plan: &mut Draft, desired: &Desired, live: &Live, int
     }
     let in_bucket = is_snapshot_safe(plan, desired, live, intent);
     let at_risk = kept.iter().filter(|pvc| pvc.locality != Locality::Portable);
-    plan.steps[index]
-        .costs
-        .extend(at_risk.map(|pvc| Cost::EmptiedNode { claim: pvc.claim.clone(), in_bucket }));
+    plan.steps[index].costs.extend(at_risk.map(|pvc| Cost::EmptiedNode { pvc: pvc.pvc.clone(), in_bucket }));
 }
 
 fn may_karpenter_manage(live: &Live, name: &str) -> bool {
@@ -107,17 +105,17 @@ fn pvcs_on_emptied_nodes<'a>(
 ) -> Vec<KeptPvc<'a>> {
     let names = &desired.names;
     let deleted = plan.needs().data_loss;
-    let kept_claim = |wait: &Wait| {
+    let kept_pvc = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
-        let key = names.claim(ordinal);
-        let claim = live.claim(&key.name)?.name.clone();
+        let key = names.pvc(ordinal);
+        let pvc = live.pvc(&key.name)?.name.clone();
         let volume = live.volumes.found().and_then(|volumes| placement::volume_bound_to(volumes, &key));
-        let locality = Locality::of(&claim, volume, live);
-        let is_gone = deleted.contains(&claim) || placement::volume_on_deleted_node(live, &key).is_some();
-        (!is_gone).then_some(KeptPvc { claim, node, locality })
+        let locality = Locality::of(&pvc, volume, live);
+        let is_gone = deleted.contains(&pvc) || placement::volume_on_deleted_node(live, &key).is_some();
+        (!is_gone).then_some(KeptPvc { pvc, node, locality })
     };
-    if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_claim).collect() }
+    if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_pvc).collect() }
 }
 
 /// Returns true if a snapshot is known to outlive the nodes: this plan saves one to a bucket or to a portable PVC, or
@@ -165,8 +163,8 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
         _ if unknown.is_empty() => (Outcome::Pass, "other nodes can mount the volumes".to_owned()),
         Lookup::Failed(reason) => (Outcome::Unchecked, reason.clone()),
         Lookup::Found(_) | Lookup::Absent => {
-            let claims: Vec<&str> = unknown.iter().map(|kept| kept.claim.as_str()).collect();
-            (Outcome::Unchecked, format!("whether other nodes can mount {}", claims.join(", ")))
+            let pvcs: Vec<&str> = unknown.iter().map(|kept| kept.pvc.as_str()).collect();
+            (Outcome::Unchecked, format!("whether other nodes can mount {}", pvcs.join(", ")))
         }
     };
     Check::new(Check::VOLUMES, outcome, detail)
@@ -174,7 +172,7 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
 
 /// Describes the risk of data loss, with the command that protects these PVCs' nodes from the autoscaler.
 fn describe_risk(kept: &[&KeptPvc<'_>]) -> Message {
-    let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
+    let nodes: BTreeSet<&str> = kept.iter().map(|pvc| pvc.node).collect();
     message!(
         "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep the \
          nodes, first run {annotate}",

@@ -162,7 +162,7 @@ fn plan_member_repair(
     let state = match member_state::state(given, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
-                state.claims.extend(
+                state.pvcs.extend(
                     ordinals_with_unused_pvcs(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)),
                 );
             }
@@ -222,8 +222,7 @@ fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     // empty is gone.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |known: &Known<'_>| {
-        let is_unannotated =
-            known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
+        let is_unannotated = known.pvc.is_some_and(|pvc| pvc.cluster_id.is_none() && !pvc.terminating);
         let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
         size == Some(given.desired.stack.members) && is_unannotated && is_out
     };
@@ -267,9 +266,9 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
         if !known.has_started() {
             return None;
         }
-        let claim = known.claim.filter(|claim| claim.cluster_id.is_none() && known.record.is_none())?;
+        let pvc = known.pvc.filter(|pvc| pvc.cluster_id.is_none() && known.record.is_none())?;
         let object = pvc_without_spec(inputs, known.ordinal);
-        let expects = Expects::Uid(claim.uid.clone());
+        let expects = Expects::Uid(pvc.uid.clone());
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
     };
     if scope.has(Repair::Sizes)

@@ -13,7 +13,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::{backup_claim, encryption, restore, way_back},
+        data::{backup_pvc, encryption, restore, way_back},
         empty::empty,
         members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -204,7 +204,7 @@ impl Parts<'_> {
             unread,
             ..empty(desired, observed, roster, given.now)
         };
-        backup_claim::check(&mut plan, desired, &observed.live);
+        backup_pvc::check(&mut plan, desired, &observed.live);
         revocation::findings::add_to_plan(&mut plan, desired, &observed.live, given.now);
         bindings::add(&mut plan, desired, &observed.live);
         plan

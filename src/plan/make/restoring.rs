@@ -179,7 +179,7 @@ fn build_restore_state(
         restore: Some(restoring),
         lost,
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
-        claims: roster.members().filter(|known| known.claim.is_some()).map(classify_unused_pvc).collect(),
+        pvcs: roster.members().filter(|known| known.pvc.is_some()).map(classify_unused_pvc).collect(),
         ..objects(given)
     })
 }

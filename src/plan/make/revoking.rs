@@ -16,7 +16,7 @@ use crate::{
 /// The blocking reasons that only mean that a member is not safe to restart.
 const OBSTACLES_TO_RESTARTS: [Code; 11] = [
     Code::Alarm,
-    Code::ClaimLost,
+    Code::PvcLost,
     Code::Finalizer,
     Code::MemberLost,
     Code::MembersCut,

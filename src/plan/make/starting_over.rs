@@ -141,7 +141,7 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
         live.objects.insert(key, Lookup::Absent);
     }
     live.pods = live.pods.clone().map(|_| Vec::new());
-    live.claims = live.claims.clone().map(|_| Vec::new());
+    live.pvcs = live.pvcs.clone().map(|_| Vec::new());
     live.keys = None;
     live.evidence = Default::default();
     live.snapshots = Default::default();
@@ -256,7 +256,7 @@ fn teardown_steps(
         let step = Step::new(title, delete(&service).into_iter().chain([stop]).collect())
             .requires([Precondition::SnapshotReadable, Precondition::NoQuorum])
             .waits_for(pods.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }))
-            .costing(with_data.map(|known| Cost::DataLoss { claim: known.name.clone() }));
+            .costing(with_data.map(|known| Cost::DataLoss { pvc: known.name.clone() }));
         steps.push(step);
     }
     let left = pods.is_empty().then_some(&service).into_iter().chain([&set, &bootstrap]);

@@ -235,7 +235,7 @@ fn unreadable_volume_counts_as_local_unless_its_pvc_names_a_cloud_disk() {
         [("ebs.csi.aws.com", false), ("pd.csi.storage.gke.io", false), ("rancher.io/local-path", true)]
     {
         let mut scene = Scene::hibernation("");
-        let pvcs = (0..3).map(|ordinal| scene.desired.names.claim(ordinal).name);
+        let pvcs = (0..3).map(|ordinal| scene.desired.names.pvc(ordinal).name);
         scene.observed.live.provisioners = pvcs.map(|pvc| (pvc, provisioner.to_owned())).collect();
         assert_eq!(scene.needs_consent(), needs_consent, "{provisioner}");
         assert_eq!(

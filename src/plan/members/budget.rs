@@ -114,8 +114,7 @@ impl Schedule {
         };
         // The budget can only be lowered once the pod no longer counts as Ready. If this step does not delete the pod,
         // a separate step lowers the budget after this step's waits.
-        let deletes_pod =
-            |action: &Action| matches!(action, Action::Empty { .. } | Action::DeleteClaim { .. });
+        let deletes_pod = |action: &Action| matches!(action, Action::Empty { .. } | Action::DeletePvc { .. });
         if !self.is_permanent_decrease && step.actions.iter().any(deletes_pod) {
             step.actions.push(lower);
             return vec![step];
@@ -175,7 +174,7 @@ fn min_available_for_state(given: Given<'_>, state: &State) -> usize {
         return min_available_now(given);
     }
     let has_left = |ordinal: &usize| {
-        !state.members.contains_key(ordinal) && state.claims.get(ordinal) == Some(&Volume::Old)
+        !state.members.contains_key(ordinal) && state.pvcs.get(ordinal) == Some(&Volume::Old)
     };
     must_stay_up(&given.desired.names, state.tally().voters) + (0..state.replicas).filter(has_left).count()
 }

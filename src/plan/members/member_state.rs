@@ -34,7 +34,7 @@ use crate::{
         object::Object,
     },
     world::{
-        observed::{Claim, Journal, Live, Lookup, Members, Observed, Pod, journal::Replaced},
+        observed::{Journal, Live, Lookup, Members, Observed, Pod, Pvc, journal::Replaced},
         roster::Known,
     },
 };
@@ -88,7 +88,7 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
         // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..base };
         return MemberState::known_unless_blocked(
-            reasons::bootstrap_blockers(given, |claim| restore::lacks_active_data(live, claim)),
+            reasons::bootstrap_blockers(given, |pvc| restore::lacks_active_data(live, pvc)),
             state,
         );
     };
@@ -151,11 +151,11 @@ pub fn objects(given: Given<'_>) -> State {
         window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
-        claims: pvcs_with_only_pre_restore_data(given).collect(),
+        pvcs: pvcs_with_only_pre_restore_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
         shrink: Shrinking {
-            delete_claims: desired.deletes_claims(),
+            delete_pvcs: desired.deletes_pvcs(),
             follows_replicas: desired.stack.sizes().is_some(),
             ..Shrinking::default()
         },
@@ -171,7 +171,7 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
     let replace = pending_replacements(given, &ids);
     let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
-    let has_lost_claim =
+    let has_lost_pvc =
         |known: &Known<'_>| members.contains_key(&known.ordinal) && known.recorded_pvc_problem().is_some();
     // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
     let has_left = |known: &Known<'_>| {
@@ -189,8 +189,8 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         corrupt: cluster_health::corrupt_members(roster),
         leader: roster.leader().map(|known| known.ordinal),
         unrecorded: unrecorded_voters(given, &ids),
-        claims: classify_pvcs(given, &members),
-        without_claim: given.ordinals_where(has_lost_claim),
+        pvcs: classify_pvcs(given, &members),
+        without_pvc: given.ordinals_where(has_lost_pvc),
         refusing: outlived.refusing,
         space: cluster_health::database_space(given),
         has_alarm: roster.has_space_alarm(),
@@ -225,7 +225,7 @@ fn pending_rollout(
     let small = volumes::members_to_expand(given, state);
     Rollout {
         // A member that has lost its PVC would not survive a restart.
-        outdated: &(&outdated | reloading) - &state.without_claim,
+        outdated: &(&outdated | reloading) - &state.without_pvc,
         reloading: reloading - &outdated,
         rotations: state.rollout.rotations.clone(),
         may_retire_client_ca: rotation::is_retiring_client_ca(
@@ -247,7 +247,7 @@ fn pending_rollout(
 /// would delete their data. The skipped members count as dead, since the restarted members will reject them. Nothing is
 /// skipped unless the remaining members form a quorum.
 fn skip_restarts_that_lose_data(mut state: State) -> State {
-    let left: BTreeSet<usize> = state.refusing.intersection(&state.without_claim).copied().collect();
+    let left: BTreeSet<usize> = state.refusing.intersection(&state.without_pvc).copied().collect();
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
         state.refusing.retain(|ordinal| !left.contains(ordinal));
         state.sick.extend(&left);
@@ -286,7 +286,7 @@ fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> 
 /// Returns each member's ID and status by ordinal. Uses etcd's member list, or else the journal and the PVCs.
 fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
-    let by_claims = members_inferred_from_pvcs(given);
+    let by_pvcs = members_inferred_from_pvcs(given);
     // The journal can omit members. If it was deleted, an interrupted run may have recreated it with only the joining
     // member.
     let highest_recorded =
@@ -299,11 +299,11 @@ fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     };
     let listed = |known: &Known<'_>| match &observed.members {
         Members::Read(_) => known.listed.map(|member| (member.id, listed_state(member))),
-        Members::NotRunning if !by_claims.is_empty() => {
-            by_claims.contains(&known.ordinal).then_some((UNKNOWN_ID, Listed::Voter))
+        Members::NotRunning if !by_pvcs.is_empty() => {
+            by_pvcs.contains(&known.ordinal).then_some((UNKNOWN_ID, Listed::Voter))
         }
-        Members::Failed(_) if !by_claims.is_empty() => {
-            (by_claims.contains(&known.ordinal) && known.pod.is_some()).then_some((UNKNOWN_ID, Listed::Voter))
+        Members::Failed(_) if !by_pvcs.is_empty() => {
+            (by_pvcs.contains(&known.ordinal) && known.pod.is_some()).then_some((UNKNOWN_ID, Listed::Voter))
         }
         Members::NotRunning if is_left_out(known) => Some((UNKNOWN_ID, Listed::Voter)),
         Members::NotRunning | Members::Failed(_) => known.record.map(|record| (record.id, Listed::Voter)),
@@ -330,20 +330,20 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     if !journal.members.is_empty() || journal.founding.is_some() && journal.cluster_id.is_none() {
         return BTreeSet::new();
     }
-    let is_current = |claim: &&Claim| !claim.cluster_id.is_some_and(|id| journal.is_dormant(id));
-    let mut claims = live.claims.found().into_iter().flatten();
+    let is_current = |pvc: &&Pvc| !pvc.cluster_id.is_some_and(|id| journal.is_dormant(id));
+    let mut pvcs = live.pvcs.found().into_iter().flatten();
     // Bootstrap records the cluster ID before it records the first member. In between, only ordinal 0 exists.
-    if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref()) {
-        let is_there = claims.clone().any(|claim| claim.uid == *first && !claim.terminating);
-        let is_alone = claims.filter(is_current).all(|claim| claim.uid == *first);
+    if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.pvc_uid.as_ref()) {
+        let is_there = pvcs.clone().any(|pvc| pvc.uid == *first && !pvc.terminating);
+        let is_alone = pvcs.filter(is_current).all(|pvc| pvc.uid == *first);
         return if is_there && is_alone { [0].into() } else { BTreeSet::new() };
     }
-    if claims.any(|claim| is_current(&claim) && (claim.cluster_id.is_none() || claim.terminating)) {
+    if pvcs.any(|pvc| is_current(&pvc) && (pvc.cluster_id.is_none() || pvc.terminating)) {
         return BTreeSet::new();
     }
     // Ordinals are contiguous, so a lower ordinal without a PVC is a member that has lost its PVC.
     let highest =
-        roster.members().filter(|known| known.claim.iter().any(is_current)).map(|known| known.ordinal).max();
+        roster.members().filter(|known| known.pvc.iter().any(is_current)).map(|known| known.ordinal).max();
     highest.into_iter().flat_map(|highest| 0..=highest).collect()
 }
 
@@ -351,10 +351,10 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
 pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
     let Given { observed, roster, .. } = given;
     let ordinals = members_inferred_from_pvcs(given);
-    let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.claim.is_some());
+    let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.pvc.is_some());
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let is_deleted = founding.is_none_or(|founding| founding.claim_uid.is_none());
+    let is_deleted = founding.is_none_or(|founding| founding.pvc_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
         WarningCode::MembersInferredFromPvcs.warning(format!(
             "the journal, which records the members, was deleted. The members whose PVCs are annotated \
@@ -398,9 +398,9 @@ fn pending_replacements(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -
 /// peer URL. It also qualifies if its PVC is not annotated with the current cluster ID and data directory.
 fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let folder = data_folder(given.desired, &given.observed.live);
-    let has_wrong_annotations = |claim: &Claim| {
-        let names_cluster = given.desired.names.data_in_pods || claim.cluster_id == given.recorded;
-        !names_cluster || claim.folder.as_ref().is_some_and(|named| *named != folder)
+    let has_wrong_annotations = |pvc: &Pvc| {
+        let names_cluster = given.desired.names.data_in_pods || pvc.cluster_id == given.recorded;
+        !names_cluster || pvc.folder.as_ref().is_some_and(|named| *named != folder)
     };
     let is_known = |known: &Known<'_>, id: Id| {
         let url = given.desired.names.peer_url(known.ordinal);
@@ -409,8 +409,8 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
         known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
     // Skip members without a PVC. They are recorded when they rejoin.
-    given.ordinals_where(|known| match (ids.get(&known.ordinal), known.claim) {
-        (Some((id, Listed::Voter)), Some(claim)) => has_wrong_annotations(claim) || !is_known(known, *id),
+    given.ordinals_where(|known| match (ids.get(&known.ordinal), known.pvc) {
+        (Some((id, Listed::Voter)), Some(pvc)) => has_wrong_annotations(pvc) || !is_known(known, *id),
         _ => false,
     })
 }
@@ -419,7 +419,7 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
 fn pvcs_with_only_pre_restore_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
-        |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::lacks_active_data(live, claim));
+        |known: &&Known<'_>| known.pvc.is_some_and(|pvc| restore::lacks_active_data(live, pvc));
     roster.members().filter(is_elsewhere).map(classify_unused_pvc)
 }
 
@@ -431,11 +431,11 @@ pub fn classify_unused_pvc(known: &Known<'_>) -> (usize, Volume) {
 fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
     let Given { roster, intended, .. } = given;
     let classify = |known: &Known<'_>| {
-        let claim = known.claim?;
-        let is_recorded = known.record.is_some_and(|record| record.claim_uid == claim.uid);
+        let pvc = known.pvc?;
+        let is_recorded = known.record.is_some_and(|record| record.pvc_uid == pvc.uid);
         let replaced = intended.replace.get(&known.name);
         if given.desired.names.data_in_pods {
-            let is_new = |old: &Replaced| old.claim_uid.as_deref() != Some(claim.uid.as_str());
+            let is_new = |old: &Replaced| old.pvc_uid.as_deref() != Some(pvc.uid.as_str());
             return Some(match members.contains_key(&known.ordinal) {
                 true if replaced.is_some_and(|old| old.id == known.id() && is_new(old)) => Volume::Fresh,
                 true => Volume::Held,
@@ -445,18 +445,18 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
             });
         }
         Some(match replaced {
-            Some(old) if old.claim_uid.is_none() && old.id == known.id() => Volume::Fresh,
+            Some(old) if old.pvc_uid.is_none() && old.id == known.id() => Volume::Fresh,
             _ if members.contains_key(&known.ordinal) => Volume::Held,
-            Some(old) if old.claim_uid.as_deref() != Some(claim.uid.as_str()) => Volume::Fresh,
-            _ if claim.cluster_id.is_some() => Volume::Old,
+            Some(old) if old.pvc_uid.as_deref() != Some(pvc.uid.as_str()) => Volume::Fresh,
+            _ if pvc.cluster_id.is_some() => Volume::Old,
             _ if is_recorded => Volume::Old,
             _ => Volume::Unknown,
         })
     };
     let started = |ordinal: &usize| members.get(ordinal).is_some_and(|listed| listed.has_started());
     let is_replaced = |ordinal: usize| {
-        let uid = roster.at(ordinal).and_then(|known| known.claim).map(|claim| &claim.uid);
-        intended.replace.values().any(|old| old.claim_uid.as_ref() == uid)
+        let uid = roster.at(ordinal).and_then(|known| known.pvc).map(|pvc| &pvc.uid);
+        intended.replace.values().any(|old| old.pvc_uid.as_ref() == uid)
     };
     let elsewhere = pvcs_with_only_pre_restore_data(given)
         .filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));

@@ -33,7 +33,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
                 what,
                 message!("{status} says what to do", status = Command::tool("status")),
             ));
-        } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
+        } else if known.pvc.is_some_and(|pvc| plan.needs().data_loss.contains(&pvc.name)) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
             )));

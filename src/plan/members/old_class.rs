@@ -7,23 +7,23 @@ use crate::{
         command::Command,
         message::{Message, message},
     },
-    world::observed::Claim,
+    world::observed::Pvc,
 };
 
-/// Lists the PVCs whose StorageClass differs from the stack file's, with one command that replaces them all. `claims`
+/// Lists the PVCs whose StorageClass differs from the stack file's, with one command that replaces them all. `pvcs`
 /// pairs each PVC with its member's ordinal. Returns `None` if no PVC differs.
 pub fn describe_old_class_pvcs<'a>(
     desired: &Desired,
-    claims: impl IntoIterator<Item = (usize, &'a Claim)>,
+    pvcs: impl IntoIterator<Item = (usize, &'a Pvc)>,
 ) -> Option<Message> {
     let wanted = desired.stack.storage.class.as_ref()?;
     let mut described = Vec::new();
     let mut intent = Intent::default();
-    for (ordinal, claim) in claims {
-        if let Some(class) = &claim.class
+    for (ordinal, pvc) in pvcs {
+        if let Some(class) = &pvc.class
             && class != wanted
         {
-            described.push(format!("PVC `{}` keeps its StorageClass `{class}`", claim.name));
+            described.push(format!("PVC `{}` keeps its StorageClass `{class}`", pvc.name));
             intent.replace.insert(desired.names.member(ordinal));
         }
     }

@@ -56,7 +56,7 @@ mod tests;
 
 pub use restart::due_for_restart;
 pub use state::{
-    Discard, FirstClaim, Gone, Listed, Maintenance, Move, Recreation, RepairBounds, Replacing, Restoring,
+    Discard, FirstPvc, Gone, Listed, Maintenance, Move, Recreation, RepairBounds, Replacing, Restoring,
     Rollout, Shrinking, Space, State, Volume,
 };
 

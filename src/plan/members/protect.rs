@@ -11,11 +11,10 @@ use crate::{
 };
 
 /// Returns a step that annotates the unprotected data PVCs, including those of former members.
-pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
+pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
     let exposed = inputs.roster.members().filter_map(|known| {
-        let claim =
-            known.claim.filter(|claim| claim.prunable && claim.cluster_id.is_some() && !claim.terminating)?;
-        Some(Action::ProtectClaim { ordinal: known.ordinal, claim: claim.name.clone() })
+        let pvc = known.pvc.filter(|pvc| pvc.prunable && pvc.cluster_id.is_some() && !pvc.terminating)?;
+        Some(Action::ProtectPvc { ordinal: known.ordinal, pvc: pvc.name.clone() })
     });
     let actions: Vec<Action> = exposed.collect();
     let title = format!("annotate {}, so that Argo CD never prunes the data", count(actions.len(), "PVC"));

@@ -420,7 +420,7 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
     let leaves = |moved: &Moved| if old(&moved.after).is_none() { old(&moved.before) } else { None };
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);
     let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
-    let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
+    let has_lost = moves.first().is_some_and(|first| !first.before.without_pvc.is_empty());
     let is_removal_optional = !has_lost
         && !given.desired.names.data_in_pods
         && missing_volume_blocker(given.desired, &given.observed.live).is_none();

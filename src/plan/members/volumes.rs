@@ -26,9 +26,9 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Claim, Live, Observed},
+        observed::{Live, Observed, Pvc},
         roster::Known,
-        rules::claims::expansion::{
+        rules::pvcs::expansion::{
             find_proof_of_fixed_size, find_refusal_of_size, has_expandable_class, has_expansion_recovery,
             may_allow_expansion, needs_remount, request_to_lower,
         },
@@ -38,39 +38,39 @@ use crate::{
 const REVERT_SIZE: &str = "set `storage.size` back to its previous value";
 
 /// Returns the ordinal and PVC of each member that is neither removed nor replaced, and that keeps its PVC.
-fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
+fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Pvc)> {
     let stays = |ordinal: &usize| {
         *ordinal < state.wanted
             && !state.replace.contains_key(ordinal)
             && !state.rollout.unbound.contains(ordinal)
     };
     let members = state.members.keys().copied().filter(stays);
-    members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.claim?))).collect()
+    members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.pvc?))).collect()
 }
 
 /// Returns true if a bound volume is smaller than `size`. Uses its actual capacity, which may exceed the request.
-fn is_smaller_than(claim: &Claim, size: Quantity) -> bool {
-    let has = claim.capacity.or(claim.requested);
-    claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
+fn is_smaller_than(pvc: &Pvc, size: Quantity) -> bool {
+    let has = pvc.capacity.or(pvc.requested);
+    pvc.phase == "Bound" && !pvc.terminating && has.is_some_and(|has| has < size)
 }
 
 /// Returns true if a bound volume is smaller than `size`, and its StorageClass or driver cannot expand it at all.
-fn cannot_grow_to(live: &Live, claim: &Claim, size: Quantity) -> bool {
-    is_smaller_than(claim, size) && !may_allow_expansion(live, claim)
+fn cannot_grow_to(live: &Live, pvc: &Pvc, size: Quantity) -> bool {
+    is_smaller_than(pvc, size) && !may_allow_expansion(live, pvc)
 }
 
 /// Returns the members whose volumes are too small and can be expanded.
 pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
     let live = &given.observed.live;
-    let is_expandable = |claim: &Claim| {
-        is_smaller_than(claim, size)
-            && may_allow_expansion(live, claim)
-            && find_refusal_of_size(live, claim, size).is_none()
+    let is_expandable = |pvc: &Pvc| {
+        is_smaller_than(pvc, size)
+            && may_allow_expansion(live, pvc)
+            && find_refusal_of_size(live, pvc, size).is_none()
     };
     retained_pvcs(given, state)
         .into_iter()
-        .filter(|(_, claim)| is_expandable(claim))
+        .filter(|(_, pvc)| is_expandable(pvc))
         .map(|(ordinal, _)| ordinal)
         .collect()
 }
@@ -80,8 +80,8 @@ pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
 pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
-        let claim = given.roster.at(*ordinal).and_then(|known| known.claim);
-        claim.is_some_and(Claim::waits_for_restart)
+        let pvc = given.roster.at(*ordinal).and_then(|known| known.pvc);
+        pvc.is_some_and(Pvc::waits_for_restart)
     };
     small.iter().copied().filter(waits).collect()
 }
@@ -90,9 +90,8 @@ pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTr
 /// then wait for a pod restart.
 pub fn expecting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
-    let will_wait =
-        |claim: &Claim| claim.assured_size() < Some(size) && needs_remount(&given.observed.live, claim);
-    given.ordinals_where(|known| small.contains(&known.ordinal) && known.claim.is_some_and(will_wait))
+    let will_wait = |pvc: &Pvc| pvc.assured_size() < Some(size) && needs_remount(&given.observed.live, pvc);
+    given.ordinals_where(|known| small.contains(&known.ordinal) && known.pvc.is_some_and(will_wait))
 }
 
 /// Returns the members whose volumes grow before the pod template changes. `live_revision` is the revision of the
@@ -131,12 +130,12 @@ pub fn members_to_expand_first(
 /// Returns the members whose PVCs have never had a volume, and either differ from the stack file or are being deleted.
 /// If the wanted class is unknown, a PVC counts as different whenever the volume claim template changes.
 pub fn unbound_pvcs_to_recreate(given: Given<'_>, state: &State) -> BTreeSet<usize> {
-    let is_unsuitable = |claim: &Claim| {
-        let matches = matches_storage(claim, &given.desired.stack.storage, &given.observed.live);
-        claim.terminating || !matches.unwrap_or(!state.recreate.is_due)
+    let is_unsuitable = |pvc: &Pvc| {
+        let matches = matches_storage(pvc, &given.desired.stack.storage, &given.observed.live);
+        pvc.terminating || !matches.unwrap_or(!state.recreate.is_due)
     };
     given.ordinals_where(|known: &Known<'_>| {
-        known.claim.is_some_and(|claim| claim.is_unbound() && is_unsuitable(claim))
+        known.pvc.is_some_and(|pvc| pvc.is_unbound() && is_unsuitable(pvc))
     })
 }
 
@@ -157,14 +156,14 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     }
     let size = desired.stack.storage.size;
     let all = retained_pvcs(given, state);
-    let pvcs_where = |keep: &dyn Fn(&Claim) -> bool| -> Vec<&(usize, &Claim)> {
-        all.iter().filter(|(_, claim)| keep(claim)).collect()
+    let pvcs_where = |keep: &dyn Fn(&Pvc) -> bool| -> Vec<&(usize, &Pvc)> {
+        all.iter().filter(|(_, pvc)| keep(pvc)).collect()
     };
-    let stuck = pvcs_where(&|claim| cannot_grow_to(live, claim, size));
-    let large = pvcs_where(&|claim| claim.assured_size() > Some(size));
-    let overstated = pvcs_where(&|claim| {
-        let requests_more = claim.assured_size() < Some(size) && claim.requested > Some(size);
-        requests_more && request_to_lower(live, claim, size).is_none()
+    let stuck = pvcs_where(&|pvc| cannot_grow_to(live, pvc, size));
+    let large = pvcs_where(&|pvc| pvc.assured_size() > Some(size));
+    let overstated = pvcs_where(&|pvc| {
+        let requests_more = pvc.assured_size() < Some(size) && pvc.requested > Some(size);
+        requests_more && request_to_lower(live, pvc, size).is_none()
     });
     let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(given, size, &stuck));
     let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(given, size, &large));
@@ -177,18 +176,18 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// Returns the problem and its fix, if the driver has refused `storage.size` for any of these PVCs. Replacing a member
 /// would not help, because the driver would refuse a new volume of that size too.
-fn describe_refused_size(given: Given<'_>, claims: &[(usize, &Claim)]) -> Option<(String, Message)> {
+fn describe_refused_size(given: Given<'_>, pvcs: &[(usize, &Pvc)]) -> Option<(String, Message)> {
     let size = given.desired.stack.storage.size;
-    let mut small = claims.iter().filter(|(_, claim)| is_smaller_than(claim, size));
-    let refused = small.find_map(|(_, claim)| find_refusal_of_size(&given.observed.live, claim, size))?;
+    let mut small = pvcs.iter().filter(|(_, pvc)| is_smaller_than(pvc, size));
+    let refused = small.find_map(|(_, pvc)| find_refusal_of_size(&given.observed.live, pvc, size))?;
     refused.describe_pending_expansion().zip(refused.suggest_expansion_fix())
 }
 
-fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Pvc)]) -> Blocked {
     let live = &given.observed.live;
-    let why = |(_, claim): &&(usize, &Claim)| {
-        let failure = find_proof_of_fixed_size(live, claim).and_then(Claim::describe_pending_expansion);
-        failure.unwrap_or_else(|| match &claim.class {
+    let why = |(_, pvc): &&(usize, &Pvc)| {
+        let failure = find_proof_of_fixed_size(live, pvc).and_then(Pvc::describe_pending_expansion);
+        failure.unwrap_or_else(|| match &pvc.class {
             Some(class) if !class.is_empty() => {
                 format!("StorageClass `{class}` does not allow volumes to grow")
             }
@@ -198,10 +197,10 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
     let causes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
     let reason = format!(
         "`storage.size` is {size}, but {}: {}",
-        describe_sizes(stuck, |claim| claim.capacity.or(claim.requested)),
+        describe_sizes(stuck, |pvc| pvc.capacity.or(pvc.requested)),
         causes.join("; ")
     );
-    let help = if stuck.iter().any(|(_, claim)| !has_expandable_class(live, claim)) {
+    let help = if stuck.iter().any(|(_, pvc)| !has_expandable_class(live, pvc)) {
         "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
          `storage.size` back to its previous value"
     } else if given.desired.stack.members < 2 {
@@ -215,8 +214,8 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
         .with_stack_key("storage.size")
 }
 
-fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Claim)]) -> Blocked {
-    let names: Vec<String> = overstated.iter().map(|(_, claim)| format!("PVC `{}`", claim.name)).collect();
+fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Pvc)]) -> Blocked {
+    let names: Vec<String> = overstated.iter().map(|(_, pvc)| format!("PVC `{}`", pvc.name)).collect();
     let (why, help) = if has_expansion_recovery(&given.observed.live) {
         let help = "wait until the expansion has finished or failed, and plan again".into();
         ("the storage driver is still working on that request", help)
@@ -229,27 +228,27 @@ fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, 
     Blocked::because(Code::VolumeCannotGrow, reason, help).with_stack_key("storage.size")
 }
 
-fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Pvc)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
-        describe_sizes(large, Claim::assured_size)
+        describe_sizes(large, Pvc::assured_size)
     );
-    let largest = large.iter().filter_map(|(_, claim)| claim.assured_size()).max().unwrap_or(size);
+    let largest = large.iter().filter_map(|(_, pvc)| pvc.assured_size()).max().unwrap_or(size);
     let help = with_replace_advice(given, &format!("set `storage.size` to \"{largest}\""), large);
     Blocked::because(Code::VolumeCannotShrink, reason, help).with_stack_key("storage.size")
 }
 
 /// Lists PVCs with their sizes, such as "PVC `data-orders-0` has 8Gi".
-fn describe_sizes(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
-    claims.iter().map(|(_, claim)| describe_size(claim, size(claim))).collect::<Vec<_>>().join(", ")
+fn describe_sizes(pvcs: &[&(usize, &Pvc)], size: impl Fn(&Pvc) -> Option<Quantity>) -> String {
+    pvcs.iter().map(|(_, pvc)| describe_size(pvc, size(pvc))).collect::<Vec<_>>().join(", ")
 }
 
 /// Describes a PVC with `size`, which is either its capacity or its request.
-fn describe_size(claim: &Claim, size: Option<Quantity>) -> String {
-    let name = &claim.name;
+fn describe_size(pvc: &Pvc, size: Option<Quantity>) -> String {
+    let name = &pvc.name;
     match size {
         None => format!("PVC `{name}` has an unknown size"),
-        Some(size) if claim.capacity == Some(size) => format!("PVC `{name}` has {size}"),
+        Some(size) if pvc.capacity == Some(size) => format!("PVC `{name}` has {size}"),
         Some(size) => format!("PVC `{name}` requests {size}"),
     }
 }
@@ -259,12 +258,12 @@ fn describe_size(claim: &Claim, size: Option<Quantity>) -> String {
 fn with_replace_advice(
     Given { desired, roster, .. }: Given<'_>,
     help: &str,
-    claims: &[&(usize, &Claim)],
+    pvcs: &[&(usize, &Pvc)],
 ) -> Message {
     if desired.stack.members < 2 || !roster.has_quorum() {
         return help.into();
     }
-    let replace = claims.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
+    let replace = pvcs.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
     let command = Command::apply(Intent { replace, ..Intent::default() });
     message!(
         "{help}. Alternatively, replace these members so that each rejoins on a new volume: {command}",
@@ -290,11 +289,11 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     {
         all.push(WarningCode::PvcCannotGrow.warning(message!("{problem}. To grow it, {fix}", problem, fix)));
     }
-    for (ordinal, claim) in retained_pvcs(given, state) {
-        if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
+    for (ordinal, pvc) in retained_pvcs(given, state) {
+        if cannot_grow_to(live, pvc, storage.size) && !is_size_changing(given) {
             all.push(WarningCode::PvcCannotGrow.warning(message!(
                 "{size}, less than `storage.size`, and cannot grow: {replace}",
-                size = describe_size(claim, claim.capacity.or(claim.requested)),
+                size = describe_size(pvc, pvc.capacity.or(pvc.requested)),
                 replace = replace(ordinal)
             )));
         }
@@ -307,9 +306,9 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
     let Given { desired, roster, .. } = given;
     let wanted = desired.stack.storage.size;
     let change = |ordinal: &usize| {
-        let claim = roster.at(*ordinal)?.claim?;
-        let has = claim.requested?;
-        let is_changed = has < wanted || request_to_lower(&given.observed.live, claim, wanted).is_some();
+        let pvc = roster.at(*ordinal)?.pvc?;
+        let has = pvc.requested?;
+        let is_changed = has < wanted || request_to_lower(&given.observed.live, pvc, wanted).is_some();
         let body = |size: Quantity| json!({ "spec": { "resources": { "requests": { "storage": size } } } });
         let field = FieldChange {
             path: "spec.resources.requests.storage".to_owned(),
@@ -322,7 +321,7 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
             after: body(wanted),
             wanted: body(wanted),
             fields: Vec::from_iter(is_changed.then_some(field)),
-            ..Change::new(&desired.names.claim(*ordinal), Verb::Update)
+            ..Change::new(&desired.names.pvc(*ordinal), Verb::Update)
         })
     };
     small.iter().filter_map(change).collect()
@@ -330,13 +329,13 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
 
 /// Warns that the PVCs of removed members are kept but will never be reused.
 pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<Warning> {
-    let kept = moves.iter().filter(|moved| !moved.after.deletes_claims()).flat_map(|moved| {
+    let kept = moves.iter().filter(|moved| !moved.after.deletes_pvcs()).flat_map(|moved| {
         let leaves = moved.step.actions.iter().filter_map(|action| match action {
             Action::ForgetMember { name } => desired.names.ordinal_named(name),
             _ => None,
         });
-        let with_pvc = leaves.filter(|ordinal| moved.after.claims.contains_key(ordinal));
-        with_pvc.map(|ordinal| desired.names.claim(ordinal).name)
+        let with_pvc = leaves.filter(|ordinal| moved.after.pvcs.contains_key(ordinal));
+        with_pvc.map(|ordinal| desired.names.pvc(ordinal).name)
     });
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {

@@ -8,7 +8,7 @@ use crate::{
 /// Blocks a plan because the API server rejected a pod or a PVC.
 pub fn blocked_by_rejection(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
-    let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
+    let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::PvcRefused };
     blocked_with_help(code, reason, message)
 }
 

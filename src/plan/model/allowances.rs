@@ -58,8 +58,8 @@ impl Allowances {
     /// Returns the allowances that the plan needs but the user has not given.
     pub fn missing(&self, plan: &Draft) -> Consent {
         let mut missing = needed(plan);
-        missing.data_loss.retain(|claim| !self.data_loss.allows(claim));
-        missing.at_risk.retain(|claim| !self.data_loss.allows(claim));
+        missing.data_loss.retain(|pvc| !self.data_loss.allows(pvc));
+        missing.at_risk.retain(|pvc| !self.data_loss.allows(pvc));
         missing.delete.retain(|object| !self.delete.allows(object));
         if self.downtime {
             missing.downtime.clear();

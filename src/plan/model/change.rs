@@ -305,9 +305,9 @@ mod tests {
             assert_eq!(index.keys(path).map(Value::from), Some(expected), "{path}");
         }
         assert_eq!(index.keys("spec.list[c].args"), None);
-        let claims = json!({ "claims": [{ "metadata": { "name": "data" }, "size": 1 }] });
+        let pvcs = json!({ "claims": [{ "metadata": { "name": "data" }, "size": 1 }] });
         assert_eq!(
-            FieldIndex::of(&claims).keys("claims[data].size").map(Value::from),
+            FieldIndex::of(&pvcs).keys("claims[data].size").map(Value::from),
             Some(json!(["claims", { "metadata": { "name": "data" } }, "size"]))
         );
         let mut other = body.clone();

@@ -62,8 +62,8 @@ impl Command {
 
     /// Adds `--allow-data-loss` for this PVC. Only use this in Events, where allowances are not filled in
     /// automatically.
-    pub(crate) fn with_data_loss_allowance(self, claim: Option<String>) -> Self {
-        let flags = claim.map(|claim| format!("--allow-data-loss {}", quoted(&claim)));
+    pub(crate) fn with_data_loss_allowance(self, pvc: Option<String>) -> Self {
+        let flags = pvc.map(|pvc| format!("--allow-data-loss {}", quoted(&pvc)));
         self.with_allowances(Vec::from_iter(flags), None)
     }
 

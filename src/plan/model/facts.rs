@@ -17,7 +17,7 @@ use crate::{
         options::option,
         version::Version,
     },
-    world::observed::{Claim, Live, Lookup, Members, Observed},
+    world::observed::{Live, Lookup, Members, Observed, Pvc},
 };
 
 /// Returns the members' active data directory, which a restore may have changed. The sources are, in order: the
@@ -27,7 +27,7 @@ use crate::{
 /// For a stack that does not exist yet, returns the directory that its cluster will be bootstrapped in.
 pub fn data_folder(desired: &Desired, live: &Live) -> String {
     let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
-    let from_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
+    let from_pvcs = || live.pvcs.found()?.iter().find_map(|pvc| pvc.folder.as_deref());
     let known = match live.journal.found() {
         Some(journal) => journal.folder.as_deref(),
         None => from_config_map(),
@@ -46,7 +46,7 @@ fn has_no_trace_of_a_cluster(desired: &Desired, live: &Live) -> bool {
     let is_absent = |key| live.objects.get(&key).is_none_or(Lookup::is_absent);
     is_absent(desired.names.stateful_set())
         && is_absent(desired.names.bootstrap())
-        && live.claims.found().is_some()
+        && live.pvcs.found().is_some()
         && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
@@ -73,8 +73,8 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
             ));
         }
     };
-    let claims = live.claims.found().into_iter().flatten().filter_map(|claim| claim.cluster_id);
-    let mut ids: Vec<Id> = journal.into_iter().chain(annotation).chain(claims).collect();
+    let pvcs = live.pvcs.found().into_iter().flatten().filter_map(|pvc| pvc.cluster_id);
+    let mut ids: Vec<Id> = journal.into_iter().chain(annotation).chain(pvcs).collect();
     ids.retain(|id| !is_old(id));
     ids.sort();
     ids.dedup();
@@ -230,11 +230,11 @@ pub fn live_quota(stateful_set: &Object) -> Option<u64> {
 
 /// Whether the PVC has the size and the class that `storage` asks for. Returns `None` if the size matches, but the class
 /// is left to a default that is unknown.
-pub fn matches_storage(claim: &Claim, storage: &Storage, live: &Live) -> Option<bool> {
-    if claim.requested.is_some_and(|requested| requested != storage.size) {
+pub fn matches_storage(pvc: &Pvc, storage: &Storage, live: &Live) -> Option<bool> {
+    if pvc.requested.is_some_and(|requested| requested != storage.size) {
         return Some(false);
     }
-    let class = claim.class.as_deref().unwrap_or_default();
+    let class = pvc.class.as_deref().unwrap_or_default();
     if let Some(named) = &storage.class {
         return Some(named == class);
     }

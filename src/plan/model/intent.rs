@@ -97,12 +97,12 @@ mod tests {
 
     #[test]
     fn destroy_with_abandon_resumes_only_if_deletions_are_repeated() {
-        let claim = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
+        let pvc = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
         let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
         let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };
         assert!(destroy.repeats(&run) && !Intent { end: None, ..destroy.clone() }.repeats(&run));
-        run.delete.record(&claim, "uid");
+        run.delete.record(&pvc, "uid");
         assert!(!destroy.repeats(&run));
-        assert!(Intent { delete: [Named::from(&claim)].into(), ..destroy }.repeats(&run));
+        assert!(Intent { delete: [Named::from(&pvc)].into(), ..destroy }.repeats(&run));
     }
 }

@@ -53,11 +53,11 @@ pub fn needed(plan: &Draft) -> Consent {
     let mut needed = Consent::default();
     for cost in plan.steps.iter().flat_map(|step| &step.costs) {
         match cost {
-            Cost::DataLoss { claim } => push_unique(&mut needed.data_loss, claim),
+            Cost::DataLoss { pvc } => push_unique(&mut needed.data_loss, pvc),
             Cost::Deletion { object } => push_unique(&mut needed.delete, object),
             Cost::Downtime { member } => push_unique(&mut needed.downtime, member),
             Cost::Rollback => needed.rollback = true,
-            Cost::EmptiedNode { claim, in_bucket: false } => push_unique(&mut needed.at_risk, claim),
+            Cost::EmptiedNode { pvc, in_bucket: false } => push_unique(&mut needed.at_risk, pvc),
             Cost::Safeguard { safeguard, needs_consent: true } => {
                 push_unique(&mut needed.delete, &safeguard.allowance())
             }
@@ -98,13 +98,13 @@ impl Consent {
 
     /// Returns the `--allow-*` flags that grant exactly these allowances.
     pub fn flags(&self) -> Vec<String> {
-        let claims = self.data_loss_pvcs();
-        let claims = (!claims.is_empty()).then(|| format!("--allow-data-loss {}", claims.join(",")));
+        let pvcs = self.data_loss_pvcs();
+        let pvcs = (!pvcs.is_empty()).then(|| format!("--allow-data-loss {}", pvcs.join(",")));
         let objects: Vec<String> = self.delete.iter().map(ToString::to_string).collect();
         let objects = (!objects.is_empty()).then(|| format!("--allow-delete {}", objects.join(",")));
         let downtime = (!self.downtime.is_empty()).then(|| "--allow-downtime".to_owned());
         let rollback = self.rollback.then(|| "--allow-rollback".to_owned());
-        claims.into_iter().chain(objects).chain(downtime).chain(rollback).collect()
+        pvcs.into_iter().chain(objects).chain(downtime).chain(rollback).collect()
     }
 }
 
@@ -171,11 +171,11 @@ impl Draft {
     /// Returns the PVCs whose nodes an autoscaler could remove once the plan has stopped the members. Includes PVCs
     /// that need no allowance.
     pub(crate) fn pvcs_on_emptied_nodes(&self) -> Vec<String> {
-        let claim = |cost: &Cost| match cost {
-            Cost::EmptiedNode { claim, .. } => Some(claim.clone()),
+        let pvc = |cost: &Cost| match cost {
+            Cost::EmptiedNode { pvc, .. } => Some(pvc.clone()),
             _ => None,
         };
-        self.steps.iter().flat_map(|step| &step.costs).filter_map(claim).collect()
+        self.steps.iter().flat_map(|step| &step.costs).filter_map(pvc).collect()
     }
 
     /// Returns true if the plan empties autoscaled nodes, but needs no allowance for that because a snapshot is saved

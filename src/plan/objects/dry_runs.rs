@@ -78,10 +78,10 @@ pub fn admitted_object<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'
 pub fn next_pvc(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
-            let missing = |ordinal: &usize| live.claim(&desired.names.claim(*ordinal).name).is_none();
-            member_ordinals(desired).find(missing).and_then(|ordinal| desired.claim_of(ordinal))
+            let missing = |ordinal: &usize| live.pvc(&desired.names.pvc(*ordinal).name).is_none();
+            member_ordinals(desired).find(missing).and_then(|ordinal| desired.pvc_of(ordinal))
         }
-        Lookup::Found(set) if is_scaling_up(desired, set) => desired.claim_of(replicas(set)),
+        Lookup::Found(set) if is_scaling_up(desired, set) => desired.pvc_of(replicas(set)),
         Lookup::Found(_) | Lookup::Failed(_) => None,
     }
 }

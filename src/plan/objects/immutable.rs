@@ -22,9 +22,9 @@ use crate::{
         model::change::{self, Difference, Part},
     },
     value::{
-        claim_metadata::ClaimMetadata,
         field::{Path, is_in, owners_where},
         object::{Kind, Object, ObjectKey, words},
+        pvc_metadata::PvcMetadata,
         quantity::Quantity,
     },
 };
@@ -109,11 +109,11 @@ fn stateful_set_field_changes(
     let mut after = part(wanted);
     // Compare the PVC template's labels and annotations separately, to detect those that were removed from the stack
     // file. The comparison below would miss them, because it assumes that extra live fields come from admission.
-    let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|claims| {
-        let claim = claims.get_mut(0)?;
-        let metadata = ClaimMetadata::from_pvc(claim);
-        ClaimMetadata::default().apply_to_pvc(claim);
-        Some((claim["metadata"]["name"].as_str()?.to_owned(), metadata))
+    let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|pvcs| {
+        let pvc = pvcs.get_mut(0)?;
+        let metadata = PvcMetadata::from_pvc(pvc);
+        PvcMetadata::default().apply_to_pvc(pvc);
+        Some((pvc["metadata"]["name"].as_str()?.to_owned(), metadata))
     });
     let relabelled = live_metadata
         .zip(wanted_metadata)
@@ -165,7 +165,7 @@ const REFUSE_STORAGE_SWITCH: WayOut = WayOut::Refuse("the members would start wi
 
 fn has_same_pvc_names(field: &str, before: &Value, after: &Value) -> bool {
     let names = |value: &Value| -> Vec<Value> {
-        value.as_array().into_iter().flatten().map(|claim| claim["metadata"]["name"].clone()).collect()
+        value.as_array().into_iter().flatten().map(|pvc| pvc["metadata"]["name"].clone()).collect()
     };
     field != "volumeClaimTemplates" || names(before) == names(after)
 }
@@ -173,8 +173,8 @@ fn has_same_pvc_names(field: &str, before: &Value, after: &Value) -> bool {
 /// Strips server-populated fields from PVC templates, and puts their storage sizes in canonical form.
 fn normalize_pvc_templates(value: Value) -> Value {
     let mut value = without_server_fields(value);
-    for claim in value.as_array_mut().into_iter().flatten() {
-        if let Some(size) = claim.pointer_mut("/spec/resources/requests/storage")
+    for pvc in value.as_array_mut().into_iter().flatten() {
+        if let Some(size) = pvc.pointer_mut("/spec/resources/requests/storage")
             && let Some(parsed) = size.as_str().and_then(|text| text.parse::<Quantity>().ok())
         {
             *size = json!(parsed.to_string());
@@ -185,11 +185,11 @@ fn normalize_pvc_templates(value: Value) -> Value {
 
 /// Strips server-populated fields from PVC templates.
 fn without_server_fields(mut value: Value) -> Value {
-    for claim in value.as_array_mut().into_iter().flatten() {
-        if let Some(fields) = claim.as_object_mut() {
+    for pvc in value.as_array_mut().into_iter().flatten() {
+        if let Some(fields) = pvc.as_object_mut() {
             fields.remove("status");
         }
-        if let Some(metadata) = claim.get_mut("metadata").and_then(Value::as_object_mut) {
+        if let Some(metadata) = pvc.get_mut("metadata").and_then(Value::as_object_mut) {
             metadata.remove("creationTimestamp");
         }
     }
@@ -273,7 +273,7 @@ fn overlay_pvc_template(stored: &mut Value, wanted: &Value) {
     {
         spec.remove("storageClassName");
     }
-    ClaimMetadata::default().apply_to_pvc(stored);
+    PvcMetadata::default().apply_to_pvc(stored);
     deep_merge(stored, wanted);
 }
 
@@ -322,8 +322,9 @@ fn display_value(value: &Option<Value>) -> String {
 }
 
 fn display_field_name(path: &str) -> String {
-    let claim = path.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
-    match claim.map(|(_, rest)| rest) {
+    let template_field =
+        path.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
+    match template_field.map(|(_, rest)| rest) {
         Some("spec.resources.requests.storage") => "storage size".to_owned(),
         Some("spec.storageClassName") => "storage class".to_owned(),
         Some(rest) => format!("{rest} of PVCs"),
@@ -340,9 +341,9 @@ mod tests {
     }
 
     fn stateful_set(size: &str, more: Value) -> Object {
-        let mut claim = json!({ "metadata": { "name": "data" }, "spec": { "resources": { "requests": { "storage": size } } } });
-        claim["status"] = more["status"].clone();
-        let mut spec = json!({ "serviceName": "orders-peer", "podManagementPolicy": "Parallel", "volumeClaimTemplates": [claim] });
+        let mut pvc = json!({ "metadata": { "name": "data" }, "spec": { "resources": { "requests": { "storage": size } } } });
+        pvc["status"] = more["status"].clone();
+        let mut spec = json!({ "serviceName": "orders-peer", "podManagementPolicy": "Parallel", "volumeClaimTemplates": [pvc] });
         if let (Some(spec), Some(more)) = (spec.as_object_mut(), more["spec"].as_object()) {
             spec.extend(more.clone());
         }

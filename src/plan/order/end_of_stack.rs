@@ -40,7 +40,7 @@ pub struct Deletions {
     /// Members whose pods exist, by ordinal.
     pub pods: Vec<usize>,
     /// PVCs to delete, each with an explanation for the step title.
-    pub claims: Vec<(Target, &'static str)>,
+    pub pvcs: Vec<(Target, &'static str)>,
     /// Whether deleting the pods also deletes the members' data.
     pub data_in_pods: bool,
     /// The ordinals whose PVCs are kept.
@@ -76,7 +76,7 @@ impl Deletions {
 
     /// Returns true if any member's data is deleted.
     pub fn deletes_data(&self) -> bool {
-        self.data_in_pods || !self.claims.is_empty()
+        self.data_in_pods || !self.pvcs.is_empty()
     }
 
     /// Returns true if `key` is among the objects that `applied` returns.
@@ -112,7 +112,7 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     steps.extend(deletions.unique.iter().filter_map(|(target, why)| delete_permanently_step(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
     steps.extend(authorities.into_iter().filter_map(|target| delete_permanently_step(target, trust)));
-    steps.extend(deletions.claims.iter().filter_map(|(target, why)| delete_pvc_step(target, why)));
+    steps.extend(deletions.pvcs.iter().filter_map(|(target, why)| delete_pvc_step(target, why)));
     steps.extend(deletions.namespace.as_ref().map(delete_namespace_step));
     if deletions.records {
         steps.push(delete_records_step());
@@ -179,11 +179,11 @@ fn stop_members_step(
         (None, _) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until they are gone"),
     };
     let stay =
-        (!deletions.stay.is_empty()).then(|| Precondition::ClaimsStay { ordinals: deletions.stay.clone() });
+        (!deletions.stay.is_empty()).then(|| Precondition::PvcsStay { ordinals: deletions.stay.clone() });
     let end = Action::EndPods { ordinals: ordinals.clone() };
     let actions = stateful_set.map(Target::delete).into_iter().chain([end]).collect();
     let gone = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal });
-    let data_loss = |ordinal: &usize| Cost::DataLoss { claim: desired.names.claim(*ordinal).name };
+    let data_loss = |ordinal: &usize| Cost::DataLoss { pvc: desired.names.pvc(*ordinal).name };
     let costs =
         if deletions.data_in_pods { deletions.pods.iter().map(data_loss).collect() } else { Vec::new() };
     Some(Step::new(title, actions).requires(stay).waits_for(gone).costing(costs))
@@ -201,7 +201,7 @@ fn delete_permanently_step(target: &Target, why: &str) -> Option<Step> {
 }
 
 fn delete_pvc_step(target: &Target, why: &str) -> Option<Step> {
-    let cost = Cost::DataLoss { claim: target.key.name.clone() };
+    let cost = Cost::DataLoss { pvc: target.key.name.clone() };
     Some(delete_objects_step(&[target], &format!(": {why}"))?.costing([cost]))
 }
 

@@ -3,26 +3,22 @@
 use super::Inputs;
 use crate::{
     plan::{Action, Step},
-    value::{claim_metadata::ClaimMetadata, quantity::count},
+    value::{pvc_metadata::PvcMetadata, quantity::count},
     world::roster::Known,
 };
 
-pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
-    let template = inputs.desired.claim_of(0)?.body;
-    let wanted = ClaimMetadata::from_pvc(&template);
+pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
+    let template = inputs.desired.pvc_of(0)?.body;
+    let wanted = PvcMetadata::from_pvc(&template);
     let label = |member: &Known<'_>| {
-        let claim = member.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
-        let mut patch = wanted.merge_patch_from(&claim.metadata);
+        let pvc = member.pvc.filter(|pvc| pvc.metadata != wanted && !pvc.terminating)?;
+        let mut patch = wanted.merge_patch_from(&pvc.metadata);
         // Take the values from the template. Otherwise, removing the user's own Argo CD options from the stack file
         // would also remove the annotation that protects the PVC.
         for (name, value) in patch["annotations"].as_object_mut().into_iter().flatten() {
             value.clone_from(&template["metadata"]["annotations"][name]);
         }
-        Some(Action::LabelClaim {
-            key: inputs.desired.names.claim(member.ordinal),
-            uid: claim.uid.clone(),
-            patch,
-        })
+        Some(Action::LabelPvc { key: inputs.desired.names.pvc(member.ordinal), uid: pvc.uid.clone(), patch })
     };
     let actions: Vec<Action> = inputs.roster.members().filter_map(label).collect();
     let title = format!("set the labels and annotations of {}", count(actions.len(), "PVC"));

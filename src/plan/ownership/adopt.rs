@@ -85,9 +85,7 @@ pub fn resolve(
             Some(Adopted { uid: adoptable_uid(desired, live, object).ok()?, object: object.key.clone() })
         };
         adopt.extend(
-            restored::objects(desired, live)
-                .filter_map(adopt_restored)
-                .chain(restored::claims(desired, live)),
+            restored::objects(desired, live).filter_map(adopt_restored).chain(restored::pvcs(desired, live)),
         );
     }
     blocked
@@ -400,7 +398,7 @@ fn cluster_id_mismatch(live: &Live, found: &Object) -> Option<String> {
         None => live.is_restored() || journal.is_some_and(|journal| journal.previous().is_some()),
     };
     // Fall back to the PVC annotations, because `release` deletes the journal.
-    let id_on_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);
+    let id_on_pvcs = || live.pvcs.found()?.iter().find_map(|pvc| pvc.cluster_id);
     match (journal.and_then(|journal| journal.cluster_id).or_else(id_on_pvcs), annotated_id) {
         _ if is_behind => None,
         (None, _) => Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned()),

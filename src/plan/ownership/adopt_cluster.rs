@@ -129,16 +129,16 @@ pub fn starts_adoption(given: Given<'_>) -> bool {
 /// member's data, so the member must rejoin with a volume.
 pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
     let inherited = !desired.names.inherited.is_nothing();
-    let were_pvcs_read = observed.live.claims.found().is_some();
+    let were_pvcs_read = observed.live.pvcs.found().is_some();
     let is_running = known.listed.is_some() && known.pod.is_some();
-    inherited && were_pvcs_read && is_running && known.claim.is_none() && known.record.is_none()
+    inherited && were_pvcs_read && is_running && known.pvc.is_none() && known.record.is_none()
 }
 
 /// Returns a reason not to stop the members if an adopted member has no volume yet. Deleting that member's pod would
 /// delete its data.
 pub fn missing_volume_blocker(desired: &Desired, live: &Live) -> Option<Blocked> {
     let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
-    let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
+    let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_pvc)?;
     Some(Blocked::because(
         Code::AdoptCluster,
         format!("{} has no volume yet, so its data would be deleted with its pod", pod.name),
@@ -158,7 +158,7 @@ pub fn lost_quorum_without_pvcs_blocker(
     roster: &Roster<'_>,
     set: &Object,
 ) -> Option<Blocked> {
-    if set.claim_template().is_some() || matches!(observed.members, Members::Failed(_)) {
+    if set.pvc_template().is_some() || matches!(observed.members, Members::Failed(_)) {
         return None;
     }
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -243,7 +243,7 @@ pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_
 pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
     let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
-    (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
+    (found.pvc_template().is_some() && data_dir_of(found).is_none()).then(|| {
         WarningCode::DataDirectoryUnchecked.warning(format!(
             "the members' data directory cannot be determined from the StatefulSet. Check now that the \
              directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
@@ -255,5 +255,5 @@ pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
 
 /// Returns the data directory relative to the volume, or `None` if the StatefulSet does not show it.
 fn data_dir_of(set: &Object) -> Option<String> {
-    data_folder(set.etcd()?, set.claim_template()?)
+    data_folder(set.etcd()?, set.pvc_template()?)
 }

@@ -109,7 +109,7 @@ fn conflicting_pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> 
 
 /// Lists the other cluster's PVCs and the objects that it needs.
 fn dependency_facts(desired: &Desired, live: &Live) -> Vec<Fact> {
-    let claims = live.claims.found().into_iter().flatten().map(|claim| claim.name.clone());
+    let pvcs = live.pvcs.found().into_iter().flatten().map(|pvc| pvc.name.clone());
     let found = live.objects.values().filter_map(Lookup::found);
     let theirs = found.filter(|found| {
         let is_candidate = found.key.namespace.is_some() && found.key != desired.names.stateful_set();
@@ -118,5 +118,5 @@ fn dependency_facts(desired: &Desired, live: &Live) -> Vec<Fact> {
     let objects = theirs.map(|found| format!("{}/{}", found.key.kind, found.key.name));
     let fact =
         |label: &str, names: Vec<String>| (!names.is_empty()).then(|| Fact::new(label, names.join(", ")));
-    fact("its data", claims.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()
+    fact("its data", pvcs.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()
 }

@@ -20,7 +20,7 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     let is_unexplained = |stack: &str| !live.neighbours.adopted.contains(stack) && !is_described(stack);
     let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_unexplained(stack));
     let others: Vec<String> =
-        others.map(|(stack, claims)| describe_stack_with_pvc_count(stack, *claims)).collect();
+        others.map(|(stack, pvcs)| describe_stack_with_pvc_count(stack, *pvcs)).collect();
     (!others.is_empty()).then(|| {
         WarningCode::EmptyClusterBesideOtherData.warning(format!(
             "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
@@ -41,7 +41,7 @@ pub(crate) fn may_be_renamed(desired: &Desired, live: &Live) -> bool {
 /// Returns true if the stack has neither a StatefulSet nor a PVC.
 pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
-        && live.claims.found().is_some_and(Vec::is_empty)
+        && live.pvcs.found().is_some_and(Vec::is_empty)
 }
 
 /// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
@@ -59,6 +59,6 @@ pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Optio
     })
 }
 
-fn describe_stack_with_pvc_count(stack: &str, claims: usize) -> String {
-    format!("stack `{stack}` ({})", count(claims, "PVC"))
+fn describe_stack_with_pvc_count(stack: &str, pvcs: usize) -> String {
+    format!("stack `{stack}` ({})", count(pvcs, "PVC"))
 }

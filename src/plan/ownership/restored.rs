@@ -10,7 +10,7 @@ use crate::{
     value::{field, object::Object},
     world::{
         observed::{Live, Lookup, Members, Observed, journal::Adopted},
-        rules::claims::{Doubt, doubt},
+        rules::pvcs::{Doubt, doubt},
     },
 };
 
@@ -22,7 +22,7 @@ pub fn is_stateful_set_restored(desired: &Desired, live: &Live) -> bool {
 /// Returns true if the journal records members, and all of their PVCs were restored.
 pub fn are_all_pvcs_restored(desired: &Desired, live: &Live) -> bool {
     let recorded = live.journal.found().map_or(0, |journal| journal.members.len());
-    recorded > 0 && claims(desired, live).len() == recorded
+    recorded > 0 && pvcs(desired, live).len() == recorded
 }
 
 /// Returns the desired objects whose live counterparts a backup tool restored.
@@ -41,14 +41,14 @@ fn is_restored_object(desired: &Desired, found: &Object) -> bool {
 }
 
 /// Returns the PVCs that are annotated with this cluster's ID, but whose UIDs differ from the recorded ones.
-pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
+pub fn pvcs(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
     let restored_pvc = |ordinal: usize| {
-        let object = desired.names.claim(ordinal);
+        let object = desired.names.pvc(ordinal);
         let journal = live.journal.found()?;
-        let claim = live.claim(&object.name)?;
+        let pvc = live.pvc(&object.name)?;
         let record = journal.members.get(&desired.names.member(ordinal));
-        let is_recreated = doubt(Some(claim), record, journal.cluster_id) == Some(Doubt::Recreated);
-        is_recreated.then(|| Adopted { object, uid: claim.uid.clone() })
+        let is_recreated = doubt(Some(pvc), record, journal.cluster_id) == Some(Doubt::Recreated);
+        is_recreated.then(|| Adopted { object, uid: pvc.uid.clone() })
     };
     (0..ORDINALS).filter_map(restored_pvc).collect()
 }
@@ -65,7 +65,7 @@ pub fn forget_members_with_adopted_pvcs<'a>(
     let mut accepted = Cow::Borrowed(observed);
     let Members::Read(reading) = &observed.members else { return accepted };
     for ordinal in (0..ORDINALS)
-        .filter(|ordinal| adopted.iter().any(|entry| entry.object == desired.names.claim(*ordinal)))
+        .filter(|ordinal| adopted.iter().any(|entry| entry.object == desired.names.pvc(*ordinal)))
     {
         let name = desired.names.member(ordinal);
         if reading.linearizable

@@ -69,10 +69,9 @@ pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
         return None;
     }
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
-    let claims = pvc_names_of(doubtful);
-    let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
-    let look =
-        format!("find out what is on PVC {}: it is not the member's original PVC", claims.join(" and "));
+    let pvcs = pvc_names_of(doubtful);
+    let step = delete(given, "pvc", &pvcs, "lets the other members start without it")?;
+    let look = format!("find out what is on PVC {}: it is not the member's original PVC", pvcs.join(" and "));
     Some(Advice::conditional(look.into(), "that PVC is empty, for example because it was recreated", step))
 }
 
@@ -223,9 +222,8 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         why.push(format!("{name} runs out of memory"));
     }
     let has_no_room = |known: &&Known<'_>| {
-        let has_wanted_size = known
-            .claim
-            .is_some_and(|claim| claim.requested >= Some(stack.storage.size) && !claim.is_expanding());
+        let has_wanted_size =
+            known.pvc.is_some_and(|pvc| pvc.requested >= Some(stack.storage.size) && !pvc.is_expanding());
         known.is_out_of_disk() && !known.is_full_and_unexpandable() && has_wanted_size
     };
     if let Some(known) = roster.members().find(has_no_room) {

@@ -28,16 +28,16 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
     }
     // If a member has started on a PVC, etcd's exit message tells us what the PVC contains.
     let is_unread = |known: &&Known<'_>| {
-        known.claim.is_some_and(|claim| claim.phase == "Bound")
+        known.pvc.is_some_and(|pvc| pvc.phase == "Bound")
             && !known.may_hold_data()
             && known.crash_output().is_none()
     };
-    let claims = pvc_names_of(roster.members().filter(is_unread)).join(", ");
-    if !claims.is_empty() {
+    let pvcs = pvc_names_of(roster.members().filter(is_unread)).join(", ");
+    if !pvcs.is_empty() {
         return message!(
-            ". This tool has not read {claims}. A PVC that was bound to an existing volume may hold newer \
+            ". This tool has not read {pvcs}. A PVC that was bound to an existing volume may hold newer \
              data",
-            claims
+            pvcs
         );
     }
     if roster.members().all(|known| known.may_hold_data()) {
@@ -66,12 +66,11 @@ pub fn other_cluster_caveat(given: Given<'_>, snapshot: &KnownSnapshot) -> Strin
 /// the safeguards that it gives up. They are easy to overlook, because the advised command already allows them.
 pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
-    let is_repaired = |claim: &&String| {
-        intent.restore.is_some() || intent.replace.iter().any(|member| claim.ends_with(&format!("-{member}")))
+    let is_repaired = |pvc: &&String| {
+        intent.restore.is_some() || intent.replace.iter().any(|member| pvc.ends_with(&format!("-{member}")))
     };
-    let claims = needed.data_loss.iter().filter(|claim| !is_repaired(claim)).cloned();
-    let losses: Vec<String> =
-        claims.chain(needed.deleted_objects().iter().map(ToString::to_string)).collect();
+    let pvcs = needed.data_loss.iter().filter(|pvc| !is_repaired(pvc)).cloned();
+    let losses: Vec<String> = pvcs.chain(needed.deleted_objects().iter().map(ToString::to_string)).collect();
     let mut caveat = String::new();
     if !losses.is_empty() {
         caveat = format!(

@@ -128,7 +128,7 @@ fn describe_fallback(
 ) -> Message {
     let PlannedAdvice { intent, plan, .. } = fallback;
     let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
-    let volumes: Vec<&str> = replaced.iter().filter_map(|known| known.claim?.volume.as_deref()).collect();
+    let volumes: Vec<&str> = replaced.iter().filter_map(|known| known.pvc?.volume.as_deref()).collect();
     let keep = if volumes.is_empty() {
         Message::default()
     } else {
@@ -141,13 +141,13 @@ fn describe_fallback(
     // Only a member that etcd lists can be replaced.
     if given.roster.has_quorum()
         && let Some(known) = mixed_up.iter().find(|known| known.listed.is_none())
-        && let Some(claim) = known.claim
+        && let Some(pvc) = known.pvc
     {
         let namespace = &given.desired.names.namespace;
-        let claim = &claim.name;
+        let pvc = &pvc.name;
         let pod = &known.name;
         let delete =
-            Command::kubectl(["-n", namespace, "delete", &format!("pvc/{claim}"), &format!("pod/{pod}")]);
+            Command::kubectl(["-n", namespace, "delete", &format!("pvc/{pvc}"), &format!("pod/{pod}")]);
         return message!(
             "{keep}{delete} deletes the PVC of {pod}, which is no longer a member",
             keep,

@@ -15,7 +15,7 @@ use crate::{
         model::given::Given,
     },
     value::{member::quorum, message::message, quantity::Quantity},
-    world::{observed::Claim, roster::Known},
+    world::{observed::Pvc, roster::Known},
 };
 
 /// The patch that keeps a PersistentVolume when its PVC is deleted.
@@ -38,9 +38,9 @@ pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
 fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.is_pvc_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
-    let held: Vec<&Claim> =
-        stopped.filter_map(|known| known.claim).filter(|claim| !claim.finalizers.is_empty()).collect();
-    let volumes: Vec<&str> = held.iter().filter_map(|claim| claim.volume.as_deref()).collect();
+    let held: Vec<&Pvc> =
+        stopped.filter_map(|known| known.pvc).filter(|pvc| !pvc.finalizers.is_empty()).collect();
+    let volumes: Vec<&str> = held.iter().filter_map(|pvc| pvc.volume.as_deref()).collect();
     if volumes.is_empty() {
         return None;
     }
@@ -51,7 +51,7 @@ fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
             "keeps the volumes of {}. These PVCs still have the data, but they are terminating and will be \
              deleted as soon as the finalizer `{}` is removed. Run this command before you remove the \
              finalizer, then see \"A finalizer holds a pod or a PVC\" in docs/runbooks.md",
-            held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
+            held.iter().map(|pvc| pvc.name.as_str()).collect::<Vec<_>>().join(", "),
             held[0].finalizers.join("`, `"),
         )
         .into(),
@@ -125,6 +125,6 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
 }
 
 fn twice_largest_pvc_size<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
-    let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
+    let largest = members.filter_map(|known| known.pvc?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))
 }

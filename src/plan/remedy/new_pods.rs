@@ -16,7 +16,7 @@ pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> Mess
     let is_unresponsive = |known: &&Known<'_>| {
         let is_there = known.pod.is_some_and(|pod| !pod.ready && !pod.terminating)
             && known.not_ready_node_if_unresponsive().is_none();
-        is_there && known.answer().is_none() && known.claim.is_some() && !known.is_pvc_terminating()
+        is_there && known.answer().is_none() && known.pvc.is_some() && !known.is_pvc_terminating()
     };
     let pods: Vec<&str> = roster.members().filter(is_unresponsive).map(|known| known.name.as_str()).collect();
     if pods.is_empty() || desired.names.data_in_pods {

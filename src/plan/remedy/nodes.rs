@@ -148,7 +148,7 @@ fn advise_rescheduling_on_volume_node(
         _ => delete(
             given,
             "pvc",
-            &[&known.claim?.name],
+            &[&known.pvc?.name],
             "deletes the data on that volume, even though it may have the latest writes",
         )?,
     };
@@ -178,7 +178,7 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> Message {
 /// if there is none, or if the volume or the nodes are unknown.
 fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
     let volume =
-        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
+        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.pvc(known.ordinal))?;
     let nodes =
         observed.live.nodes.found()?.iter().filter(|node| placement::selects_node(&volume.nodes, node));
     nodes.max_by_key(|node| (node.ready, node.schedulable))

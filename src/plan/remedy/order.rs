@@ -145,7 +145,7 @@ fn advise_rebuilding_revocation_list(given: Given<'_>) -> Option<Advice> {
 /// If the plain plan also deletes data or objects, the advice is to read that plan first.
 fn advise_recreating_unbound_pvc(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut actions = plain_plan.steps.iter().flat_map(|step| &step.actions);
-    let recreates_pvc = actions.any(|action| matches!(action, Action::RecreateUnboundClaim { .. }));
+    let recreates_pvc = actions.any(|action| matches!(action, Action::RecreateUnboundPvc { .. }));
     if !recreates_pvc || !plain_plan.is_applicable() {
         return None;
     }

@@ -85,10 +85,10 @@ fn advise_removing_stray_endpoint(
 pub fn recreate_pod_without_routes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let survives_new_pod = |known: &Known<'_>| {
         !desired.names.data_in_pods
-            && known.claim.is_some()
+            && known.pvc.is_some()
             && known.recorded_pvc_problem().is_none()
             && !known.is_pvc_terminating()
-            && known.pod.is_some_and(|pod| !pod.terminating && !pod.mounts_no_claim && pod.foreign.is_none())
+            && known.pod.is_some_and(|pod| !pod.terminating && !pod.mounts_no_pvc && pod.foreign.is_none())
     };
     let known = roster
         .members()

@@ -252,7 +252,7 @@ fn advise_with_recovery_as_last_resort(
         );
         return Remedy::ByHand { what }.into();
     }
-    match plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
+    match plan.blocked.iter().find(|reason| reason.is(Code::PvcLost)) {
         Some(reason) => {
             Advice::with_manual_last_resort(fix, UNFIXABLE, Remedy::ByHand { what: describe_blocker(reason) })
         }

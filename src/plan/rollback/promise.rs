@@ -88,9 +88,9 @@ fn obstacle(action: &Action) -> Option<NoRollback> {
         | Action::Delete { .. }
         | Action::FlushLogs
         | Action::Grow { .. }
-        | Action::LabelClaim { .. }
+        | Action::LabelPvc { .. }
         | Action::Orphan { .. }
-        | Action::ProtectClaim { .. }
+        | Action::ProtectPvc { .. }
         | Action::RecordMember { .. }
         | Action::RecordVersion { .. }
         | Action::RemoveField { .. }

@@ -230,7 +230,7 @@ fn describe_remaining(action: &Action, run: &FailedRun<'_>) -> Option<String> {
         }
         Action::Delete { key, .. } if run.desired.has(key) => format!("{} was recreated", Named::from(key)),
         Action::Delete { key, .. } => format!("{} was deleted", Named::from(key)),
-        Action::LabelClaim { .. } => "the PVCs have their new labels and annotations".to_owned(),
+        Action::LabelPvc { .. } => "the PVCs have their new labels and annotations".to_owned(),
         Action::Bind { binding, .. } => format!("`{}` was written", binding.object.key),
         Action::RemoveField { key, field, .. } if !is_in_template(key, field) => {
             format!("a foreign field was removed from {}", Named::from(key))

@@ -7,7 +7,7 @@ use crate::{
     value::message::message,
     world::{
         observed::Jobs,
-        rules::{causes::NEW_POD_GRACE_PERIOD, claims::disk_waits::find_disk_event},
+        rules::{causes::NEW_POD_GRACE_PERIOD, pvcs::disk_waits::find_disk_event},
     },
 };
 

@@ -31,7 +31,7 @@ fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     }
     let usage = |known: &Known<'_>| {
         let log = roster.vitals(known)?.log_bytes;
-        let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);
+        let size = known.pvc.and_then(|pvc| pvc.capacity).unwrap_or(storage.size);
         let database = u64::try_from(known.answer()?.db_size).ok()?;
         let percent_used = ((log + PREALLOCATED_WAL_BYTES + database) * 100).checked_div(size.bytes())?;
         // A large database is covered by the quota warning.

@@ -6,13 +6,11 @@ use crate::{desired::Desired, value::message::message, world::roster::Roster};
 /// A PVC keeps its request after `storage.size` is reverted. The volume is then large enough, so a note will do.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, roster: &Roster<'_>) {
     let staying = roster.members().filter(|known| known.ordinal < desired.stack.members.into());
-    for claim in staying.filter_map(|known| known.claim) {
-        let is_too_small = claim.capacity < Some(desired.stack.storage.size);
+    for pvc in staying.filter_map(|known| known.pvc) {
+        let is_too_small = pvc.capacity < Some(desired.stack.storage.size);
         let list = if is_too_small { &mut status.attention } else { &mut status.notes };
         let fix =
-            claim.suggest_expansion_fix().map(|fix| message!(". To grow it, {fix}", fix)).unwrap_or_default();
-        list.extend(
-            claim.describe_pending_expansion().map(|problem| message!("{problem}{fix}", problem, fix)),
-        );
+            pvc.suggest_expansion_fix().map(|fix| message!(". To grow it, {fix}", fix)).unwrap_or_default();
+        list.extend(pvc.describe_pending_expansion().map(|problem| message!("{problem}{fix}", problem, fix)));
     }
 }

@@ -48,7 +48,7 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
     if status.state != State::Unhealthy {
         // A running or hibernating cluster looks fine even while its PVCs are being deleted.
         let lost =
-            plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
+            plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::PvcLost));
         status.add_attention(lost.map(|blocked| blocked.reason.clone()));
     }
 }
@@ -83,7 +83,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
         roster.members().filter(|known| !is_bootstrapping && known.ordinal < desired.stack.members.into());
     status.add_notes(plan::old_class::describe_old_class_pvcs(
         desired,
-        staying.filter_map(|known| Some((known.ordinal, known.claim?))),
+        staying.filter_map(|known| Some((known.ordinal, known.pvc?))),
     ));
     super::expansions::add(status, desired, &roster);
     differences::add(status, &roster);

@@ -36,8 +36,8 @@ pub fn state(
 
 /// Reports any PVCs that may hold data although no cluster is recorded.
 pub fn describe_unexplained_pvcs(desired: &Desired, observed: &Observed) -> Option<String> {
-    let claims = unexplained_pvcs(desired, observed).join(", ");
-    (!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data"))
+    let pvcs = unexplained_pvcs(desired, observed).join(", ");
+    (!pvcs.is_empty()).then(|| format!("no cluster is recorded, but {pvcs} may have data"))
 }
 
 /// Whether the cluster has not been created yet. Returns false if any read failed. The caller must also check for
@@ -57,8 +57,8 @@ pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'
     if !is_gone || observed.members != Members::NotRunning || has_cluster_record_or_data(desired, live) {
         return Vec::new();
     }
-    let first = desired.names.claim(0).name;
-    let names = live.claims.found().into_iter().flatten().map(|claim| claim.name.as_str());
+    let first = desired.names.pvc(0).name;
+    let names = live.pvcs.found().into_iter().flatten().map(|pvc| pvc.name.as_str());
     names.filter(|name| *name != first || plan::folders::would_replace_used_data(desired, live)).collect()
 }
 

@@ -153,7 +153,7 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
             Some("has exited and is being restarted".to_owned())
         }
         Some(trouble)
-            if pod.mounts_no_claim && trouble.shows_data_loss() && known.has_logged_empty_volume() =>
+            if pod.mounts_no_pvc && trouble.shows_data_loss() && known.has_logged_empty_volume() =>
         {
             Some(
                 "is not running: its data was lost when its previous pod was deleted, and the member cannot \

@@ -149,8 +149,8 @@ pub(super) fn validate_backup_section(
 }
 
 /// Returns the URL of the backup location: `backup.bucket`, or `backup.claim` as `pvc://NAME`.
-fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
-    let Some(claim) = claim else {
+fn location_url(f: &mut Finder, bucket: Option<String>, pvc: Option<String>) -> Option<String> {
+    let Some(pvc) = pvc else {
         let is_given =
             |name: &str| f.is_key_set(&format!("backup.{name}")) || f.is_key_misspelt("backup", name);
         if !is_given("bucket") && !is_given("claim") {
@@ -161,14 +161,14 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
             )
             .label("no location for snapshots")
             .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `backup.claim`");
-        } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Claim) {
+        } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Pvc) {
             f.report_disallowed_key("backup.bucket", "`backup.bucket` cannot name a PVC")
                 .label("not a bucket")
                 .help("use `backup.claim`");
         }
         return bucket;
     };
-    check_syntax(f, "backup.claim", &claim, "a valid object name", syntax::validate_dns_subdomain);
+    check_syntax(f, "backup.claim", &pvc, "a valid object name", syntax::validate_dns_subdomain);
     for key in ["backup.bucket", "backup.endpoint", "backup.continuous"] {
         if f.is_key_set(key) {
             f.report_conflicting_value(key, format!("`{key}` cannot be combined with `backup.claim`"))
@@ -184,7 +184,7 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
                  `backup.image` to its name",
             );
     }
-    syntax::validate_dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
+    syntax::validate_dns_subdomain(&pvc).ok().map(|()| format!("{}{pvc}", Cloud::Pvc.scheme()))
 }
 
 /// Validates `backup.continuous` and returns it in seconds.

@@ -152,7 +152,7 @@ fn check_settings_match_repairs(f: &mut Finder, stack: &Stack, guard: &Guard) {
         guard.repairs.iter().any(|repair| predicate(*repair, has_data_in_pods(stack)))
     };
     let keys = [
-        ("guard.max_replacements", any(Repair::deletes_claims), "no repair deletes PVCs"),
+        ("guard.max_replacements", any(Repair::deletes_pvcs), "no repair deletes PVCs"),
         ("guard.skip_snapshot", any(Repair::needs_snapshot), "no repair saves a snapshot"),
     ];
     for (key, is_used, why) in keys {

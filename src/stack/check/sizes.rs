@@ -12,7 +12,7 @@ use crate::{
         places::join_key_path,
         syntax,
     },
-    value::{claim_metadata::ClaimMetadata, object::DISK, quantity::Quantity},
+    value::{object::DISK, pvc_metadata::PvcMetadata, quantity::Quantity},
 };
 
 pub(super) fn check_storage_section(
@@ -23,7 +23,7 @@ pub(super) fn check_storage_section(
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy, labels, annotations } =
         section;
     let metadata =
-        ClaimMetadata { labels: labels.unwrap_or_default(), annotations: annotations.unwrap_or_default() };
+        PvcMetadata { labels: labels.unwrap_or_default(), annotations: annotations.unwrap_or_default() };
     super::check_labels(f, "storage.labels", &metadata.labels, syntax::validate_label_value);
     super::check_annotations(f, "storage.annotations", &metadata.annotations);
     let kind = kind.unwrap_or_default();

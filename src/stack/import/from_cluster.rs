@@ -98,7 +98,7 @@ pub fn from_cluster(theirs: &Theirs, host_names: HostNames) -> Result<String, St
     draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(go_variable_row));
     let secret = secret.into_keys().map(left_out::describe_secret_option).collect();
     draft.left = [
-        left_out::describe_wal_on_other_volume(etcd, theirs.stateful_set.claim_template()),
+        left_out::describe_wal_on_other_volume(etcd, theirs.stateful_set.pvc_template()),
         left_out_options,
         lost_script_features,
         secret,
@@ -167,7 +167,7 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, host_names: HostN
     draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service_rows(etcd, theirs.client_service.as_ref()));
     let facts = tls::ClusterFacts {
-        has_volumes: theirs.stateful_set.claim_template().is_some(),
+        has_volumes: theirs.stateful_set.pvc_template().is_some(),
         asks_for_certificates: theirs.asks_for_certificates,
         has_long_names: host_names == HostNames::Qualified,
     };
@@ -381,8 +381,8 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let is_free = |name: &String| name != service && !theirs.services.contains(name);
     let client =
         client.or_else(|| candidates.into_iter().find(is_free)).unwrap_or(format!("{}-etcd", set.key.name));
-    let claim = set.claim_template();
-    let directory = claim.and_then(|claim| data_folder(etcd, claim));
+    let pvc = set.pvc_template();
+    let directory = pvc.and_then(|pvc| data_folder(etcd, pvc));
     let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
     let labels = Value::Object(labels.collect());
     let client_note = if theirs.client_service.is_some() { "" } else { "this Service will be created" };
@@ -391,12 +391,10 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
         row("client_service", quoted(&client), client_note),
     ];
     rows.extend(
-        claim.map(|claim| {
-            row("claim", quoted(claim), format!("PVCs are named {claim}-{}-0, ...", set.key.name))
-        }),
+        pvc.map(|pvc| row("claim", quoted(pvc), format!("PVCs are named {pvc}-{}-0, ...", set.key.name))),
     );
     rows.extend(directory.map(|directory| row("data_dir", quoted(&directory), "on each volume")));
-    let wal_directory = claim.and_then(|claim| wal_directory_on_volume(etcd, claim));
+    let wal_directory = pvc.and_then(|pvc| wal_directory_on_volume(etcd, pvc));
     rows.extend(
         wal_directory.map(|directory| row("wal_dir", quoted(&directory), "--wal-dir, on the same volume")),
     );

@@ -7,7 +7,7 @@
 use std::mem;
 
 use super::{
-    Claim, Served,
+    Pvc, Served,
     journal::{DormantCluster, Journal, Made},
 };
 use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
@@ -104,13 +104,13 @@ impl Journal {
     }
 
     /// Whether a move has stopped its source and then lost the volume that holds the copied data.
-    pub(crate) fn has_lost_moved_data(&self, claims: &[Claim]) -> bool {
+    pub(crate) fn has_lost_moved_data(&self, pvcs: &[Pvc]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
         let mut bootstraps =
             self.set_aside.values().flat_map(|cluster| &cluster.founding).chain(&self.founding);
         is_stopped
             && bootstraps.any(|bootstrap| {
-                bootstrap.claim_uid.as_ref().is_some_and(|uid| !Claim::is_listed_with_volume(claims, uid))
+                bootstrap.pvc_uid.as_ref().is_some_and(|uid| !Pvc::is_listed_with_volume(pvcs, uid))
             })
     }
 
@@ -191,7 +191,7 @@ mod tests {
     #[test]
     fn switching_data_directory_swaps_current_and_dormant_cluster() {
         let member =
-            |claim: &str| RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: claim.to_owned() };
+            |pvc: &str| RecordedMember { peer_url: String::new(), id: Id(1), pvc_uid: pvc.to_owned() };
         let first = Journal {
             folder: Some("data".into()),
             cluster_id: Some(Id(1)),

@@ -11,7 +11,7 @@ use crate::value::object::ObjectKey;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     /// The name of the PVC, if the Event is about a PVC.
-    pub claim: Option<String>,
+    pub pvc: Option<String>,
     /// The Event's reason, such as `FailedScheduling`.
     pub reason: String,
     /// The Event's message.
@@ -25,7 +25,7 @@ impl Event {
     /// could not find now exists.
     pub(crate) fn is_obsolete(&self, pod: &Pod, existing: &[&ObjectKey]) -> bool {
         let is_ready_since = pod.ready
-            && self.claim.is_none()
+            && self.pvc.is_none()
             && self.at.zip(pod.readiness_changed).is_some_and(|(at, ready)| at <= ready);
         let was_reported_missing = |key: &&ObjectKey| {
             self.message.contains(&format!(
@@ -50,7 +50,7 @@ impl Event {
 
     /// Whether the Event has information that the pod's status lacks.
     pub(crate) fn adds_information_to(&self, pod: &Pod) -> bool {
-        let is_pod_event = |reason: &str| self.claim.is_none() && self.reason == reason;
+        let is_pod_event = |reason: &str| self.pvc.is_none() && self.reason == reason;
         // The pod's conditions already report a scheduling failure for as long as it lasts.
         if is_pod_event("FailedScheduling") {
             return false;
@@ -67,8 +67,8 @@ impl Event {
 
 impl fmt::Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(claim) = &self.claim {
-            write!(f, "PVC {claim}: ")?;
+        if let Some(pvc) = &self.pvc {
+            write!(f, "PVC {pvc}: ")?;
         }
         write!(f, "{}: {}", self.reason, self.message)
     }

@@ -160,7 +160,7 @@ impl GuardRecord {
         let share_limit = |repair: Repair, other: Repair| {
             repair == other
                 || repair.defragments() && other.defragments()
-                || repair.deletes_claims(false) && other.deletes_claims(false)
+                || repair.deletes_pvcs(false) && other.deletes_pvcs(false)
         };
         self.counted.retain(|counted| !closed.iter().any(|repair| share_limit(*repair, counted.repair)));
         self.failures.retain(|repair, _| !closed.contains(repair));

@@ -592,7 +592,8 @@ pub struct Replaced {
     /// Whether the member had ever started.
     pub started: bool,
     /// The UID of the PVC whose data is deleted, or `None` if the member had no PVC.
-    pub claim_uid: Option<String>,
+    #[serde(rename = "claim_uid")]
+    pub pvc_uid: Option<String>,
 }
 
 impl Replaced {
@@ -654,7 +655,8 @@ pub struct BootstrapRecord {
     pub started_at: Timestamp,
     /// The UID of the first member's PVC, once known. If the UID changes later, the member has a new, empty
     /// volume.
-    pub claim_uid: Option<String>,
+    #[serde(rename = "claim_uid")]
+    pub pvc_uid: Option<String>,
     /// The SHA-256 of the snapshot that the cluster was restored from, or `None` if it started empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
@@ -669,5 +671,6 @@ pub struct RecordedMember {
     /// The member's ID.
     pub id: Id,
     /// The UID of the member's PVC.
-    pub claim_uid: String,
+    #[serde(rename = "claim_uid")]
+    pub pvc_uid: String,
 }

@@ -55,8 +55,9 @@ pub struct Volume {
     /// The volume's name.
     pub name: String,
     /// The PVC that the volume is or was last bound to, as `NAMESPACE/NAME`.
-    pub claim: Option<String>,
-    /// Whether the PVC named in `claim` was deleted. A new PVC may have the same name.
+    #[serde(rename = "claim")]
+    pub pvc: Option<String>,
+    /// Whether the PVC named in `pvc` was deleted. A new PVC may have the same name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
     /// Whether the volume is `Available` and not reserved for a PVC.

@@ -67,8 +67,8 @@ pub struct Pod {
     pub foreign: Option<ForeignPod>,
     /// Whether the pod runs without a PVC. A PVC may still exist, because the StatefulSet controller creates an
     /// empty one when it adopts a pod.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub mounts_no_claim: bool,
+    #[serde(rename = "mounts_no_claim", default, skip_serializing_if = "std::ops::Not::not")]
+    pub mounts_no_pvc: bool,
     /// How often the etcd container was restarted.
     pub restarts: i32,
     /// When the etcd container last exited in this pod. `None` if it has never exited or the time is unknown. Not

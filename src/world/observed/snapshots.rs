@@ -88,7 +88,7 @@ impl Snapshots {
 impl Live {
     /// Whether the PVCs, pods and journal were all read. They are needed to tell whether any data still exists.
     pub(crate) fn has_read_pvcs_pods_and_journal(&self) -> bool {
-        !(matches!(self.claims, Lookup::Failed(_))
+        !(matches!(self.pvcs, Lookup::Failed(_))
             || matches!(self.pods, Lookup::Failed(_))
             || matches!(self.journal, Lookup::Failed(_)))
     }

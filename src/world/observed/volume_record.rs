@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Claim,
+    Pvc,
     journal::{DormantCluster, Journal, Made, Source},
     served::Served,
 };
@@ -66,11 +66,11 @@ impl VolumeRecord {
     ///
     /// Normally each PVC's cluster ID and folder annotations are enough. The record is needed during a restore or a
     /// move, and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
-    pub fn should_be_written(&self, journal: &Journal, folder: &str, claims: &[Claim]) -> bool {
+    pub fn should_be_written(&self, journal: &Journal, folder: &str, pvcs: &[Pvc]) -> bool {
         let is_needed = journal.unfinished_restore().is_some()
             || journal.moving.is_some()
             || self.served != Served::seen_serving_from(folder);
-        Self::is_kept_for(journal) && (is_needed || claims.iter().any(|claim| claim.record.is_some()))
+        Self::is_kept_for(journal) && (is_needed || pvcs.iter().any(|pvc| pvc.record.is_some()))
     }
 
     /// Replaces the record's copy of the journal. Also drops any `snapshots` and `demands` that no longer apply.
@@ -93,15 +93,15 @@ impl VolumeRecord {
     /// Rebuilds a deleted journal from the record. The result has no run history.
     ///
     /// `folder` is the data directory named in the bootstrap ConfigMap, if there is one.
-    pub fn to_journal(&self, claims: &[Claim], folder: Option<&str>) -> Journal {
+    pub fn to_journal(&self, pvcs: &[Pvc], folder: Option<&str>) -> Journal {
         let mut journal = self.journal.clone();
         // The recorded members may be out of date, because the guard replaces members without updating the
         // record. Where possible we drop them, so that the planner identifies members by their PVCs instead.
-        if pvcs_can_identify_members(&journal, claims, folder) {
+        if pvcs_can_identify_members(&journal, pvcs, folder) {
             journal.members.clear();
             journal.version = None;
             if let Some(bootstrap) = &mut journal.founding {
-                bootstrap.claim_uid = None;
+                bootstrap.pvc_uid = None;
             }
         }
         journal
@@ -115,7 +115,7 @@ impl VolumeRecord {
 
 /// Returns true if the PVCs' cluster ID annotations are enough to tell who the members of the journal's cluster
 /// are. `active_folder` is the data directory named in the bootstrap ConfigMap.
-fn pvcs_can_identify_members(journal: &Journal, claims: &[Claim], active_folder: Option<&str>) -> bool {
+fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_folder: Option<&str>) -> bool {
     let Some(cluster_id) = journal.cluster_id else { return false };
 
     // The annotations only describe the active directory. If a restore has already switched to another one, the
@@ -125,12 +125,12 @@ fn pvcs_can_identify_members(journal: &Journal, claims: &[Claim], active_folder:
     }
 
     // Every recorded PVC that still exists must carry this cluster's ID, or we would lose track of its member.
-    let bootstrap_uid = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
+    let bootstrap_uid = journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
     let recorded_uids: Vec<&String> =
-        journal.members.values().map(|member| &member.claim_uid).chain(bootstrap_uid).collect();
-    let is_annotated = |claim: &Claim| claim.cluster_id == Some(cluster_id);
-    claims.iter().any(is_annotated)
-        && claims.iter().filter(|claim| recorded_uids.contains(&&claim.uid)).all(is_annotated)
+        journal.members.values().map(|member| &member.pvc_uid).chain(bootstrap_uid).collect();
+    let is_annotated = |pvc: &Pvc| pvc.cluster_id == Some(cluster_id);
+    pvcs.iter().any(is_annotated)
+        && pvcs.iter().filter(|pvc| recorded_uids.contains(&&pvc.uid)).all(is_annotated)
 }
 
 /// Returns true if the active cluster or a dormant one was restored from the snapshot with this SHA-256.

@@ -24,11 +24,11 @@ use crate::{
         observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
         rules::{
             causes::{self, Cause},
-            claims::expansion::may_allow_expansion,
-            claims::{Doubt, doubt},
             finalizers::Hold,
             links::{self, Gap},
             placement::volume_on_deleted_node,
+            pvcs::expansion::may_allow_expansion,
+            pvcs::{Doubt, doubt},
         },
     },
 };
@@ -36,10 +36,10 @@ use crate::{
 /// Facts derived from a member's pod, PVC, logs and etcd status. Only the methods in this file interpret them.
 #[derive(Debug, Default)]
 pub struct Diagnosis<'a> {
-    /// What is wrong with the PVC. An unreadable PVC looks absent, so check `are_claims_read` too.
+    /// What is wrong with the PVC. An unreadable PVC looks absent, so check `are_pvcs_read` too.
     doubt: Option<Doubt>,
     /// `false` if listing the PVCs failed.
-    are_claims_read: bool,
+    are_pvcs_read: bool,
     /// Whether the PVC is annotated with this cluster's ID. Any ID counts if the journal records none.
     is_annotated: bool,
     /// Whether the PVC's StorageClass is known not to allow volume expansion.
@@ -74,9 +74,9 @@ impl<'a> Diagnosis<'a> {
         live: &'a Live,
         reading: Option<&EtcdReading>,
     ) -> Self {
-        let Known { pod, claim, record, .. } = *known;
+        let Known { pod, pvc, record, .. } = *known;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
-        let volume = volume_on_deleted_node(live, &names.claim(known.ordinal));
+        let volume = volume_on_deleted_node(live, &names.pvc(known.ordinal));
         let evidence = current_evidence(known, live);
         let cause = evidence.as_ref().and_then(|evidence| {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
@@ -104,19 +104,17 @@ impl<'a> Diagnosis<'a> {
                 .is_some_and(|(reading, id)| links::is_heard_by_peers(reading, id)),
             mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
             cause,
-            doubt: doubt(claim, record, cluster),
-            are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
-            is_annotated: claim
-                .and_then(|claim| claim.cluster_id)
-                .is_some_and(|id| cluster.unwrap_or(id) == id),
-            cannot_grow: claim.is_some_and(|claim| !may_allow_expansion(live, claim)),
+            doubt: doubt(pvc, record, cluster),
+            are_pvcs_read: !matches!(live.pvcs, Lookup::Failed(_)),
+            is_annotated: pvc.and_then(|pvc| pvc.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
+            cannot_grow: pvc.is_some_and(|pvc| !may_allow_expansion(live, pvc)),
             volume_without_node: if names.data_in_pods {
                 None
             } else {
                 volume.map(|volume| volume.name.as_str())
             },
             is_new_pod: names.data_in_pods
-                && pod.zip(record).is_some_and(|(pod, record)| record.claim_uid != pod.uid),
+                && pod.zip(record).is_some_and(|(pod, record)| record.pvc_uid != pod.uid),
             loss,
             is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
             cut,
@@ -179,9 +177,9 @@ impl Known<'_> {
     /// `false` for the new PVC of a removed member, which is expected to be empty.
     fn may_have_wrong_volume(&self, reading: Option<&EtcdReading>) -> bool {
         let is_removed = self.listed.is_none() && reading.is_some_and(|reading| reading.linearizable);
-        self.claim.zip(self.record).is_some_and(|(claim, record)| {
-            let is_provisioned = claim.volume.as_ref().is_some_and(|name| name.ends_with(&claim.uid));
-            let is_new = claim.uid != record.claim_uid && (is_provisioned || is_removed);
+        self.pvc.zip(self.record).is_some_and(|(pvc, record)| {
+            let is_provisioned = pvc.volume.as_ref().is_some_and(|name| name.ends_with(&pvc.uid));
+            let is_new = pvc.uid != record.pvc_uid && (is_provisioned || is_removed);
             !is_new && self.answer().is_none() && self.id().is_none_or(|id| id == record.id)
         })
     }
@@ -207,9 +205,9 @@ impl Known<'_> {
 
     /// If the member has the wrong volume, describes that as a phrase to put after its name.
     pub(crate) fn describe_mixup(&self) -> Option<String> {
-        let volume = self.claim.map(|claim| {
-            let volume = claim.volume.as_ref().map(|name| format!(" (volume {name})"));
-            format!(" on PVC {}{}", claim.name, volume.unwrap_or_default())
+        let volume = self.pvc.map(|pvc| {
+            let volume = pvc.volume.as_ref().map(|name| format!(" (volume {name})"));
+            format!(" on PVC {}{}", pvc.name, volume.unwrap_or_default())
         });
         let data = format!("{}{}", self.mixup()?, volume.unwrap_or_default());
         Some(match self.mixup_that_caused_stop() {
@@ -257,7 +255,7 @@ impl Known<'_> {
     /// loss, or it has another cluster's data. It [may still hold data](Self::may_hold_data).
     pub(crate) fn cannot_start_again(&self) -> bool {
         let is_pvc_lost = match self.diagnosis.doubt {
-            Some(Doubt::Absent) => self.diagnosis.are_claims_read,
+            Some(Doubt::Absent) => self.diagnosis.are_pvcs_read,
             Some(Doubt::Terminating | Doubt::Another) => true,
             // A recreated PVC may be bound to the original volume. Only the member's log can show that data is
             // missing.
@@ -288,11 +286,10 @@ impl Known<'_> {
     /// Whether the member's PVC is bound and may hold this cluster's data, because it is recorded in the journal or
     /// annotated with the cluster ID. Only reading the volume can confirm that.
     pub(crate) fn may_hold_data(&self) -> bool {
-        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.has_other_cluster_data())
-        else {
+        let Some(pvc) = self.pvc.filter(|pvc| pvc.phase == "Bound" && !self.has_other_cluster_data()) else {
             return false;
         };
-        self.diagnosis.is_annotated || self.record.is_some_and(|record| record.claim_uid == claim.uid)
+        self.diagnosis.is_annotated || self.record.is_some_and(|record| record.pvc_uid == pvc.uid)
     }
 
     /// For a member that keeps its data in the pod, whether that data appears to still exist.
@@ -321,7 +318,7 @@ impl Known<'_> {
     /// ID. A PVC that is being deleted is always reported.
     pub(crate) fn recorded_pvc_problem(&self) -> Option<Doubt> {
         let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
-        let is_known = is_recorded && self.diagnosis.are_claims_read;
+        let is_known = is_recorded && self.diagnosis.are_pvcs_read;
         self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
     }
 
@@ -344,7 +341,7 @@ impl Known<'_> {
 
     /// Whether the PVC's volume was deleted, which leaves the PVC unusable.
     pub(crate) fn volume_is_gone(&self) -> bool {
-        self.claim.is_some_and(|claim| claim.phase == "Lost")
+        self.pvc.is_some_and(|pvc| pvc.phase == "Lost")
     }
 }
 
@@ -409,7 +406,7 @@ impl Known<'_> {
 
     /// Whether no node can reach the member's volume. Only the user can know whether that is permanent.
     pub(crate) fn is_volume_unreachable(&self) -> bool {
-        self.claim.is_some() && self.trouble().is_some_and(Trouble::is_volume_affinity_conflict)
+        self.pvc.is_some() && self.trouble().is_some_and(Trouble::is_volume_affinity_conflict)
     }
 
     /// Whether the member is unresponsive because its volume is full.
@@ -450,14 +447,14 @@ impl Known<'_> {
     /// pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the member list.
     pub(crate) fn finalizers_to_remove(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
-        let claim = if has_quorum && self.listed.is_none() { self.claim } else { None };
-        Hold::blocking_deletion(pod, claim).next()
+        let pvc = if has_quorum && self.listed.is_none() { self.pvc } else { None };
+        Hold::blocking_deletion(pod, pvc).next()
     }
 
     /// Describes a finalizer that blocks the deletion of the member's pod or PVC. If there is no such finalizer,
     /// describes why the API server rejects the member's pod.
     pub(crate) fn describe_finalizer_or_rejection(&self) -> Option<String> {
-        let hold = Hold::blocking_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
+        let hold = Hold::blocking_deletion(self.pod, self.pvc).next().map(|hold| hold.to_string());
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 

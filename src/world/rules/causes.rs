@@ -234,7 +234,7 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
 fn provisioning_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let pod = pods.iter().find(|pod| pod.name == name && pod.phase == "Pending")?;
     let pvc_event =
-        |reason: &str| evidence.events.iter().find(|event| event.claim.is_some() && event.reason == reason);
+        |reason: &str| evidence.events.iter().find(|event| event.pvc.is_some() && event.reason == reason);
     if pvc_event("ProvisioningFailed").is_some() {
         return Some(Cause::ProvisioningFailed);
     }

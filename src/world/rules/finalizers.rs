@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::{
     value::command::Command,
-    world::observed::{Claim, Pod},
+    world::observed::{Pod, Pvc},
 };
 
 /// A pod or PVC, and the third-party finalizers that would block its deletion.
@@ -28,14 +28,14 @@ impl Hold {
     }
 
     /// Returns the PVC's third-party finalizers, if any, whether or not it is being deleted.
-    pub fn of_pvc(claim: &Claim) -> Option<Self> {
-        Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.non_empty()
+    pub fn of_pvc(pvc: &Pvc) -> Option<Self> {
+        Hold { kind: "pvc", name: pvc.name.clone(), finalizers: pvc.finalizers.clone() }.non_empty()
     }
 
     /// Returns the finalizers that are blocking a deletion in progress, first for the pod and then for the PVC.
-    pub fn blocking_deletion(pod: Option<&Pod>, claim: Option<&Claim>) -> impl Iterator<Item = Self> {
+    pub fn blocking_deletion(pod: Option<&Pod>, pvc: Option<&Pvc>) -> impl Iterator<Item = Self> {
         let pod = pod.filter(|pod| pod.terminating).and_then(Hold::of_pod);
-        pod.into_iter().chain(claim.filter(|claim| claim.terminating).and_then(Hold::of_pvc))
+        pod.into_iter().chain(pvc.filter(|pvc| pvc.terminating).and_then(Hold::of_pvc))
     }
 
     /// Keeps only the finalizers that match the predicate. Returns `None` if none are left.

@@ -12,16 +12,16 @@ use crate::{
 };
 
 /// Returns the volume bound to a PVC. Skips Released volumes, which still refer to their former PVC.
-pub fn volume_bound_to<'a>(volumes: &'a [Volume], claim: &ObjectKey) -> Option<&'a Volume> {
-    let claim = format!("{}/{}", claim.namespace.as_ref()?, claim.name);
-    volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
+pub fn volume_bound_to<'a>(volumes: &'a [Volume], pvc: &ObjectKey) -> Option<&'a Volume> {
+    let pvc = format!("{}/{}", pvc.namespace.as_ref()?, pvc.name);
+    volumes.iter().find(|volume| !volume.released && volume.pvc.as_ref() == Some(&pvc))
 }
 
 /// Returns the PVC's volume if it is pinned to a node that no longer exists. The result can lead to deleting the
 /// PVC, so it is `None` whenever we are unsure, for example if nodes or volumes could not be read.
-pub fn volume_on_deleted_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Volume> {
+pub fn volume_on_deleted_node<'a>(live: &'a Live, pvc: &ObjectKey) -> Option<&'a Volume> {
     let nodes = live.nodes.found()?;
-    let volume = volume_bound_to(live.volumes.found()?, claim)?;
+    let volume = volume_bound_to(live.volumes.found()?, pvc)?;
     let name = volume.pinned_node()?;
     // A newly registered node lacks its storage driver's labels, so also match by name. A node whose labels are
     // unknown counts as a possible match.

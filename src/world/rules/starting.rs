@@ -175,7 +175,7 @@ mod tests {
     fn missing_volume_source_is_a_failure_but_a_slow_disk_is_not() {
         let judge = |reason: &str, message: &str, age: i64| {
             let reason = reason.to_owned();
-            let event = Event { claim: None, reason, message: message.to_owned(), at: seconds_ago(age) };
+            let event = Event { pvc: None, reason, message: message.to_owned(), at: seconds_ago(age) };
             Start::of(Some(&pending()), &[event], NOW)
         };
         for message in [

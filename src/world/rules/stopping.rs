@@ -21,7 +21,7 @@ use super::{
 };
 use crate::{
     value::{command::Command, object::ObjectKey},
-    world::observed::{Claim, EtcdReading, Pod, Proposal, SecretFacts},
+    world::observed::{EtcdReading, Pod, Proposal, Pvc, SecretFacts},
 };
 
 /// Describes how a step stops a member, including what later steps do to that member.
@@ -30,7 +30,7 @@ pub struct Stop {
     pub ordinal: usize,
     pub name: String,
     pub deletes_pod: bool,
-    pub deletes_claim: bool,
+    pub deletes_pvc: bool,
     /// Whether the member is expected to start again.
     pub returns: bool,
     /// Whether the other members must keep serving clients while this member is down.
@@ -41,7 +41,7 @@ pub struct Stop {
 pub struct Evidence<'a> {
     pub reading: Option<&'a EtcdReading>,
     pub pod: Option<&'a Pod>,
-    pub claim: Option<&'a Claim>,
+    pub pvc: Option<&'a Pvc>,
     /// The result of dry-running the replacement pod.
     pub admission: Option<&'a Proposal>,
     /// The Secrets that the replacement pod mounts. A missing Secret has `None`, and an unreadable one is left out.
@@ -78,10 +78,10 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
         obstacles.extend(cuts.filter(|cut| !cut.involves_member(&stop.name)).map(Obstacle::Cut));
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
-    let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_pvc) } else { None };
+    let pvc = if stop.deletes_pvc { evidence.pvc.and_then(Hold::of_pvc) } else { None };
     let untrusted =
         |hold: Hold| hold.filter_finalizers(|finalizer| !evidence.trusted_finalizers.contains(finalizer));
-    obstacles.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
+    obstacles.extend(pod.into_iter().chain(pvc).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {
         let freed = evidence.pod.map(|pod| &pod.counted);
         let verdict = evidence.admission.map(|dry_run| admission::of_replacement_pod(dry_run, freed));

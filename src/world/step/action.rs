@@ -74,7 +74,8 @@ pub enum Action {
         /// The cluster ID of the source.
         source: Id,
         /// The first member's PVC.
-        claim: Object,
+        #[serde(rename = "claim")]
+        pvc: Object,
         /// The pod that restores the source cluster's data onto the PVC.
         pod: Object,
     },
@@ -156,9 +157,11 @@ pub enum Action {
     /// ordinal 0 may contain data.
     BeginFounding,
     /// Deletes the first member's PVC before a cluster is recorded, so that the bootstrap can continue on a new PVC.
-    DiscardBootstrapClaim {
+    #[serde(rename = "discard_bootstrap_claim")]
+    DiscardBootstrapPvc {
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
         /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         uid: String,
         /// Whether the plan lists the PVC as data loss. If not, the step fails unless the PVC was never bound.
@@ -220,7 +223,8 @@ pub enum Action {
         hand_over: Vec<usize>,
     },
     /// Sets and removes labels and annotations on the PVC with this UID.
-    LabelClaim {
+    #[serde(rename = "label_claim")]
+    LabelPvc {
         /// The PVC.
         key: ObjectKey,
         /// The PVC's UID when the plan was made.
@@ -237,11 +241,13 @@ pub enum Action {
         name: String,
     },
     /// Deletes the PVC with this UID, and its data with it.
-    DeleteClaim {
+    #[serde(rename = "delete_claim")]
+    DeletePvc {
         /// The member's ordinal.
         ordinal: usize,
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
         /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         uid: String,
     },
@@ -276,7 +282,8 @@ pub enum Action {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         snapshot: Option<SnapshotFile>,
         /// The first member's PVC, which is created if it is missing.
-        claim: Object,
+        #[serde(rename = "claim")]
+        pvc: Object,
         /// The pod that runs the restore, unless the snapshot is already staged in a pod.
         pod: Object,
     },
@@ -325,15 +332,18 @@ pub enum Action {
         /// The member's name.
         name: String,
         /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
-        claim_uid: String,
+        #[serde(rename = "claim_uid")]
+        pvc_uid: String,
     },
     /// Deletes a PVC that has never had a volume, and its pod. The StatefulSet recreates both. Fails if the PVC has been
     /// bound since the plan was made.
-    RecreateUnboundClaim {
+    #[serde(rename = "recreate_unbound_claim")]
+    RecreateUnboundPvc {
         /// The member's ordinal.
         ordinal: usize,
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
         /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         uid: String,
     },
@@ -368,7 +378,8 @@ pub enum Action {
         /// The member's ordinal.
         ordinal: usize,
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
         /// The PVC's UID when the plan was made. A PVC with a different UID is left alone.
         uid: String,
         /// The new size.
@@ -381,11 +392,13 @@ pub enum Action {
         lowers_from: Option<Quantity>,
     },
     /// Adds any missing annotations that keep Argo CD from pruning a PVC.
-    ProtectClaim {
+    #[serde(rename = "protect_claim")]
+    ProtectPvc {
         /// The member's ordinal.
         ordinal: usize,
         /// The PVC's name.
-        claim: String,
+        #[serde(rename = "claim")]
+        pvc: String,
     },
     /// Creates a member's pod and PVC if they are missing. The StatefulSet controller cannot do this, because it
     /// stops at the first pod that does not mount the PVC from its template.
@@ -393,7 +406,8 @@ pub enum Action {
         /// The member's ordinal.
         ordinal: usize,
         /// The member's PVC.
-        claim: Object,
+        #[serde(rename = "claim")]
+        pvc: Object,
         /// The member's pod.
         pod: Object,
     },
@@ -455,8 +469,8 @@ pub enum Action {
         /// The member's peer URL.
         peer_url: String,
         /// The PVC metadata to apply. The cluster ID is added at run time. Absent if the stack has no volumes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        claim: Option<Object>,
+        #[serde(rename = "claim", default, skip_serializing_if = "Option::is_none")]
+        pvc: Option<Object>,
     },
 }
 

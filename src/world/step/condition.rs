@@ -23,12 +23,14 @@ pub enum Precondition {
         peer_url: String,
     },
     /// The PVC does not exist.
-    ClaimAbsent {
+    #[serde(rename = "claim_absent")]
+    PvcAbsent {
         /// The member's ordinal.
         ordinal: usize,
     },
     /// The first member's PVC has not been recreated since it was recorded.
-    SameFoundingClaim,
+    #[serde(rename = "same_founding_claim")]
+    SameBootstrapPvc,
     /// All voters respond without errors and agree on a leader, and no alarm is raised.
     VotersHealthy,
     /// Every member's pod was started with the expected peer TLS setting.
@@ -49,7 +51,8 @@ pub enum Precondition {
         peer_url: String,
     },
     /// The PVC with this UID is gone: it was deleted, and perhaps recreated.
-    ClaimIsNot {
+    #[serde(rename = "claim_is_not")]
+    PvcIsNot {
         /// The member's ordinal.
         ordinal: usize,
         /// The UID of the PVC that held the removed member's data.
@@ -87,13 +90,15 @@ pub enum Precondition {
     },
     /// These PVCs exist and hold their members' data: the journal has their UIDs, or
     /// they are annotated with the cluster ID.
-    RecordedClaims {
+    #[serde(rename = "recorded_claims")]
+    RecordedPvcs {
         /// The members' ordinals.
         ordinals: Vec<usize>,
     },
     /// These members' PVCs will survive the deletion of the StatefulSet and its pods. The PVCs are not owned by
     /// those objects, and are not already being deleted.
-    ClaimsStay {
+    #[serde(rename = "claims_stay")]
+    PvcsStay {
         /// The members' ordinals.
         ordinals: Vec<usize>,
     },
@@ -172,7 +177,8 @@ pub enum Wait {
         ordinal: usize,
     },
     /// The PVC is gone.
-    ClaimGone {
+    #[serde(rename = "claim_gone")]
+    PvcGone {
         /// The member's ordinal.
         ordinal: usize,
         /// The PVC's UID.
@@ -183,7 +189,8 @@ pub enum Wait {
         /// The member's ordinal.
         ordinal: usize,
         /// The UID of the PVC that was deleted.
-        claim_uid: String,
+        #[serde(rename = "claim_uid")]
+        pvc_uid: String,
     },
     /// The pod was recreated from the current template and is Ready. Its member has
     /// caught up, and has the same ID as before.

@@ -38,12 +38,12 @@ impl Action {
             | Action::CreatePod { .. }
             | Action::Defragment { .. }
             | Action::Delete { .. }
-            | Action::DeleteClaim { .. }
+            | Action::DeletePvc { .. }
             | Action::DeleteNamespace { .. }
             | Action::DeleteRecords
             | Action::Disarm
             | Action::DisarmStopHook { .. }
-            | Action::DiscardBootstrapClaim { .. }
+            | Action::DiscardBootstrapPvc { .. }
             | Action::Downgrade { .. }
             | Action::FlushLogs
             | Action::ForgetCluster
@@ -51,16 +51,16 @@ impl Action {
             | Action::GiveSourceBack
             | Action::Grow { .. }
             | Action::Issue { .. }
-            | Action::LabelClaim { .. }
+            | Action::LabelPvc { .. }
             | Action::MoveIn { .. }
             | Action::Orphan { .. }
-            | Action::ProtectClaim { .. }
+            | Action::ProtectPvc { .. }
             | Action::PutKeysBack { .. }
             | Action::ReadVolumes { .. }
             | Action::RecordCluster
             | Action::RecordMember { .. }
             | Action::RecordVersion { .. }
-            | Action::RecreateUnboundClaim { .. }
+            | Action::RecreateUnboundPvc { .. }
             | Action::Release { .. }
             | Action::RemoveField { .. }
             | Action::RequireExpect

@@ -22,8 +22,8 @@ const PODS: &str = "repairs = [\"lost-pod\"]";
 const ALL: &str = "repairs = [\"lost-volume\", \"lost-node\", \"certificates\", \"space\", \"replicas\"]";
 const UNPROVEN: &str = "no proof that its data is lost";
 
-fn claims(world: &Simulator) -> Vec<String> {
-    world.read().claims.values().map(|claim| claim.uid.clone()).collect()
+fn pvcs(world: &Simulator) -> Vec<String> {
+    world.read().pvcs.values().map(|pvc| pvc.uid.clone()).collect()
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn guard_makes_no_repair_if_it_cannot_read_the_cluster_state() {
             "no member answers",
         ),
         (|seen| seen.live.pods = Lookup::Failed("timed out".into()), Reason::GuardStoodDown, "timed out"),
-        (|seen| seen.live.claims = Lookup::Failed("forbidden".into()), Reason::GuardStoodDown, "forbidden"),
+        (|seen| seen.live.pvcs = Lookup::Failed("forbidden".into()), Reason::GuardStoodDown, "forbidden"),
         (|seen| seen.live.nodes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
         (|seen| seen.live.volumes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
     ];
@@ -145,19 +145,19 @@ fn guard_makes_no_repair_if_it_cannot_read_the_cluster_state() {
 #[test]
 fn guard_replaces_a_member_on_a_deleted_node_after_a_delay_if_a_spare_node_exists() {
     let world = guarded("", ALL);
-    let before = claims(&world);
+    let before = pvcs(&world);
     delete_node(&world, 1);
     let (returns, full, mut guard) = (world.clone(), world.clone(), Guard::default());
     guard.watches(&world, 4).has_only_reported(&world, Reason::RepairNeeded, "is on a node that was deleted");
     guard.mends(&world, 3).unwrap();
-    assert_eq!(claims(&world).iter().filter(|claim| before.contains(claim)).count(), 2);
+    assert_eq!(pvcs(&world).iter().filter(|pvc| before.contains(pvc)).count(), 2);
     assert_eq!(world.read().snapshots.len(), 1);
 
     let mut guard = Guard::default();
     guard.watches(&returns, 2);
     returns.by_hand(|state| state.ailments.stranded.clear());
     guard.mends(&returns, 3).unwrap();
-    assert_eq!((returns.calls(), claims(&returns)), (0, before));
+    assert_eq!((returns.calls(), pvcs(&returns)), (0, before));
 
     let two_nodes = |seen: &mut Observed| {
         let Lookup::Found(nodes) = &mut seen.live.nodes else { return };
@@ -174,16 +174,16 @@ fn guard_replaces_a_member_on_a_deleted_node_after_a_delay_if_a_spare_node_exist
 #[test]
 fn guard_keeps_a_pvc_that_looks_empty_at_first_but_then_has_its_data() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
-    let (before, data) = (claims(&world), world.read().claims[&1].data.clone());
+    let (before, data) = (pvcs(&world), world.read().pvcs[&1].data.clone());
     world.wipe(1);
     while world.calls() == 0 {
         guard.round(&world);
     }
-    world.by_hand(|state| state.claims.get_mut(&1).unwrap().data = data);
+    world.by_hand(|state| state.pvcs.get_mut(&1).unwrap().data = data);
     // It is behind, but has forgotten nothing that it has acknowledged.
     world.by_hand(|state| state.leader.as_mut().unwrap().matched.clear());
     guard.mends(&world, 3).unwrap();
-    assert_eq!(claims(&world), before);
+    assert_eq!(pvcs(&world), before);
     assert!(!world.history().contains(&"remove".to_owned()) && journal(&world).guard.counted.is_empty());
 }
 
@@ -191,12 +191,12 @@ fn guard_keeps_a_pvc_that_looks_empty_at_first_but_then_has_its_data() {
 fn guard_replaces_a_damaged_volume_after_a_second_pod_fails_for_five_minutes() {
     for damage in [Damage::Log, Damage::LogDeleted, Damage::Database] {
         let (world, mut guard) = (guarded("", ALL), Guard::default());
-        let before = claims(&world);
+        let before = pvcs(&world);
         Incident::Damaged(2, damage).befalls(&world);
         guard.watches(&world, 5);
-        assert_eq!((claims(&world), world.voters()), (before.clone(), 3), "{}", guard.story(&world));
+        assert_eq!((pvcs(&world), world.voters()), (before.clone(), 3), "{}", guard.story(&world));
         guard.mends(&world, 3).unwrap();
-        assert_ne!(claims(&world), before);
+        assert_ne!(pvcs(&world), before);
         assert!(
             proofs(&world, Repair::LostVolume).last().unwrap().ends_with("even after its pod was recreated")
         );
@@ -226,11 +226,11 @@ fn guard_deletes_no_pvc_while_another_voter_is_down() {
 #[test]
 fn guard_deletes_no_pvc_while_the_backup_bucket_is_down() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
-    let before = claims(&world);
+    let before = pvcs(&world);
     world.by_hand(|state| state.ailments.bucket_is_down = true);
     world.wipe(1);
     guard.watches(&world, 30).says(Reason::BreakerOpened, "failed 2 times in a row");
-    assert_eq!((claims(&world), world.members()), (before, 3));
+    assert_eq!((pvcs(&world), world.members()), (before, 3));
 
     // What is stopped keeps no other repair waiting.
     world.scale(1);

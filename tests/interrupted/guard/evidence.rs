@@ -14,19 +14,19 @@ use crate::simulator::{Data, Simulator};
 /// A stack in which the volume of orders-1 looks empty, and what was on it.
 fn unmounted() -> (Simulator, Option<Data>) {
     let world = guarded("", "repairs = [\"lost-volume\"]");
-    let data = world.read().claims[&1].data.clone();
+    let data = world.read().pvcs[&1].data.clone();
     world.wipe(1);
     (world, data)
 }
 
 #[track_caller]
-fn keeps_its_claim(world: &Simulator, guard: &mut Guard, data: Option<Data>) {
-    let claim = world.read().claims[&1].uid.clone();
-    world.by_hand(|state| state.claims.get_mut(&1).expect("a claim").data = data);
+fn keeps_its_pvc(world: &Simulator, guard: &mut Guard, data: Option<Data>) {
+    let pvc = world.read().pvcs[&1].uid.clone();
+    world.by_hand(|state| state.pvcs.get_mut(&1).expect("a claim").data = data);
     // It is behind, but has forgotten nothing that it has acknowledged.
     world.by_hand(|state| state.leader.as_mut().expect("a leader").matched.clear());
     guard.mends(world, 3).expect("three members");
-    assert_eq!(world.read().claims[&1].uid, claim, "{}", guard.story(world));
+    assert_eq!(world.read().pvcs[&1].uid, pvc, "{}", guard.story(world));
 }
 
 fn has_retried(world: &Simulator) -> bool {
@@ -39,7 +39,7 @@ fn guard_keeps_a_pvc_whose_data_reappears_during_the_waiting_period() {
     for minutes in 1..=5 {
         guard.watches(&world, 1);
         assert!(!has_retried(&world), "after {minutes} minutes");
-        keeps_its_claim(&world.clone(), &mut guard.clone(), data.clone());
+        keeps_its_pvc(&world.clone(), &mut guard.clone(), data.clone());
     }
 }
 
@@ -50,7 +50,7 @@ fn guard_deletes_no_pvc_on_evidence_that_went_stale_during_a_pause() {
     let until = world.read().now + SignedDuration::from_mins(8);
     guard.pause = Some(Pause { until, by: "ada".into() });
     guard.watches(&world, 7);
-    keeps_its_claim(&world, &mut guard, data);
+    keeps_its_pvc(&world, &mut guard, data);
 }
 
 #[test]

@@ -63,7 +63,7 @@ fn of_members() -> Vec<Case> {
             world.lose_pod(3);
         }),
         case("a wiped volume", Repair::LostVolume, "", 3, |world| world.wipe(1)),
-        case("a new claim", Repair::LostVolume, "", 3, |world| world.replace_claim(2)),
+        case("a new claim", Repair::LostVolume, "", 3, |world| world.replace_pvc(2)),
         case("a deleted node", Repair::LostNode, "", 3, |world| delete_node(world, 1)),
     ]
 }

@@ -64,7 +64,7 @@ impl Person {
         let state = world.read();
         let stack_serves = state.is_reached_by_clients() && state.alarms.is_empty();
         let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());
-        let has_data = !state.clients.last_served.is_empty() && !state.claims.is_empty();
+        let has_data = !state.clients.last_served.is_empty() && !state.pvcs.is_empty();
         // A snapshot may be all that is known of a cluster whose creation was killed and whose journal was deleted.
         let may_roll_back = self.has_changed_data || text.contains("--restore /snapshots/");
         let lies = [
@@ -202,7 +202,7 @@ impl Person {
             } else if must_abandon(&help, &intent) {
                 intent.abandon = true;
             } else if help.starts_with("if the PVC is empty, delete it") {
-                self.world.by_hand(|state| state.claims.retain(|_, claim| claim.data.is_some()));
+                self.world.by_hand(|state| state.pvcs.retain(|_, pvc| pvc.data.is_some()));
             } else if help.contains("start the source cluster or correct") && is_stopped == Some(true) {
                 self.starts_the_source();
             } else if help.starts_with("stop the source") && is_stopped == Some(false) {

@@ -116,7 +116,7 @@ impl Person {
     /// Keeps a copy of the sealed bootstrap ConfigMap, as a backup of the namespace would.
     pub fn backs_up_the_config_map(&mut self) {
         let state = self.world.read();
-        if state.claims.is_empty() {
+        if state.pvcs.is_empty() {
             self.config_maps.clear();
         } else if self.world.is_sealed() {
             let config_map = &state.objects[&state.names.bootstrap()];

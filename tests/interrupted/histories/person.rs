@@ -276,7 +276,7 @@ impl Person {
             Destroy => return Some(Intent { end: Some(Ending::Destroy), ..none }),
             DestroyWithData => {
                 let state = self.world.read();
-                let delete = state.claims.keys().map(|one| Named::from(&state.names.claim(*one))).collect();
+                let delete = state.pvcs.keys().map(|one| Named::from(&state.names.pvc(*one))).collect();
                 return Some(Intent { end: Some(Ending::Destroy), delete, skip_snapshot: true, ..none });
             }
             // `--adopt` cannot take back a stack without volumes that was released half way through a run.
@@ -378,7 +378,7 @@ impl Person {
             self.has_changed_data = true;
             let left = self.dice.below(3);
             self.diary.push(format!("  only the volume of orders-{left} is left"));
-            (0..3).filter(|ordinal| *ordinal != left).for_each(|ordinal| self.world.lose_claim(ordinal));
+            (0..3).filter(|ordinal| *ordinal != left).for_each(|ordinal| self.world.lose_pvc(ordinal));
             self.world.let_time_pass(20);
         }
     }
@@ -477,7 +477,7 @@ impl Person {
         state.clients.may_go_back |= plan.needs().rollback || state.hides_record;
         state.clients.expects_snapshot &= plan.intended.end != Some(Ending::Destroy);
         self.hazards.schedule(&mut state);
-        let (claims, first) = (state.claims.len(), state.calls);
+        let (pvcs, first) = (state.pvcs.len(), state.calls);
         state.faults.extend(kill.map(|call| (first + call, Fault::CrashAfter)));
         drop(state);
         let ended = world.run_as(plan, resumed.or(plan.digest.clone().map(|it| it.0)).expect("a digest"));
@@ -498,10 +498,10 @@ impl Person {
             state.end_allowance();
         }
         // `--allow-data-loss` has covered these.
-        if plan.intended.end == Some(Ending::Destroy) && state.claims.len() < claims {
-            self.has_changed_data |= !state.claims.is_empty();
+        if plan.intended.end == Some(Ending::Destroy) && state.pvcs.len() < pvcs {
+            self.has_changed_data |= !state.pvcs.is_empty();
             (state.clients.last_served, state.clients.have_left_the_source) = (Vec::new(), false);
-            if state.claims.is_empty() {
+            if state.pvcs.is_empty() {
                 state.forget_deleted_data();
             }
         }

@@ -351,7 +351,7 @@ fn rollback_keeps_the_pod_whose_pvc_is_terminating_and_recreates_the_other() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
     user.world.let_lead(1);
     user.eviction = Some((2, 0));
-    user.at_rollback = |world| world.state.borrow_mut().claims.get_mut(&0).expect("a PVC").terminating = true;
+    user.at_rollback = |world| world.state.borrow_mut().pvcs.get_mut(&0).expect("a PVC").terminating = true;
     user.edit(OLD_VERSION, TOO_MUCH_CPU);
     let report = format!("{:?}", user.apply().expect("a report"));
 

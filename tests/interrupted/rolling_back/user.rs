@@ -243,7 +243,7 @@ impl User {
     }
 
     pub fn pvcs(&self) -> Vec<String> {
-        self.world.read().claims.values().map(|claim| claim.uid.clone()).collect()
+        self.world.read().pvcs.values().map(|pvc| pvc.uid.clone()).collect()
     }
 
     pub fn are_all_ready(&self) -> bool {

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
     value::object::{Kind, Named, ObjectKey},
     world::observed::{
-        Claim, Inventory, Journal, Lookup, Members, Neighbours,
+        Inventory, Journal, Lookup, Members, Neighbours, Pvc,
         journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
     },
 };
@@ -19,7 +19,7 @@ use crate::harness::{
     worlds::{NOW, World, codes, days, reasons, titles, uid},
 };
 
-const CLAIMS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
+const PVCS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
 pub const DELETES_DATA: &str = "[storage]\non_destroy = \"delete\"\n";
 
 pub fn destroyed(mut world: World, delete: &[&str]) -> World {
@@ -28,9 +28,9 @@ pub fn destroyed(mut world: World, delete: &[&str]) -> World {
     world
 }
 
-fn with_claims(more: &[&str]) -> Vec<String> {
-    let claims = CLAIMS.iter().map(|claim| format!("PersistentVolumeClaim/{claim}"));
-    claims.chain(more.iter().map(|named| (*named).to_owned())).collect()
+fn with_pvcs(more: &[&str]) -> Vec<String> {
+    let pvcs = PVCS.iter().map(|pvc| format!("PersistentVolumeClaim/{pvc}"));
+    pvcs.chain(more.iter().map(|named| (*named).to_owned())).collect()
 }
 
 fn named(all: &[String]) -> Vec<&str> {
@@ -92,7 +92,7 @@ fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
 
 #[test]
 fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
-    let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca"]);
+    let all = with_pvcs(&["Secret/orders-client-ca", "Secret/orders-peer-ca"]);
     let plan = destroyed(World::founded(), &named(&all)).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let last: Vec<&str> = titles(&plan).into_iter().skip(6).collect();
@@ -109,7 +109,7 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
             "delete the journal and the lock",
         ]
     );
-    assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
+    assert_eq!(plan.needs().data_loss, PVCS.map(str::to_owned).into());
     let secrets = ["Secret/orders-client-ca", "Secret/orders-peer-ca"];
     assert_eq!(plan.needs().delete, secrets.map(|named| named.parse::<Named>().unwrap()).into());
     assert_eq!(plan.warning_texts(), Vec::<String>::new());
@@ -118,10 +118,10 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
 #[test]
 fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let other = Claim { cluster_id: None, ..world.claims()[0].clone() };
-    world.claims().push(Claim { name: "data-orders-7".into(), uid: "other".into(), ..other });
+    let other = Pvc { cluster_id: None, ..world.pvcs()[0].clone() };
+    world.pvcs().push(Pvc { name: "data-orders-7".into(), uid: "other".into(), ..other });
     let plan = world.plan();
-    assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
+    assert_eq!(plan.needs().data_loss, PVCS.map(str::to_owned).into());
     let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");
     assert_eq!(titles(&plan).into_iter().filter(delete).count(), 3);
     first_warning_starts(&plan, "kept: PersistentVolumeClaim/data-orders-7, Secret/");
@@ -259,7 +259,7 @@ fn destroy_only_restarts_members_for_a_snapshot_if_a_quorum_is_schedulable() {
 fn destroy_does_not_restart_members_for_a_snapshot_if_a_pvc_was_recreated() {
     let plan = |file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
-        (world.claims()[1].uid, world.claims()[1].cluster_id) = ("new".into(), None);
+        (world.pvcs()[1].uid, world.pvcs()[1].cluster_id) = ("new".into(), None);
         world.plan()
     };
     let blocked = plan(DELETES_DATA).into_draft().blocked;
@@ -410,13 +410,13 @@ fn destroy_checks_data_consistency_only_if_it_deletes_data() {
 #[test]
 fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let claim_uid = Some(world.claims()[0].uid.clone());
+    let pvc_uid = Some(world.pvcs()[0].uid.clone());
     *world.journal() = Journal {
-        founding: Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: None }),
+        founding: Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: None }),
         ..Journal::default()
     };
     world.stateful_set()["metadata"]["annotations"] = json!({});
-    world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
+    world.pvcs().iter_mut().for_each(|pvc| pvc.cluster_id = None);
     assert!(titles(&world.plan()).contains(&"save a snapshot and verify it"), "{:?}", world.plan());
     stop(&mut world);
     assert_eq!(codes(&world.plan()), ["plan::no_snapshot"]);
@@ -442,7 +442,7 @@ pub fn stop(world: &mut World) {
 
 #[test]
 fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
-    let all = with_claims(&[]);
+    let all = with_pvcs(&[]);
     let mut world = destroyed(World::founded(), &named(&all));
     let whole = world.plan();
     let mut run = begun(Ending::Destroy, &whole, saved().map(|saved| Snapshot { saved_at: NOW, ..saved }));
@@ -455,7 +455,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     assert_eq!(titles(&plan), titles(&whole)[4..]);
     assert!(etcdctl_stack::plan::resumes(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
     // A recreated claim is a different one.
-    world.claims()[1].uid = "new".into();
+    world.pvcs()[1].uid = "new".into();
     assert!(!world.plan().needs().data_loss.contains("data-orders-1"));
 }
 
@@ -513,7 +513,7 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
 }
 
 pub fn with_namespace(neighbours: Neighbours) -> World {
-    let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
+    let all = with_pvcs(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
     let mut world = destroyed(World::founded(), &named(&all));
     world.live.neighbours = neighbours;
     world
@@ -595,8 +595,8 @@ fn destroying_or_releasing_an_absent_stack_has_no_changes() {
 fn destroy_and_its_delete_flags_change_the_plan_digest() {
     let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().into_draft().digest;
     let apply = World::founded().plan().into_draft().digest;
-    let (destroy, claim) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
-    assert!(apply != destroy && destroy != claim && apply != claim);
+    let (destroy, pvc) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
+    assert!(apply != destroy && destroy != pvc && apply != pvc);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Cost, Intent, Plan, Precondition},
     value::{field::Owned, object::Named},
     world::observed::{
-        Claim, Members,
+        Members, Pvc,
         journal::{Ending, Snapshot},
     },
 };
@@ -21,14 +21,14 @@ use crate::{
     objects::pruned::with_former_user,
 };
 
-fn deletes_claims(world: &mut World) {
+fn deletes_pvcs(world: &mut World) {
     world.stateful_set()["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = json!("Delete");
 }
 
 #[test]
 fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
     let mut world = destroyed(World::founded(), &[]);
-    deletes_claims(&mut world);
+    deletes_pvcs(&mut world);
     assert_eq!(
         reasons(&world.plan()),
         [(
@@ -49,7 +49,7 @@ fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
 #[test]
 fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     let mut world = destroyed(World::founded(), &[]);
-    world.claims()[1].owners = vec!["StatefulSet/orders".to_owned()];
+    world.pvcs()[1].owners = vec!["StatefulSet/orders".to_owned()];
     let told = "Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
                 PersistentVolumeClaim/data-orders-1 belongs to StatefulSet/orders";
     assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
@@ -57,9 +57,9 @@ fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     assert!(world.plan().is_applicable(), "it goes anyway");
 
     let mut world = destroyed(World::founded(), &[]);
-    let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
+    let precondition = Precondition::PvcsStay { ordinals: vec![0, 1, 2] };
     assert_eq!(world.plan().steps[3].before, [precondition]);
-    world.claims()[2].terminating = true;
+    world.pvcs()[2].terminating = true;
     let told =
         "PersistentVolumeClaim/data-orders-2 is marked for deletion, and will be gone once its pod stops";
     assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
@@ -105,10 +105,10 @@ fn ca_cannot_be_deleted_while_a_kept_pvc_holds_cluster_data() {
     assert_eq!(codes(&destroyed(World::founded(), &two).plan()), ["plan::authority_needed"]);
     // A claim without data of this cluster needs none.
     let mut world = destroyed(World::founded(), &["Secret/orders-peer-ca"]);
-    let claim = world.claims()[0].clone();
+    let pvc = world.pvcs()[0].clone();
     world.journal().members.clear();
     world.journal().founding = None;
-    *world.claims() = vec![Claim { cluster_id: None, ..claim }];
+    *world.pvcs() = vec![Pvc { cluster_id: None, ..pvc }];
     assert_eq!(codes(&world.plan()), [""; 0]);
 }
 

@@ -48,7 +48,7 @@ fn stack_that_is_recreated_on_its_pvcs_keeps_its_directory_with_or_without_a_jou
         for has_journal in [true, false] {
             let mut world = World::founded();
             world.journal().folder = folder.map(str::to_owned);
-            world.claims().iter_mut().for_each(|claim| claim.folder = folder.map(str::to_owned));
+            world.pvcs().iter_mut().for_each(|pvc| pvc.folder = folder.map(str::to_owned));
             world.delete(&world.desired.names.stateful_set());
             world.delete(&world.desired.names.bootstrap());
             world.live.pods = Lookup::Found(Vec::new());

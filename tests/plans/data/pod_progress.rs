@@ -103,7 +103,7 @@ fn restore_onto_a_full_volume_reports_which_pvc_and_directory_are_affected() {
         json!({ "name": name, "args": arguments, "volumeMounts": [{ "name": volume }] })
     };
     let volume =
-        |name: &str, claim: &str| json!({ "name": name, "persistentVolumeClaim": { "claimName": claim } });
+        |name: &str, pvc: &str| json!({ "name": name, "persistentVolumeClaim": { "claimName": pvc } });
     let ended = json!({ "exitCode": 1, "message": "Error: no space left on device" });
     let body = json!({
         "metadata": { "uid": "7" },

@@ -116,7 +116,7 @@ fn rebuild_that_could_lose_writes_or_cannot_succeed_is_blocked_and_says_that_wat
         assert!(help.contains(RESTART_WATCHERS) && help.contains("--abandon"), "{help}");
     };
     blocked(&|world| world.reading().linearizable = false, "has no quorum");
-    blocked(&|world| world.claims()[1].terminating = true, "is being deleted");
+    blocked(&|world| world.pvcs()[1].terminating = true, "is being deleted");
     blocked(&|world| world.status("orders-0").db_size = 5 << 30, "does not fit");
     let corrupt = Alarm { member_id: Id(1), name: "CORRUPT".into() };
     blocked(&|world| world.reading().alarms.push(corrupt.clone()), "CORRUPT alarm");

@@ -239,7 +239,7 @@ fn rebound_pvcs_are_reported_individually_instead_of_as_total_data_loss() {
     world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();
     (world.members, world.handshakes) = (Members::NotRunning, Default::default());
-    world.claims().iter_mut().for_each(|claim| claim.uid.push('x'));
+    world.pvcs().iter_mut().for_each(|pvc| pvc.uid.push('x'));
     assert_eq!(codes(&world.plan()), ["plan::claim_lost"; 3]);
 }
 
@@ -257,7 +257,7 @@ fn recover_reads_the_volume_of_an_unreachable_survivor() {
 fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
-    world.claims()[2].terminating = true;
+    world.pvcs()[2].terminating = true;
     world.intent.restore = Some(Restore::Survivors);
     warns_of(&world.plan(), "delete pod orders-");
 }

@@ -8,7 +8,7 @@ use etcdctl_stack::{
     value::{certificate::Side, member::Id},
     world::{
         observed::{
-            Claim, Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
+            Intended, Journal, KnownSnapshot, Lookup, Members, Pvc, Trouble,
             journal::{BootstrapRecord, Restored, Snapshot, Source},
         },
         recording::Recording,
@@ -18,7 +18,7 @@ use etcdctl_stack::{
 use crate::harness::{
     records::{run, snapshot},
     warnings::warns_of,
-    worlds::{CLUSTER, NOW, World, claim, codes, days, stack, titles},
+    worlds::{CLUSTER, NOW, World, codes, days, pvc, stack, titles},
 };
 
 /// Every member exits, because its log is damaged.
@@ -110,7 +110,7 @@ fn replacing_a_lost_ca_requires_allow_new_certificates() {
 fn data_is_not_reported_lost_while_pvcs_cannot_be_read() {
     let mut world = after_a_power_cut();
     has_snapshot(&mut world, CLUSTER, 40);
-    world.live.claims = Lookup::Failed("too many requests".into());
+    world.live.pvcs = Lookup::Failed("too many requests".into());
     assert!(!codes(&world.plan()).contains(&"plan::data_gone"));
     assert_eq!(advice(&world), "None");
 }
@@ -243,13 +243,13 @@ fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
         (status.state, status.problems)
     };
     let mut begun = World::with_namespace();
-    let founding = Some(BootstrapRecord { started_at: NOW, claim_uid: None, snapshot: None });
+    let founding = Some(BootstrapRecord { started_at: NOW, pvc_uid: None, snapshot: None });
     begun.live.journal = Lookup::Found(Journal { founding, ..Journal::default() });
     assert_eq!(told(&begun), (State::Absent, Vec::new()));
     for (ordinal, file) in [(0, ""), (1, ""), (0, "[cluster]\nhibernate = true\n")] {
         let mut world = World::with_namespace();
         world.desired = stack(file);
-        world.live.claims = Lookup::Found(vec![Claim { cluster_id: None, ..claim(&world.desired, ordinal) }]);
+        world.live.pvcs = Lookup::Found(vec![Pvc { cluster_id: None, ..pvc(&world.desired, ordinal) }]);
         let problem = format!("no cluster is recorded, but data-orders-{ordinal} may have data");
         assert_eq!(told(&world), (State::Unhealthy, vec![problem.into()]));
     }

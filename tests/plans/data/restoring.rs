@@ -32,8 +32,8 @@ pub fn restored() -> World {
     journal.folder = Some("data-1".into());
     journal.before = Some("data".into());
     journal.set_aside.insert("data".into(), earlier);
-    let claim_uid = journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
-    journal.founding = Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: Some("5a".into()) });
+    let pvc_uid = journal.founding.as_ref().and_then(|founding| founding.pvc_uid.clone());
+    journal.founding = Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: Some("5a".into()) });
     let bootstrap = world.desired.names.bootstrap();
     world.body(&bootstrap)["data"]["data-folder"] = "data-1".into();
     world
@@ -65,7 +65,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
     );
     assert!(plan.complete && plan.voters.after == 3, "{:?}", titles(&plan));
     warns_of(&plan, "in the directory `data`");
-    let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
+    let deletes = |action: &Action| matches!(action, Action::DeletePvc { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
     assert!(matches!(plan.steps[5].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
@@ -144,8 +144,8 @@ fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
     world.intent.restore = Some(Restore::Previous);
     let replace = |world: &mut World, ordinal: usize| {
         let uid = format!("new-{ordinal}");
-        world.claims()[ordinal].uid.clone_from(&uid);
-        world.journal().members.get_mut(&format!("orders-{ordinal}")).expect("a member").claim_uid = uid;
+        world.pvcs()[ordinal].uid.clone_from(&uid);
+        world.journal().members.get_mut(&format!("orders-{ordinal}")).expect("a member").pvc_uid = uid;
     };
     replace(&mut world, 1);
     let plan = world.unblocked_plan();
@@ -261,8 +261,8 @@ fn restore_after_destroy_preserves_the_old_data_directory() {
 fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_joins() {
     let joins = |was_used: bool| {
         let mut world = restored();
-        let uid = world.claims()[2].uid.clone();
-        world.claims()[2].cluster_id = None;
+        let uid = world.pvcs()[2].uid.clone();
+        world.pvcs()[2].cluster_id = None;
         world.journal().members.remove("orders-2");
         world.reading().membership.members.truncate(2);
         world.reading().statuses.remove("orders-2");
@@ -341,8 +341,8 @@ fn undoing_a_restore_is_only_offered_if_all_members_have_their_data() {
     world.members = Members::Failed("nobody answers".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     assert!(promises(&world));
-    let claim = &mut world.claims()[1];
-    (claim.uid, claim.cluster_id) = ("new".to_owned(), None);
+    let pvc = &mut world.pvcs()[1];
+    (pvc.uid, pvc.cluster_id) = ("new".to_owned(), None);
     assert!(!promises(&world));
 }
 
@@ -358,8 +358,8 @@ fn restoring_over_ready_but_unreachable_members_requires_skip_snapshot() {
 #[test]
 fn restore_cannot_be_undone_if_most_volumes_are_lost() {
     let mut world = restored();
-    world.claims()[1].phase = "Lost".into();
-    world.claims()[0].phase = "Lost".into();
+    world.pvcs()[1].phase = "Lost".into();
+    world.pvcs()[0].phase = "Lost".into();
     world.intent.restore = Some(Restore::Previous);
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
 }
@@ -390,15 +390,15 @@ fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
         old_version: None,
     };
     world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, None));
-    world.claims()[0].phase = "Lost".into();
-    world.claims()[1].phase = "Lost".into();
+    world.pvcs()[0].phase = "Lost".into();
+    world.pvcs()[1].phase = "Lost".into();
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
 }
 
 #[test]
 fn restore_deletes_a_pvc_whose_volume_is_lost() {
     let mut world = World::founded();
-    world.claims()[1].phase = "Lost".into();
+    world.pvcs()[1].phase = "Lost".into();
     world.intent.restore = snapshot();
     assert!(world.plan().needs().data_loss.contains("data-orders-1"));
 }
@@ -423,12 +423,12 @@ fn restore_does_not_replace_the_lost_ca_of_an_adopted_cluster() {
 #[test]
 fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first() {
     let mut world = restored();
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     world.intent.restore = Some(Restore::Previous);
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
-    world.claims()[2].terminating = true;
+    world.pvcs()[2].terminating = true;
     world.intent.restore = snapshot();
     warns_of(&world.plan(), "Once a snapshot is saved");
     world.intent.skip_snapshot = true;
@@ -438,7 +438,7 @@ fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first()
 #[test]
 fn restore_with_a_terminating_pvc_and_skip_snapshot_warns_that_no_data_is_saved() {
     let mut world = restored();
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
     warns_of(&world.plan(), "saves no snapshot");
     world.intent.restore = Some(Restore::Previous);
@@ -489,7 +489,7 @@ fn drill_pod_omits_the_anti_affinity_of_members() {
 fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
     let mut world = restored();
     world.journal().members.remove("orders-2");
-    world.claims()[2].cluster_id = Some(Id(0xa1));
+    world.pvcs()[2].cluster_id = Some(Id(0xa1));
     let invited = &mut world.listed()[2];
     (invited.role, invited.name, invited.client_urls) = (Role::Learner, String::new(), Vec::new());
     world.reading().statuses.insert("orders-2".into(), Err("it has no node".into()));

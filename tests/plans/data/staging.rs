@@ -77,7 +77,7 @@ fn staging_pod_runs_beside_the_first_member_and_its_init_containers_mount_no_dat
 #[test]
 fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
     let mut world = restoring(World::founded(), GIB);
-    world.claims()[0].is_exclusive = true;
+    world.pvcs()[0].is_exclusive = true;
     let plan = world.plan();
     let pod = with_disk(staged(&plan).expect("a pod").clone(), GIB);
     assert_eq!(pod.key, holder(&world.desired.names));
@@ -88,9 +88,9 @@ fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
         "8Gi"
     );
 
-    let claim =
+    let pvc =
         ObjectKey { kind: Kind::PersistentVolumeClaim, name: "orders-incoming-incoming".into(), ..pod.key };
-    world.answers.insert(claim, rejected("exceeded quota: team, requested: requests.storage=3Gi"));
+    world.answers.insert(pvc, rejected("exceeded quota: team, requested: requests.storage=3Gi"));
     assert_eq!(codes(&world.plan()), ["plan::claim_refused"]);
 }
 
@@ -167,7 +167,7 @@ fn status_reports_a_helper_pod_that_has_waited_for_its_volume() {
     let mut world = World::founded();
     let key = ObjectKey::new(Kind::Pod, "etcd-orders", "orders-incoming");
     let event = Event {
-        claim: Some("incoming".into()),
+        pvc: Some("incoming".into()),
         reason: "ProvisioningFailed".into(),
         message: "no".into(),
         at: None,
@@ -192,9 +192,9 @@ fn ephemeral_pvc_is_as_large_as_the_snapshot_needs_and_no_smaller_than_the_data_
         pod.body["spec"]["volumes"][0]["ephemeral"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"].clone()
     };
     let mut world = restoring(World::founded(), GIB);
-    world.claims()[0].is_exclusive = true;
+    world.pvcs()[0].is_exclusive = true;
     assert_eq!([request(&world, 1), request(&world, 4 * GIB)], ["8Gi", "9Gi"]);
     // The class has not accepted a request that its driver has yet to meet.
-    world.claims()[0].requested = "80Gi".parse().ok();
+    world.pvcs()[0].requested = "80Gi".parse().ok();
     assert_eq!(request(&world, 1), "8Gi");
 }

@@ -103,7 +103,7 @@ table! { plans, compare_plan,
     blocked_alarm: Live(corrupt()),
     blocked_no_quorum: Live(without_quorum()),
     blocked_member_lost: Live(member_lost()),
-    blocked_pvc_lost: Live(with(World::founded(), |world| world.claims()[1].terminating = true)),
+    blocked_pvc_lost: Live(with(World::founded(), |world| world.pvcs()[1].terminating = true)),
     blocked_two_clusters: Live(with(World::founded(), |world| world.journal().cluster_id = Some(Id(0xd2)))),
     blocked_foreign_cluster: Live(asking(theirs(), |intent| intent.adopt.clear())),
     blocked_ca_lost: Live(with(expiring(), |world| world.delete(&world.desired.names.peer_authority()))),
@@ -120,14 +120,14 @@ table! { plans, compare_plan,
     blocked_by_others: Live(meddled_with()),
     blocked_no_node: Live(scheduling::with_foreign_selector()),
     blocked_tolerated_field: Live(tolerated::updated(LARGER)),
-    blocked_stateful_set_gone: Live(with(gone::forgotten(), |world| world.claims()[1].cluster_id = None)),
+    blocked_stateful_set_gone: Live(with(gone::forgotten(), |world| world.pvcs()[1].cluster_id = None)),
     blocked_only_member: Live(asking(World::of(1, ONE), replacement("orders-0"))),
     blocked_no_room: Live(staging::restoring(World::founded(), 9 << 30)),
     blocked_no_snapshot: Live(ending::destroyed(without_quorum(), &[])),
     blocked_move: Live(asking(World::founded(), |intent| intent.restore = Some(Restore::Moved))),
-    unread: Live(with(World::founded(), |world| world.live.claims = Lookup::Failed("forbidden".into()))),
+    unread: Live(with(World::founded(), |world| world.live.pvcs = Lookup::Failed("forbidden".into()))),
 
-    guard_lost_volume: Repair(guard::members::on_another_claim()),
+    guard_lost_volume: Repair(guard::members::on_another_pvc()),
     guard_recreates_pod: Repair(guard::wiped(guard::LOST_VOLUME)),
     guard_out_of_space: Repair(guard::cluster::full(900 << 20)),
 
@@ -209,7 +209,7 @@ fn meddled_with() -> World {
         let key = world.desired.names.stateful_set();
         world.body(&key)["spec"]["ordinals"] = json!({ "start": 1 });
         sets(world, &key, "kubectl-patch", json!({ "f:spec": { "f:ordinals": { ".": {}, "f:start": {} } } }));
-        world.claims()[1].finalizers = vec!["example.com/hold".into()];
+        world.pvcs()[1].finalizers = vec!["example.com/hold".into()];
         world.intent.replace.insert("orders-1".into());
     })
 }

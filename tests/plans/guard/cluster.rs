@@ -13,7 +13,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use super::Guard;
-use crate::harness::worlds::{World, claim, days, node, pod};
+use crate::harness::worlds::{World, days, node, pod, pvc};
 
 /// etcd has raised NOSPACE, and this many bytes of each database are in use.
 pub fn full(in_use: u64) -> Guard {
@@ -96,8 +96,8 @@ fn guard_only_deletes_pvcs_annotated_with_this_cluster_when_scaling_up() {
         for ordinal in [3, 4] {
             world.pods().push(pod(&desired, ordinal));
             world.pods()[ordinal].ready = false;
-            world.claims().push(claim(&desired, ordinal));
-            world.claims()[ordinal].cluster_id = cluster;
+            world.pvcs().push(pvc(&desired, ordinal));
+            world.pvcs()[ordinal].cluster_id = cluster;
         }
         guard
     };

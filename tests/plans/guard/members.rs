@@ -23,10 +23,10 @@ const RECREATE: &str =
 pub const REMOVE: &str = "remove orders-1";
 
 /// orders-1 has exited on a claim that is not the recorded one, so no second pod is needed.
-pub fn on_another_claim() -> Guard {
+pub fn on_another_pvc() -> Guard {
     let mut guard = wiped(LOST_VOLUME);
-    let claim = &mut guard.world.claims()[1];
-    (claim.uid, claim.cluster_id) = ("another".into(), None);
+    let pvc = &mut guard.world.pvcs()[1];
+    (pvc.uid, pvc.cluster_id) = ("another".into(), None);
     guard
 }
 
@@ -40,7 +40,7 @@ fn tied_to(name: &str) -> Guard {
     let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [name] }] });
     world.live.volumes = Lookup::Found(vec![Volume {
         name: "local-1".into(),
-        claim: Some("etcd-orders/data-orders-1".into()),
+        pvc: Some("etcd-orders/data-orders-1".into()),
         released: false,
         free: false,
         on_demand: true,
@@ -70,7 +70,7 @@ fn guard_replaces_a_wiped_member_only_on_a_recent_failure_in_its_third_pod() {
 
 #[test]
 fn guard_waits_five_minutes_before_replacing_a_member_whose_pvc_was_recreated() {
-    let mut guard = on_another_claim();
+    let mut guard = on_another_pvc();
     assert!(guard.steps(0).is_empty() && guard.steps(299).is_empty());
     guard.does(300, REMOVE);
 }
@@ -115,7 +115,7 @@ fn guard_replaces_a_member_only_if_two_other_voters_are_healthy() {
         (&two_voters, "but there are fewer than three voters"),
     ];
     for (change, reason) in cases {
-        let mut guard = on_another_claim();
+        let mut guard = on_another_pvc();
         change(&mut guard.world);
         guard.is_blocked(reason);
     }
@@ -153,7 +153,7 @@ fn guard_replaces_an_in_memory_member_as_soon_as_its_new_pod_runs() {
     let mut guard = in_pods();
     let world = &mut guard.world;
     dies(world, 1, EMPTY);
-    world.claims()[1].uid = "new".into();
+    world.pvcs()[1].uid = "new".into();
     let pod = &mut world.pods()[1];
     (pod.uid, pod.phase, pod.trouble) = ("new".into(), "Pending".into(), None);
     assert_eq!(guard.decides(0).needed, [].into());
@@ -163,7 +163,7 @@ fn guard_replaces_an_in_memory_member_as_soon_as_its_new_pod_runs() {
 
 #[test]
 fn a_second_lost_volume_within_a_day_opens_the_breaker() {
-    let mut guard = on_another_claim();
+    let mut guard = on_another_pvc();
     let (subject, identity) = ("orders-1".into(), "a former ID".into());
     guard.world.journal().guard.counted.push(Counted {
         repair: Repair::LostVolume,
@@ -188,11 +188,11 @@ fn guard_repairs_only_newly_provisioned_volumes_if_the_data_has_a_unique_path() 
             let bootstrap = guard.world.desired.names.bootstrap();
             guard.world.body(&bootstrap)["data"]["data-folder"] = folder.into();
             guard.world.journal().folder = Some(folder.into());
-            let claim = &mut guard.world.claims()[1];
+            let pvc = &mut guard.world.pvcs()[1];
             if let Some(uid) = uid {
-                (claim.uid, claim.cluster_id) = (uid.into(), None);
+                (pvc.uid, pvc.cluster_id) = (uid.into(), None);
             }
-            claim.volume = Some(volume.replace("UID", &claim.uid));
+            pvc.volume = Some(volume.replace("UID", &pvc.uid));
             guard.decides(0).needed
         };
         assert_eq!(on(None, "pvc-UID"), [].into(), "{folder}");

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     world::observed::{Intended, Lookup},
 };
 
-use super::members::{in_pods, on_another_claim};
+use super::members::{in_pods, on_another_pvc};
 use crate::harness::{records::run, worlds::Change};
 
 #[test]
@@ -15,7 +15,7 @@ fn guard_removes_no_member_if_nodes_or_volumes_cannot_be_read() {
         world.live.volumes = Lookup::Failed("forbidden".into())
     }];
     for change in cases {
-        let mut guard = on_another_claim();
+        let mut guard = on_another_pvc();
         change(&mut guard.world);
         guard.is_blocked("the guard cannot check whether a node has room for a new member");
     }
@@ -23,7 +23,7 @@ fn guard_removes_no_member_if_nodes_or_volumes_cannot_be_read() {
 
 #[test]
 fn guard_repair_is_blocked_if_the_bootstrap_config_map_was_deleted() {
-    let mut guard = on_another_claim();
+    let mut guard = on_another_pvc();
     let key = guard.world.desired.names.bootstrap();
     guard.world.delete(&key);
     guard.is_blocked("was deleted or replaced since the last apply");
@@ -35,6 +35,6 @@ fn guard_does_not_remove_a_responding_member_when_it_resumes_a_repair() {
     let repairs = [(Repair::LostPod, "a proof".into())].into();
     guard.world.journal().run = Some(run(Intended { repairs, ..Intended::default() }, None));
     // To the planner, another pod than the recorded one has no data.
-    guard.world.journal().members.get_mut("orders-1").unwrap().claim_uid = "an earlier pod".into();
+    guard.world.journal().members.get_mut("orders-1").unwrap().pvc_uid = "an earlier pod".into();
     guard.is_blocked("this step needs manual approval: remove orders-1");
 }

@@ -17,11 +17,11 @@ pub fn cover_every_deleted_pvc(plan: &Plan) {
 
 fn is_covered(action: &Action, step: &Step) -> bool {
     let needs_allowance = |is_deleted: &dyn Fn(&str) -> bool| {
-        step.costs.iter().any(|cost| matches!(cost, Cost::DataLoss { claim } if is_deleted(claim)))
+        step.costs.iter().any(|cost| matches!(cost, Cost::DataLoss { pvc } if is_deleted(pvc)))
     };
     match action {
-        Action::DeleteClaim { claim, .. } | Action::DiscardBootstrapClaim { claim, .. } => {
-            needs_allowance(&|name| name == claim)
+        Action::DeletePvc { pvc, .. } | Action::DiscardBootstrapPvc { pvc, .. } => {
+            needs_allowance(&|name| name == pvc)
         }
         // The PVC's name ends with the member's.
         Action::Empty { name: member, .. } => needs_allowance(&|name| name.ends_with(member)),
@@ -36,9 +36,9 @@ fn is_covered(action: &Action, step: &Step) -> bool {
 fn is_exempt(action: &Action, plan: &Plan) -> bool {
     match action {
         // The first member's PVC has never had a volume.
-        Action::DiscardBootstrapClaim { may_hold_data, .. } => !may_hold_data,
+        Action::DiscardBootstrapPvc { may_hold_data, .. } => !may_hold_data,
         // A member without a volume has no PVC. The action names its pod, and the other members have its data.
-        Action::DeleteClaim { ordinal, claim, .. } => *claim == format!("{}-{ordinal}", plan.stack),
+        Action::DeletePvc { ordinal, pvc, .. } => *pvc == format!("{}-{ordinal}", plan.stack),
         _ => false,
     }
 }

@@ -22,8 +22,8 @@ pub fn dies(world: &mut World, ordinal: usize, words: &str) {
 pub fn losing(world: &mut World, ordinals: &[usize]) {
     for ordinal in ordinals {
         let member = format!("orders-{ordinal}");
-        let claim = &mut world.claims()[*ordinal];
-        (claim.uid, claim.cluster_id) = (format!("new {ordinal}"), None);
+        let pvc = &mut world.pvcs()[*ordinal];
+        (pvc.uid, pvc.cluster_id) = (format!("new {ordinal}"), None);
         world.reading().statuses.insert(member, Err("connection refused".into()));
     }
     world.reading().linearizable = false;

@@ -82,7 +82,7 @@ fn comment(plan: Plan) -> String {
 fn pull_request_comment_mentions_a_snapshot_saved_without_quorum() {
     let mut world = worlds::World::founded();
     losing(&mut world, &[1, 2]);
-    world.claims()[1].phase = "Lost".into();
+    world.pvcs()[1].phase = "Lost".into();
     world.intent.restore = snapshot();
     let text = comment(world.plan());
     assert!(text.contains("A snapshot is saved first (step 1)"), "{text}");

@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod,
-        Proposal, SecretFacts, StorageClass, Target, Traits,
+        EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Proposal,
+        Pvc, SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, RecordedMember},
     },
 };
@@ -86,7 +86,7 @@ impl World {
         world.live.secrets = desired.secrets.iter().map(facts).collect();
         world.keeps_template(TEMPLATE);
         world.live.pods = Lookup::Found((0..3).map(|ordinal| pod(&desired, ordinal)).collect());
-        world.live.claims = Lookup::Found((0..3).map(|ordinal| claim(&desired, ordinal)).collect());
+        world.live.pvcs = Lookup::Found((0..3).map(|ordinal| pvc(&desired, ordinal)).collect());
         world.live.journal = Lookup::Found(journal(&desired, 3));
         world
     }
@@ -98,8 +98,7 @@ impl World {
         world.members = Members::Read(reading(&world.desired, members));
         world.handshakes = handshakes(&world.desired, members);
         world.live.pods = Lookup::Found((0..members).map(|ordinal| pod(&world.desired, ordinal)).collect());
-        world.live.claims =
-            Lookup::Found((0..members).map(|ordinal| claim(&world.desired, ordinal)).collect());
+        world.live.pvcs = Lookup::Found((0..members).map(|ordinal| pvc(&world.desired, ordinal)).collect());
         world.live.journal = Lookup::Found(journal(&world.desired, members));
         world.body(&names.stateful_set())["spec"]["replicas"] = json!(members);
         world.body(&names.budget())["spec"]["minAvailable"] = json!(members / 2 + 1);
@@ -226,8 +225,8 @@ impl World {
         &mut self.live.secrets.get_mut(key).expect("read").trusts
     }
 
-    pub fn claims(&mut self) -> &mut Vec<Claim> {
-        found(&mut self.live.claims)
+    pub fn pvcs(&mut self) -> &mut Vec<Pvc> {
+        found(&mut self.live.pvcs)
     }
 
     pub fn classes(&mut self) -> &mut Vec<StorageClass> {
@@ -330,7 +329,7 @@ pub fn empty(desired: &Desired) -> Observed {
         objects,
         pods: Lookup::Found(Vec::new()),
         revisions: Lookup::Found(Vec::new()),
-        claims: Lookup::Found(Vec::new()),
+        pvcs: Lookup::Found(Vec::new()),
         storage_classes: Lookup::Found(vec![class]),
         nodes: Lookup::Found((1..=3).map(node).collect()),
         volumes: Lookup::Absent,
@@ -420,9 +419,9 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
     }
 }
 
-pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
-    Claim {
-        name: desired.names.claim(ordinal).name,
+pub fn pvc(desired: &Desired, ordinal: usize) -> Pvc {
+    Pvc {
+        name: desired.names.pvc(ordinal).name,
         uid: format!("claim {ordinal}"),
         version: "1".into(),
         phase: "Bound".into(),
@@ -431,7 +430,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         requested: "8Gi".parse().ok(),
         capacity: "8Gi".parse().ok(),
         own_folder: desired.names.own_folder.clone(),
-        ..Claim::default()
+        ..Pvc::default()
     }
 }
 
@@ -488,12 +487,12 @@ fn journal(desired: &Desired, members: usize) -> Journal {
     let recorded = |ordinal: usize| RecordedMember {
         peer_url: desired.names.peer_url(ordinal),
         id: voter(desired, ordinal).id,
-        claim_uid: claim(desired, ordinal).uid,
+        pvc_uid: pvc(desired, ordinal).uid,
     };
     Journal {
         founding: Some(BootstrapRecord {
             started_at: days(-100),
-            claim_uid: Some(claim(desired, 0).uid),
+            pvc_uid: Some(pvc(desired, 0).uid),
             snapshot: None,
         }),
         cluster_id: Some(CLUSTER),
@@ -541,8 +540,8 @@ fn is_move(step: &Step) -> bool {
         | Action::Issue { .. }
         | Action::Adopt { .. }
         | Action::ChangeAuth { .. }
-        | Action::ProtectClaim { .. }
-        | Action::LabelClaim { .. }
+        | Action::ProtectPvc { .. }
+        | Action::LabelPvc { .. }
         | Action::Bind { .. }
         | Action::RequireExpect
         | Action::StopRequiringExpect { .. }
@@ -553,7 +552,7 @@ fn is_move(step: &Step) -> bool {
         | Action::TakeOutOfRelease { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginFounding
-        | Action::DiscardBootstrapClaim { .. }
+        | Action::DiscardBootstrapPvc { .. }
         | Action::RecordCluster
         | Action::RemoveField { .. }
         | Action::AddLearner { .. }
@@ -561,7 +560,7 @@ fn is_move(step: &Step) -> bool {
         | Action::RemoveMember { .. }
         | Action::ForgetCluster
         | Action::ForgetMember { .. }
-        | Action::DeleteClaim { .. }
+        | Action::DeletePvc { .. }
         | Action::Delete { .. }
         | Action::EndPods { .. }
         | Action::StopMembers { .. }
@@ -569,7 +568,7 @@ fn is_move(step: &Step) -> bool {
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
         | Action::RecordVersion { .. }
-        | Action::RecreateUnboundClaim { .. }
+        | Action::RecreateUnboundPvc { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::ReadVolumes { .. }

@@ -57,7 +57,7 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
 #[test]
 fn terminating_pvcs_need_attention_in_status() {
     let mut world = World::founded();
-    world.claims().iter_mut().for_each(|claim| claim.terminating = true);
+    world.pvcs().iter_mut().for_each(|pvc| pvc.terminating = true);
     assert!(world.report().attention.texts().concat().contains("is being deleted"));
 }
 
@@ -68,11 +68,11 @@ fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc
     world.classes().clear();
     world.listed()[2].role = Role::Learner;
     world.status("orders-2").role = Role::Learner;
-    world.claims().iter_mut().for_each(|claim| claim.terminating = true);
+    world.pvcs().iter_mut().for_each(|pvc| pvc.terminating = true);
     let advice = format!("{:?}", world.report().remedy);
     assert!(advice.contains("every PVC is being deleted"), "{advice}");
 
-    world.claims()[0].terminating = false;
+    world.pvcs()[0].terminating = false;
     let advice = format!("{:?}", world.report().remedy);
     assert!(!advice.contains("every PVC is being deleted"), "{advice}");
 }

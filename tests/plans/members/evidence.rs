@@ -92,7 +92,7 @@ fn pod_with_a_failed_mount_is_not_reported_as_starting() {
     let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
     silent(&mut world, 1, 5).events.push(Event {
         at: None,
-        claim: None,
+        pvc: None,
         reason: "FailedMount".into(),
         message,
     });
@@ -230,7 +230,7 @@ fn fatal_log_line_gives_the_cause_before_the_pod_status_shows_an_exit() {
 #[test]
 fn status_shows_the_age_of_events_and_omits_resolved_ones() {
     let missing = |secret: &str| Event {
-        claim: None,
+        pvc: None,
         reason: "FailedMount".into(),
         message: format!("secret \"{secret}\" not found"),
         at: Some(NOW - SignedDuration::from_mins(3)),

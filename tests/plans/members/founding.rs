@@ -2,14 +2,14 @@
 
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, plan},
-    world::observed::{Claim, Journal, Lookup, Members, Proposal, Unread, journal::BootstrapRecord},
+    world::observed::{Journal, Lookup, Members, Proposal, Pvc, Unread, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
 use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{NOW, World, claim, codes, empty, reading, reasons, stack, titles},
+    worlds::{NOW, World, codes, empty, pvc, reading, reasons, stack, titles},
 };
 
 #[test]
@@ -62,39 +62,38 @@ fn plan_digest_ignores_the_kubeconfig_context_name() {
 }
 
 /// A claim during the bootstrap, before the cluster ID is known.
-fn unmarked(ordinal: usize) -> Claim {
-    Claim { cluster_id: None, ..claim(&stack(""), ordinal) }
+fn unmarked(ordinal: usize) -> Pvc {
+    Pvc { cluster_id: None, ..pvc(&stack(""), ordinal) }
 }
 
 /// A bootstrap that was interrupted before the cluster ID was recorded.
-fn founding(claim_uid: Option<&str>) -> World {
+fn founding(pvc_uid: Option<&str>) -> World {
     let mut world = World::with_namespace();
-    let founding =
-        BootstrapRecord { started_at: NOW, claim_uid: claim_uid.map(str::to_owned), snapshot: None };
+    let founding = BootstrapRecord { started_at: NOW, pvc_uid: pvc_uid.map(str::to_owned), snapshot: None };
     world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
     world
 }
 
 #[test]
 fn unrecorded_pvc_blocks_the_bootstrap() {
-    let reason = |claim: &str| {
-        format!("PVC `{claim}` exists, but no cluster is recorded, so it is unclear whose data it holds")
+    let reason = |pvc: &str| {
+        format!("PVC `{pvc}` exists, but no cluster is recorded, so it is unclear whose data it holds")
     };
     let mut world = World::with_namespace();
-    world.claims().push(unmarked(0));
+    world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason("data-orders-0").as_str())]);
     // Only the first member's claim belongs to the bootstrap.
     let mut world = founding(None);
-    world.claims().push(unmarked(0));
+    world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), []);
-    world.claims()[0] = unmarked(2);
+    world.pvcs()[0] = unmarked(2);
     assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason("data-orders-2").as_str())]);
 }
 
 #[test]
 fn leftover_pvc_without_a_volume_is_not_said_to_hold_data() {
     let mut world = World::with_namespace();
-    world.claims().push(Claim { phase: "Pending".into(), volume: None, ..unmarked(0) });
+    world.pvcs().push(Pvc { phase: "Pending".into(), volume: None, ..unmarked(0) });
     let reason = "PVC `data-orders-0` exists without a volume, but no cluster is recorded";
     assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason)]);
 }
@@ -104,7 +103,7 @@ fn first_pvc_is_replaced_with_an_allowance_if_the_new_placement_excludes_its_nod
     let data_loss = |node: &str| {
         let mut world = founding(None);
         world.desired = stack(&format!("[placement]\nnode_selector.'kubernetes.io/hostname' = '{node}'\n"));
-        world.claims().push(unmarked(0));
+        world.pvcs().push(unmarked(0));
         world.live.volumes = Lookup::Found(vec![super::room::volume(1, false)]);
         Vec::from_iter(world.plan().needs().data_loss)
     };
@@ -122,9 +121,9 @@ fn resumed_bootstrap_requires_its_original_pvc() {
     let with = [&lost[..], &["plan::founding_claim"]].concat();
     assert_eq!(codes(&world.plan()), with);
     assert_eq!(reasons(&world.plan()).last(), Some(&("plan::founding_claim", reason)));
-    world.claims().push(Claim { uid: "another".into(), ..unmarked(0) });
+    world.pvcs().push(Pvc { uid: "another".into(), ..unmarked(0) });
     assert_eq!(codes(&world.plan()), with);
-    world.claims()[0] = unmarked(0);
+    world.pvcs()[0] = unmarked(0);
     assert_eq!(codes(&world.plan()), lost);
 }
 
@@ -162,7 +161,7 @@ fn bootstrap_is_blocked_if_a_dry_run_rejects_a_pod_or_pvc() {
             "the API server would reject `Pod/etcd-orders/orders-0`: exceeded quota",
         ),
         (
-            desired.claim.expect("one").key,
+            desired.pvc.expect("one").key,
             "plan::claim_refused",
             "the API server would reject `PersistentVolumeClaim/etcd-orders/data-orders-0`: exceeded quota",
         ),

@@ -24,9 +24,9 @@ fn larger() -> World {
 
 /// This member's volume has grown, but its file system has not.
 fn waits_for_a_restart(world: &mut World, ordinal: usize) {
-    let claim = &mut world.claims()[ordinal];
-    claim.requested = "16Gi".parse().ok();
-    claim.growing = Some("FileSystemResizePending".into());
+    let pvc = &mut world.pvcs()[ordinal];
+    pvc.requested = "16Gi".parse().ok();
+    pvc.growing = Some("FileSystemResizePending".into());
 }
 
 fn restarted(plan: &Plan) -> Option<&str> {
@@ -44,17 +44,17 @@ fn member_restarts_to_resize_its_file_system_before_other_volumes_expand() {
     assert_eq!((reasons(&plan), restarted(&plan)), (vec![], Some("orders-1")));
     assert!(titles(&plan)[1].starts_with("grow PersistentVolumeClaim/etcd-orders/data-orders-0"));
     assert_eq!((plan.restarts(), plan.steps.len()), (vec!["orders-1"], 5));
-    world.claims()[1].growing = Some("Resizing".into());
+    world.pvcs()[1].growing = Some("Resizing".into());
     assert!(world.plan().restarts().is_empty());
 }
 
 /// This member's PVC requests `size`, and its expansion has failed.
 fn fails(world: &mut World, ordinal: usize, size: &str, cause: ExpansionCause) {
     let has_grown = matches!(cause, ExpansionCause::NeedsRemount | ExpansionCause::FileSystemRefused);
-    let claim = &mut world.claims()[ordinal];
-    claim.requested = size.parse().ok();
-    claim.growing = Some(if has_grown { "FileSystemResizePending" } else { "Resizing" }.to_owned());
-    claim.expansion_failure = Some(ExpansionFailure { cause, message: "no".to_owned() });
+    let pvc = &mut world.pvcs()[ordinal];
+    pvc.requested = size.parse().ok();
+    pvc.growing = Some(if has_grown { "FileSystemResizePending" } else { "Resizing" }.to_owned());
+    pvc.expansion_failure = Some(ExpansionFailure { cause, message: "no".to_owned() });
 }
 
 fn verbs(plan: &Plan) -> String {
@@ -74,7 +74,7 @@ fn one_file_system_that_needs_a_remount_restarts_every_member_of_its_class() {
     let mut other = world.classes()[0].clone();
     (other.name, other.is_default) = ("other".to_owned(), false);
     world.classes().push(other);
-    world.claims()[2].class = Some("other".to_owned());
+    world.pvcs()[2].class = Some("other".to_owned());
     assert_eq!(world.unblocked_plan().restarts(), ["orders-0", "orders-1"]);
 }
 
@@ -130,7 +130,7 @@ fn unmet_request_is_lowered_only_where_kubernetes_allows_it() {
 fn request_is_not_lowered_while_the_resizer_is_working_on_it() {
     let mut world = larger();
     fails(&mut world, 0, "80Gi", ExpansionCause::Other);
-    world.claims()[0].expansion_failure = None;
+    world.pvcs()[0].expansion_failure = None;
     assert!(help(&world.plan()).starts_with("wait until the expansion has finished"));
 }
 

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Precondition, Restore, Verb, remedy, settle},
-    world::observed::{Claim, KnownSnapshot, Lookup, Members},
+    world::observed::{KnownSnapshot, Lookup, Members, Pvc},
 };
 
 use crate::harness::{
@@ -22,18 +22,18 @@ pub fn founded() -> World {
 /// The same with these lines in the stack file.
 pub fn founded_with(file: &str) -> World {
     let mut world = World::applied(file);
-    claim_pods(&mut world);
+    use_pods_as_pvcs(&mut world);
     for recorded in world.journal().members.values_mut() {
-        recorded.claim_uid = recorded.claim_uid.replace("claim", "pod");
+        recorded.pvc_uid = recorded.pvc_uid.replace("claim", "pod");
     }
-    world.journal().founding.as_mut().expect("one").claim_uid = None;
+    world.journal().founding.as_mut().expect("one").pvc_uid = None;
     world
 }
 
 /// What is read of pods that hold their data themselves.
-fn claim_pods(world: &mut World) {
-    let claims = world.pods().iter().map(Claim::of_pod).collect();
-    world.live.claims = Lookup::Found(claims);
+fn use_pods_as_pvcs(world: &mut World) {
+    let pvcs = world.pods().iter().map(Pvc::of_pod).collect();
+    world.live.pvcs = Lookup::Found(pvcs);
 }
 
 /// The pod of a member was deleted, and another one waits in its place.
@@ -42,7 +42,7 @@ fn lose(world: &mut World, member: &str) {
     (pod.uid, pod.ready) = (format!("new {member}"), false);
     world.reading().statuses.insert(member.to_owned(), Err("nobody listens".to_owned()));
     world.handshakes.remove(member);
-    claim_pods(world);
+    use_pods_as_pvcs(world);
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
     assert!(plan.needs().data_loss.is_empty());
     // The controller has not created another one yet.
     world.pods().remove(1);
-    claim_pods(&mut world);
+    use_pods_as_pvcs(&mut world);
     assert_eq!(titles(&world.plan()), titles(&plan));
 }
 
@@ -104,7 +104,7 @@ fn losing_most_in_memory_pods_is_reported_as_data_loss() {
     };
     let lost_all: Change = &|world| {
         world.pods().clear();
-        claim_pods(world);
+        use_pods_as_pvcs(world);
         world.members = Members::NotRunning;
     };
     for (change, how, help) in [
@@ -136,12 +136,8 @@ fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.voters.after, plan.restarts().len()), (Vec::new(), 5, 0));
     let mut world = World::of(5, MEMORY);
-    claim_pods(&mut world);
-    world
-        .journal()
-        .members
-        .values_mut()
-        .for_each(|one| one.claim_uid = one.claim_uid.replace("claim", "pod"));
+    use_pods_as_pvcs(&mut world);
+    world.journal().members.values_mut().for_each(|one| one.pvc_uid = one.pvc_uid.replace("claim", "pod"));
     world.journal().place = Some(world.desired.names.data_place());
     let set = world.desired.stateful_set.clone();
     world.store(set);
@@ -175,7 +171,7 @@ fn storage_kind_cannot_change_between_pvcs_and_memory() {
     from_pods.desired = settle(&stack(""), &from_pods.live);
     for mut world in [from_pods, World::wanting(MEMORY)] {
         if world.desired.names.data_in_pods {
-            claim_pods(&mut world);
+            use_pods_as_pvcs(&mut world);
         }
         let plan = world.plan();
         assert!(codes(&plan).contains(&"plan::immutable"), "{:?}", reasons(&plan));
@@ -187,7 +183,7 @@ fn storage_kind_cannot_change_between_pvcs_and_memory() {
 fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
     let mut world = founded();
     world.desired = settle(&stack(""), &world.live);
-    world.claims().clear();
+    world.pvcs().clear();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     world.intent.skip_snapshot = true;
     assert_eq!(codes(&world.plan()), ["plan::immutable"]);
@@ -197,7 +193,7 @@ fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
     for mut edited in [gone, World::wanting("[inherited]\nclaim = \"other\"\nlabels = { app = \"etcd\" }\n")]
     {
         edited.intent = world.intent.clone();
-        edited.claims().clear();
+        edited.pvcs().clear();
         assert_eq!(codes(&edited.plan()), ["plan::immutable"]);
     }
 }
@@ -205,7 +201,7 @@ fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
 #[test]
 fn storage_kind_cannot_change_after_the_stateful_set_is_deleted() {
     let mut world = World::wanting(MEMORY);
-    claim_pods(&mut world);
+    use_pods_as_pvcs(&mut world);
     world.delete(&world.desired.names.stateful_set());
     assert!(codes(&world.plan()).contains(&"plan::immutable"));
 }
@@ -230,9 +226,9 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
     };
     assert_eq!(survivor(&|_| {}), "");
     let hangs = survivor(&|world| {
-        world.pods()[1].uid = world.journal().members["orders-1"].claim_uid.clone();
+        world.pods()[1].uid = world.journal().members["orders-1"].pvc_uid.clone();
         world.pods().iter_mut().for_each(|pod| (pod.ready, pod.unready_since) = (false, Some(days(-1))));
-        claim_pods(world);
+        use_pods_as_pvcs(world);
         world.live.evidence.entry("orders-1".into()).or_default().log = Some(Vec::new());
     });
     assert!(hangs.contains("orders-1 does not answer, and its pod may have newer data"), "{hangs}");

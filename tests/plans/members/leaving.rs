@@ -14,7 +14,7 @@ use serde_json::json;
 use crate::harness::{
     records::run,
     warnings::{WarningTexts, first_warning_starts},
-    worlds::{NOW, World, claim, codes, node, reasons, titles, voter},
+    worlds::{NOW, World, codes, node, pvc, reasons, titles, voter},
 };
 
 const THREE: &str = "[cluster]\nmembers = 3\n";
@@ -72,14 +72,14 @@ fn scale_down_that_deletes_pvcs_requires_the_data_loss_allowance() {
     let needs: Vec<String> = plan.needs().data_loss.into_iter().collect();
     assert_eq!(needs, ["data-orders-3", "data-orders-4"]);
     let costs: Vec<&Cost> = plan.steps.iter().flat_map(|step| &step.costs).collect();
-    assert_eq!(costs[0], &Cost::DataLoss { claim: "data-orders-4".into() });
+    assert_eq!(costs[0], &Cost::DataLoss { pvc: "data-orders-4".into() });
 }
 
 #[test]
 fn scale_up_deletes_the_pvc_of_a_former_member_before_adding_a_learner() {
     let mut world = World::wanting("[cluster]\nmembers = 4\n");
-    let old = claim(&world.desired, 3);
-    world.claims().push(old.clone());
+    let old = pvc(&world.desired, 3);
+    world.pvcs().push(old.clone());
     let plan = world.plan();
     assert_eq!(
         titles(&plan)[1..4],
@@ -92,7 +92,7 @@ fn scale_up_deletes_the_pvc_of_a_former_member_before_adding_a_learner() {
     assert!(plan.needs().data_loss.contains("data-orders-3"));
     assert_eq!(
         plan.steps[2].actions,
-        [Action::DeleteClaim { ordinal: 3, claim: "data-orders-3".into(), uid: old.uid }]
+        [Action::DeletePvc { ordinal: 3, pvc: "data-orders-3".into(), uid: old.uid }]
     );
 }
 
@@ -150,24 +150,24 @@ fn a_follower_is_replaced_by_removing_it_first() {
         ]
     );
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
-    let replaced = Replaced { id: Some(Id(0xa1)), started: true, claim_uid: Some("claim 1".into()) };
+    let replaced = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
     assert_eq!(plan.intended.replace["orders-1"], replaced);
     assert!(plan.needs().data_loss.contains("data-orders-1"));
 }
 
 #[test]
 fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
-    let old = Replaced { id: Some(Id(0xa1)), started: true, claim_uid: Some("claim 1".into()) };
+    let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
     let mut world = World::founded();
     world.journal().run = Some(run(intended, None));
     world.listed().remove(1);
     assert!(titles(&world.plan()).iter().any(|title| title.contains("data-orders-1 and the pod")));
     // The claim was already recreated, so it is not deleted again.
-    world.claims()[1].uid = "claim 1 anew".into();
+    world.pvcs()[1].uid = "claim 1 anew".into();
     let plan = world.plan();
     assert_eq!(titles(&plan)[0], "add orders-1 as a learner (only orders-1 may join)");
-    assert!(plan.steps[0].before.contains(&Precondition::ClaimIsNot { ordinal: 1, uid: "claim 1".into() }));
+    assert!(plan.steps[0].before.contains(&Precondition::PvcIsNot { ordinal: 1, uid: "claim 1".into() }));
     // A new member with its name votes, so the replacement is done.
     let new = Member { id: Id(0xb1), ..voter(&world.desired, 1) };
     world.listed().insert(1, new);
@@ -177,7 +177,7 @@ fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
 
 #[test]
 fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
-    let old = Replaced { id: Some(Id(0xa1)), started: true, claim_uid: Some("claim 1".into()) };
+    let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
     let mut world = World::founded();
     world.journal().run = Some(run(intended, None));
@@ -278,7 +278,7 @@ fn scale_down_removes_a_dead_member_before_healthy_ones() {
 #[test]
 fn scale_down_proceeds_if_a_leaving_member_has_no_pvc_or_was_already_removed() {
     let mut world = World::of(5, THREE);
-    world.claims().remove(3);
+    world.pvcs().remove(3);
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
     world.listed().remove(3);
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
@@ -317,9 +317,9 @@ fn replace_rejects_a_member_that_has_not_joined_yet() {
 fn plan_digest_covers_the_uid_of_a_pvc_to_delete() {
     let with = |uid: &str| {
         let mut world = World::wanting("[cluster]\nmembers = 4\n");
-        let mut old = claim(&world.desired, 3);
+        let mut old = pvc(&world.desired, 3);
         old.uid = uid.into();
-        world.claims().push(old);
+        world.pvcs().push(old);
         world.plan().into_draft().digest
     };
     assert_ne!(with("a"), with("b"));
@@ -328,9 +328,9 @@ fn plan_digest_covers_the_uid_of_a_pvc_to_delete() {
 #[test]
 fn scale_down_does_not_delete_a_pvc_of_unknown_origin() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
-    let mut foreign = claim(&world.desired, 6);
+    let mut foreign = pvc(&world.desired, 6);
     foreign.cluster_id = None;
-    world.claims().push(foreign);
+    world.pvcs().push(foreign);
     assert!(!world.plan().needs().data_loss.contains("data-orders-6"));
 }
 

@@ -64,8 +64,8 @@ fn single_member_is_reported_to_have_lost_its_data_only_once_its_pvc_is_recreate
     // It says the same if only its log is gone.
     let reason = "the cluster has no quorum, because orders-0 cannot start again";
     assert_eq!(reasons(&world.plan()), [("plan::no_quorum", reason)]);
-    world.claims()[0].uid.push('x');
-    world.claims()[0].cluster_id = None;
+    world.pvcs()[0].uid.push('x');
+    world.pvcs()[0].cluster_id = None;
     let plan = world.plan();
     assert_eq!(reasons(&plan), [("plan::data_gone", "orders-0, the only member, has lost its data")]);
     assert!(plan.blocked[0].help_message().text().contains("--restore SNAPSHOT"));
@@ -114,7 +114,7 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
 #[test]
 fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
     let mut world = World::founded();
-    world.claims()[0].uid = "claim 0 anew".into();
+    world.pvcs()[0].uid = "claim 0 anew".into();
     for name in ["orders-0", "orders-1"] {
         world.reading().statuses.insert(name.into(), Err("connection refused".into()));
     }
@@ -139,15 +139,15 @@ fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_cras
 #[test]
 fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
     let mut world = World::founded();
-    world.claims()[1].uid = "from a backup".into();
+    world.pvcs()[1].uid = "from a backup".into();
     world.intent.replace.insert("orders-1".into());
-    assert_eq!(world.plan().intended.replace["orders-1"].claim_uid.as_deref(), Some("from a backup"));
+    assert_eq!(world.plan().intended.replace["orders-1"].pvc_uid.as_deref(), Some("from a backup"));
 }
 
 #[test]
 fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_members() {
     let mut world = World::founded();
-    world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
+    world.pvcs().iter_mut().for_each(|pvc| pvc.uid.push_str(" from a backup"));
     let help = world.plan().into_draft().blocked.remove(0).help.expect("a way out");
     assert!(help.text().contains("--adopt-restored") && !help.text().contains("--replace"), "{help:?}");
     world.intent.adopt_restored = true;

@@ -64,7 +64,7 @@ fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
         scaled_by_hand(&mut world, lost);
         take_replicas(&mut world);
         world.pods().truncate(lost);
-        world.claims().remove(lost);
+        world.pvcs().remove(lost);
         (lost..members).for_each(|gone| drop(world.reading().statuses.remove(&format!("orders-{gone}"))));
         world.intent.replace.insert(format!("orders-{lost}"));
         let plan = world.unblocked_plan();

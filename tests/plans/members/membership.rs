@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{CLUSTER, Change, World, claim, reasons, stops, stranger, titles, voter},
+    worlds::{CLUSTER, Change, World, pvc, reasons, stops, stranger, titles, voter},
 };
 
 const FIVE: &str = "[cluster]\nmembers = 5\n";
@@ -87,7 +87,7 @@ fn conflicting_recorded_cluster_ids_block_the_plan() {
     world.journal().cluster_id = other;
     stops(&world, "plan::two_clusters", two);
     let mut world = World::founded();
-    world.claims()[2].cluster_id = other;
+    world.pvcs()[2].cluster_id = other;
     stops(&world, "plan::two_clusters", two);
     let mut world = World::founded();
     world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("d2");
@@ -142,8 +142,8 @@ fn member_with_a_second_peer_url_blocks_the_plan_with_one_error() {
 #[test]
 fn leftover_pvc_beyond_the_member_count_is_ignored() {
     let mut world = World::founded();
-    let old = claim(&world.desired, 4);
-    world.claims().push(old);
+    let old = pvc(&world.desired, 4);
+    world.pvcs().push(old);
     assert!(world.plan().is_empty());
 }
 
@@ -151,13 +151,13 @@ fn leftover_pvc_beyond_the_member_count_is_ignored() {
 fn plan_is_blocked_if_the_pvc_of_a_member_is_terminating_or_recreated_or_missing() {
     let lost = |what: &str| format!("PVC `data-orders-1` {what}, so orders-1 cannot restart with its data");
     let mut world = World::founded();
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     stops(&world, "plan::claim_lost", &lost("is being deleted"));
     let mut world = World::founded();
-    world.claims()[1].uid = "another".into();
+    world.pvcs()[1].uid = "another".into();
     stops(&world, "plan::claim_lost", &lost("was recreated"));
     let mut world = World::founded();
-    world.claims().remove(1);
+    world.pvcs().remove(1);
     stops(&world, "plan::claim_lost", &lost("is gone"));
 }
 

@@ -48,7 +48,7 @@ pub fn volume(number: usize, free: bool) -> Volume {
     Volume {
         released: false,
         name: format!("volume-{number}"),
-        claim: (!free).then(|| format!("etcd-orders/data-orders-{}", number - 1)),
+        pvc: (!free).then(|| format!("etcd-orders/data-orders-{}", number - 1)),
         free,
         on_demand: false,
         emptied: false,

@@ -11,7 +11,7 @@ use etcdctl_stack::{
         vitals::Vitals,
     },
     world::{
-        observed::{Claim, Eviction, Lookup, Members, Proposal, Trouble},
+        observed::{Eviction, Lookup, Members, Proposal, Pvc, Trouble},
         recording::Recording,
     },
 };
@@ -165,7 +165,7 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
 fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lists_it() {
     let held = |file: &str| {
         let mut world = World::wanting(file);
-        world.claims()[1].finalizers = vec![HOLD.into()];
+        world.pvcs()[1].finalizers = vec![HOLD.into()];
         world
     };
     let plan = replacing(held(""), "orders-1").plan();
@@ -186,7 +186,7 @@ fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lis
 fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
     let mut world = replacing(World::founded(), "orders-1");
     silence(&mut world, 1, Some("crc mismatch"));
-    world.claims()[1].finalizers = vec![HOLD.into()];
+    world.pvcs()[1].finalizers = vec![HOLD.into()];
     world.answers.insert(world.desired.names.pod(1), Proposal::Failed("failed calling webhook".into()));
     let plan = planned(&world);
     assert_eq!(reasons(&plan), []);
@@ -214,8 +214,8 @@ fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer
     let mut world = World::founded();
     (world.members, world.live.pods, world.live.journal) =
         (Members::NotRunning, Lookup::Found(Vec::new()), Lookup::Absent);
-    for (number, claim) in world.claims().iter_mut().enumerate() {
-        (claim.terminating, claim.finalizers, claim.volume) =
+    for (number, pvc) in world.pvcs().iter_mut().enumerate() {
+        (pvc.terminating, pvc.finalizers, pvc.volume) =
             (true, vec![HOLD.into()], Some(format!("pv-{number}")));
     }
     let Some(Remedy::Kubectl { arguments, purpose }) = status(&world).remedy else { panic!("no advice") };
@@ -237,7 +237,7 @@ fn suggested_resume_command_includes_the_required_allowances() {
 fn oldest_file_formats_that_record_finalizers_and_endangered_pvcs_can_still_be_read() {
     let live = Recording::read(include_str!("../../fixtures/recordings/1.5.json")).unwrap().observed().live;
     assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
-    assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);
+    assert_eq!(live.pvcs.found().unwrap()[0].finalizers, [HOLD]);
     let text = include_str!("../../fixtures/saved/1.5.json");
     let saved = Saved::read(text).unwrap();
     assert_eq!(saved.made().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
@@ -289,9 +289,9 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     world.listed()[0].role = Role::Learner;
     silence(&mut world, 1, Some("couldn't find local name"));
     world.pods()[1].evicted = Some(Eviction { at: NOW, message: "Usage exceeds the limit".into() });
-    world.pods()[1].mounts_no_claim = true;
+    world.pods()[1].mounts_no_pvc = true;
     without_leader(&mut world);
-    world.live.claims = Lookup::Found(world.pods().iter().map(Claim::of_pod).collect());
+    world.live.pvcs = Lookup::Found(world.pods().iter().map(Pvc::of_pod).collect());
     assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
     let told = status(&world);
     assert!(

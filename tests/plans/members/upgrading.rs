@@ -229,7 +229,7 @@ fn in_memory_cluster_cannot_be_downgraded() {
 fn downgrade_removes_a_member_with_a_terminating_pvc_and_defers_replacements() {
     let mut world = world("3.7.3", "3.6.16");
     world.intent.replace = ["orders-0", "orders-1"].map(str::to_owned).into();
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     let plan = world.plan();
     let changes: Vec<&str> =
         titles(&plan).into_iter().filter(|one| one.starts_with("remove") || one.starts_with("add")).collect();

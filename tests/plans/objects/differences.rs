@@ -122,7 +122,7 @@ fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
     let pod = names.pod(3);
     let unread: [(&str, Change<'_>); 7] = [
         ("the journal cannot be read", &|world| world.live.journal = Lookup::Failed(failed.into())),
-        ("PVCs cannot be read", &|world| world.live.claims = Lookup::Failed(failed.into())),
+        ("PVCs cannot be read", &|world| world.live.pvcs = Lookup::Failed(failed.into())),
         ("pods cannot be read", &|world| world.live.pods = Lookup::Failed(failed.into())),
         ("`Namespace/etcd-orders` cannot be read", &|world| fail(world, &names.namespace_key())),
         ("`Secret/etcd-orders/orders-server` cannot be read", &|world| fail(world, &names.server_secret())),

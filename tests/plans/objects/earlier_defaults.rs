@@ -53,7 +53,7 @@ pub fn unprotected() -> World {
             world.body(&object.key)["metadata"]["annotations"].as_object_mut().expect("annotations");
         annotations.retain(|name, _| !name.starts_with("argocd.argoproj.io/"));
     }
-    world.claims().iter_mut().for_each(|claim| claim.prunable = true);
+    world.pvcs().iter_mut().for_each(|pvc| pvc.prunable = true);
     world
 }
 

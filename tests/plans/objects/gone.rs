@@ -86,17 +86,17 @@ fn rebuilding_a_partly_written_journal_from_pvc_annotations_resumes() {
 #[test]
 fn members_restart_without_a_journal_only_if_their_pvcs_are_intact_and_annotated() {
     let mut world = forgotten();
-    world.claims()[1].cluster_id = None;
+    world.pvcs()[1].cluster_id = None;
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::stateful_set_gone"]);
     let command = "`kubectl annotate pvc -n etcd-orders data-orders-1 etcdctl-stack/cluster-id=c1`";
     let help = plan.blocked[0].help_message().text();
     assert!(help.ends_with(command), "{help}");
-    world.claims()[1].cluster_id = Some(CLUSTER);
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].cluster_id = Some(CLUSTER);
+    world.pvcs()[1].terminating = true;
     assert_eq!(codes(&world.plan()), ["plan::stateful_set_gone"]);
-    world.claims()[1].terminating = false;
-    world.claims()[1].cluster_id = Some(Id(0xd2));
+    world.pvcs()[1].terminating = false;
+    world.pvcs()[1].cluster_id = Some(Id(0xd2));
     assert_eq!(codes(&world.plan()), ["plan::two_clusters"]);
 }
 
@@ -106,7 +106,7 @@ fn orphaned_pods_need_no_additional_resource_quota() {
     let mut world = with(gone(), &full);
     let names = world.desired.names.clone();
     exceeded(&mut world, names.pod(0));
-    exceeded(&mut world, names.claim(0));
+    exceeded(&mut world, names.pvc(0));
     assert_eq!(reasons(&world.plan()), []);
 }
 
@@ -114,8 +114,8 @@ fn orphaned_pods_need_no_additional_resource_quota() {
 fn recreating_a_destroyed_stack_needs_quota_for_pods_but_not_retained_pvcs() {
     let fits = [("requests.cpu", "750m", "0"), ("requests.storage", "24Gi", "24Gi")];
     let mut world = with(destroyed(), &fits);
-    let claim = world.desired.names.claim(0);
-    exceeded(&mut world, claim);
+    let pvc = world.desired.names.pvc(0);
+    exceeded(&mut world, pvc);
     assert_eq!(reasons(&world.plan()), []);
     let world = with(destroyed(), &[("requests.cpu", "750m", "250m")]);
     let reason = "3 members need 750m cpu, but quota `team` has only 500m of 750m left";

@@ -192,7 +192,7 @@ fn volume_expansion_must_fit_the_storage_quota() {
     let mut world = with(larger(), &storage("40Gi"));
     assert_eq!(reasons(&world.plan()), [("plan::quota", reason)]);
     // What a claim has already requested is already counted.
-    world.claims()[0].requested = "16Gi".parse().ok();
+    world.pvcs()[0].requested = "16Gi".parse().ok();
     assert_eq!(reasons(&world.plan()), []);
     let of_class = |class: &str| format!("{class}.storageclass.storage.k8s.io/requests.storage");
     let world = with(larger(), &[(&of_class("local"), "40Gi", "24Gi")]);

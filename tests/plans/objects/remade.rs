@@ -120,9 +120,9 @@ fn recreating_a_stateful_set_reports_the_foreign_fields_it_loses() {
 fn labelled(rest: &str) -> World {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
-    let claim = &mut world.body(&key)["spec"]["volumeClaimTemplates"][0];
-    claim["metadata"]["labels"]["team"] = json!("storage");
-    claim["metadata"]["annotations"]["backup"] = json!("daily");
+    let pvc = &mut world.body(&key)["spec"]["volumeClaimTemplates"][0];
+    pvc["metadata"]["labels"]["team"] = json!("storage");
+    pvc["metadata"]["annotations"]["backup"] = json!("daily");
     world.classes()[0].expandable = true;
     world.desired = etcdctl_stack::plan::settle(&crate::harness::worlds::stack(rest), &world.live);
     world
@@ -139,8 +139,8 @@ fn metadata_that_admission_adds_to_pvc_templates_does_not_force_recreation() {
 #[test]
 fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
     let mut world = World::wanting(CLASS);
-    for claim in world.claims() {
-        claim.class = Some("slow".into());
+    for pvc in world.pvcs() {
+        pvc.class = Some("slow".into());
     }
     let plan = world.plan();
     is_made_anew(&plan, &[CLASS_NAME]);
@@ -159,8 +159,8 @@ fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
 #[test]
 fn status_notes_an_old_storage_class_without_asking_for_attention() {
     let mut world = World::applied(CLASS);
-    for (claim, class) in world.claims().iter_mut().zip(["slow", "local", "slow"]) {
-        claim.class = Some(class.into());
+    for (pvc, class) in world.pvcs().iter_mut().zip(["slow", "local", "slow"]) {
+        pvc.class = Some(class.into());
     }
     let status = world.report();
     assert!(
@@ -214,8 +214,8 @@ fn replacing_all_members_allows_a_smaller_or_larger_storage_size() {
 #[test]
 fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
     let mut world = World::wanting("[storage]\nsize = \"4Gi\"\n");
-    world.claims().truncate(3);
-    world.claims()[2].requested = "4Gi".parse().ok();
+    world.pvcs().truncate(3);
+    world.pvcs()[2].requested = "4Gi".parse().ok();
     stops(
         &world,
         "plan::volume_cannot_shrink",
@@ -238,16 +238,16 @@ fn larger_quota_is_applied_only_after_the_volumes_have_grown() {
     assert_eq!(verbs(&world.unblocked_plan()), [&["grow", "grow", "grow"][..], &rest].concat());
 
     // The restart that grows a file system uses the old template, so the member restarts again.
-    world.claims()[0].requested = "16Gi".parse().ok();
-    world.claims()[0].growing = Some("FileSystemResizePending".to_owned());
+    world.pvcs()[0].requested = "16Gi".parse().ok();
+    world.pvcs()[0].growing = Some("FileSystemResizePending".to_owned());
     assert_eq!(verbs(&world.unblocked_plan()), [&["restart", "grow", "grow", "grow"][..], &rest].concat());
 }
 
 #[test]
 fn file_system_is_not_grown_by_a_restart_with_a_template_that_the_member_has_never_run() {
     let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
-    world.claims()[0].requested = "16Gi".parse().ok();
-    world.claims()[0].growing = Some("FileSystemResizePending".to_owned());
+    world.pvcs()[0].requested = "16Gi".parse().ok();
+    world.pvcs()[0].growing = Some("FileSystemResizePending".to_owned());
     world.pods()[0].revision = Some("orders-earlier".to_owned());
     assert_eq!(verbs(&world.unblocked_plan())[..5], ["grow", "grow", "apply", "restart", "grow"]);
 }
@@ -264,8 +264,8 @@ fn volume_of_a_pending_pod_grows_after_the_new_template_has_started_that_pod() {
 #[test]
 fn pvc_with_enough_capacity_is_not_expanded() {
     let mut world = World::wanting(LARGER);
-    for claim in world.claims() {
-        claim.capacity = "20Gi".parse().ok();
+    for pvc in world.pvcs() {
+        pvc.capacity = "20Gi".parse().ok();
     }
     let plan = world.plan();
     assert_eq!((reasons(&plan), titles(&plan).len()), (Vec::new(), 1));
@@ -274,7 +274,7 @@ fn pvc_with_enough_capacity_is_not_expanded() {
 #[test]
 fn pending_pvc_is_skipped_during_volume_expansion() {
     let mut world = expandable(LARGER);
-    world.claims()[1].phase = "Pending".to_owned();
+    world.pvcs()[1].phase = "Pending".to_owned();
     let plan = world.plan();
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let grown = actions.filter_map(|action| match action {
@@ -400,11 +400,11 @@ fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs
              data-orders-1, data-orders-2"
         )]
     );
-    let plan = gone(&|world| drop(world.claims().drain(1..)));
+    let plan = gone(&|world| drop(world.pvcs().drain(1..)));
     assert_eq!(codes(&plan), ["plan::no_quorum"]);
     assert!(plan.steps.is_empty(), "{:?}", titles(&plan));
     // Two of three are enough.
-    let plan = gone(&|world| drop(world.claims().remove(1)));
+    let plan = gone(&|world| drop(world.pvcs().remove(1)));
     let some = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-0, orders-2 back with their data";
     assert_eq!(titles(&plan), [some]);
 }
@@ -458,7 +458,7 @@ fn pvcs_and_their_template_are_resized_before_a_dead_member_is_replaced() {
 #[test]
 fn pvc_with_another_capacity_is_said_to_request_its_size() {
     let mut world = World::wanting("[storage]\nsize = \"4Gi\"\n");
-    world.claims()[0].capacity = "10Gi".parse().ok();
+    world.pvcs()[0].capacity = "10Gi".parse().ok();
     let plan = world.plan();
     let reason = format!("{:?}", plan.blocked[0].reason);
     assert!(reason.contains("`data-orders-0` requests 8Gi, PVC `data-orders-1` has 8Gi"), "{reason}");

@@ -59,7 +59,7 @@ pub fn theirs() -> World {
         "command": ["/bin/sh", "-ec", "exec etcd --data-dir /var/run/etcd/default.etcd"],
         "volumeMounts": [{ "name": "datadir", "mountPath": "/var/run/etcd" }],
     }]);
-    world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
+    world.pvcs().iter_mut().for_each(|pvc| pvc.cluster_id = None);
     world.pods().iter_mut().for_each(|pod| {
         pod.plain = etcdctl_stack::value::certificate::Side::BOTH.into();
         pod.stop_hook = Some(hook(Some(Needs::Etcdctl)));
@@ -267,7 +267,7 @@ fn adoption_cannot_skip_a_minor_etcd_version() {
 #[test]
 fn adopting_a_cluster_again_repeats_the_snapshot_and_the_checks() {
     let mut world = theirs();
-    world.claims().iter_mut().for_each(|claim| claim.cluster_id = Some(crate::harness::worlds::CLUSTER));
+    world.pvcs().iter_mut().for_each(|pvc| pvc.cluster_id = Some(crate::harness::worlds::CLUSTER));
     assert_eq!(titles(&world.plan())[0], "save a snapshot and verify it");
     world.live.former = helm(&["deployments/web"]);
     assert_eq!(codes(&world.plan()), ["plan::adopt_cluster"]);
@@ -300,8 +300,8 @@ fn unmounted_pvc_is_not_mistaken_for_the_data_of_an_adopted_member() {
     let mut world = World::applied(INHERITED);
     for ordinal in [1, 2] {
         world.journal().members.remove(&format!("orders-{ordinal}"));
-        world.claims()[ordinal].cluster_id = None;
-        world.pods()[ordinal].mounts_no_claim = true;
+        world.pvcs()[ordinal].cluster_id = None;
+        world.pods()[ordinal].mounts_no_pvc = true;
     }
     world.desired = settle(&stack(&format!("{INHERITED}[pod.annotations]\nnew = \"yes\"\n")), &world.live);
     let steps = titles(&world.plan()).join("\n");
@@ -319,9 +319,9 @@ fn unmounted_pvc_is_not_mistaken_for_the_data_of_an_adopted_member() {
 fn resumed_adoption_gives_a_volume_to_a_member_that_rejoined_with_a_new_id() {
     let mut world = World::applied(INHERITED);
     world.journal().members.remove("orders-1");
-    world.claims()[1].cluster_id = None;
-    world.pods()[1].mounts_no_claim = true;
-    let earlier = Replaced { id: Some(Id(0xdead)), started: true, claim_uid: None };
+    world.pvcs()[1].cluster_id = None;
+    world.pods()[1].mounts_no_pvc = true;
+    let earlier = Replaced { id: Some(Id(0xdead)), started: true, pvc_uid: None };
     let intended = Intended { replace: [("orders-1".to_owned(), earlier)].into(), ..Intended::default() };
     world.journal().run = Some(crate::harness::records::run(intended, None));
     let steps = titles(&world.plan()).join("\n");
@@ -340,7 +340,7 @@ fn adopting_members_without_volumes_is_blocked_by_existing_pvcs_or_etcd_3_3() {
 #[test]
 fn restore_and_destroy_are_blocked_while_an_adopted_pod_has_no_pvc() {
     let mut world = World::applied(INHERITED);
-    world.pods()[2].mounts_no_claim = true;
+    world.pods()[2].mounts_no_pvc = true;
     world.intent.restore = snapshot_at("a.db", "5a", 1);
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
     (world.intent.restore, world.intent.end) = (None, Some(Ending::Destroy));

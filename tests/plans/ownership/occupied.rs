@@ -4,13 +4,13 @@
 use etcdctl_stack::{
     desired::MANAGED_BY,
     plan::{Plan, Verb},
-    world::observed::{Claim, Lookup, Members, Proposal, journal::Ending},
+    world::observed::{Lookup, Members, Proposal, Pvc, journal::Ending},
 };
 use serde_json::json;
 
 use crate::harness::{
     leaked::LeakedText as _,
-    worlds::{World, claim, codes, reasons},
+    worlds::{World, codes, pvc, reasons},
 };
 
 /// A release of a chart: a StatefulSet, a Service and claims of our names, with
@@ -26,8 +26,8 @@ fn chart() -> World {
     }
     let container = &mut world.stateful_set()["spec"]["template"]["spec"]["containers"][0];
     container["image"] = json!("docker.io/bitnami/etcd:3.5.9");
-    let theirs = |ordinal| Claim { cluster_id: None, ..claim(&world.desired, ordinal) };
-    world.live.claims = Lookup::Found((0..3).map(theirs).collect());
+    let theirs = |ordinal| Pvc { cluster_id: None, ..pvc(&world.desired, ordinal) };
+    world.live.pvcs = Lookup::Found((0..3).map(theirs).collect());
     world
 }
 

@@ -165,8 +165,8 @@ fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
     assert_eq!(resources["limits"]["memory"], "5368709120");
     // Another amount is what the stack wants.
     assert_eq!(resources["requests"], json!({ "cpu": "250m", "memory": "512Mi" }));
-    let claim = &settled["spec"]["volumeClaimTemplates"][0]["spec"];
-    assert_eq!(claim["resources"]["requests"]["storage"], "8589934592");
+    let pvc = &settled["spec"]["volumeClaimTemplates"][0]["spec"];
+    assert_eq!(pvc["resources"]["requests"]["storage"], "8589934592");
 }
 
 #[test]

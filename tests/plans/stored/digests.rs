@@ -110,7 +110,7 @@ fn each_reviewable_change_alters_the_matching_parts_of_the_plan_digest() {
         }),
         ("a member's id", &[Members], &|world| world.listed()[2].id = Id(0xbad)),
         ("a member's role", &[Members, Steps], &|world| world.listed()[2].role = Role::Learner),
-        ("a PVC in another's place", &[Objects, Steps], &|world| world.claims()[1].uid = "another".into()),
+        ("a PVC in another's place", &[Objects, Steps], &|world| world.pvcs()[1].uid = "another".into()),
         ("what others set", &[Objects, Foreign], &|world| {
             let body = world.body(&names.budget());
             body["metadata"]["annotations"]["note"] = json!("theirs");
@@ -151,9 +151,9 @@ fn digest_uses_the_cluster_uid_when_the_namespace_does_not_exist() {
 #[test]
 fn admission_warnings_for_the_first_pod_and_pvc_change_the_digest() {
     let pod = World::founded().desired.pod;
-    let claim = World::founded().desired.claim.expect("one");
+    let pvc = World::founded().desired.pvc.expect("one");
     let before = digest(&World::with_namespace());
-    for object in [pod, claim] {
+    for object in [pod, pvc] {
         let mut world = World::with_namespace();
         accept(&mut world, object, &["would violate PodSecurity"]);
         let warned = digest(&world);

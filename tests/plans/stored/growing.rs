@@ -16,8 +16,8 @@ fn recording_keeps_why_each_expansion_has_failed() {
     let recording = Recording::read(RECORDING).unwrap();
     assert_eq!(recording.text(), RECORDING);
     let live = recording.observed().live;
-    let claims = live.claims.found().unwrap().iter();
-    let causes: Vec<_> = claims.map(|claim| Some(claim.expansion_failure.as_ref()?.cause)).collect();
+    let pvcs = live.pvcs.found().unwrap().iter();
+    let causes: Vec<_> = pvcs.map(|pvc| Some(pvc.expansion_failure.as_ref()?.cause)).collect();
     assert_eq!(causes, [Some(ExpansionCause::NeedsRemount), Some(ExpansionCause::SizeRefused), None]);
 }
 

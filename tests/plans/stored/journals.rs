@@ -50,12 +50,12 @@ fn journal_copied_from_another_namespace_blocks_apply_and_destroy_and_release() 
 
 #[test]
 fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warning() {
-    let claim = World::founded().desired.names.claim(0);
+    let pvc = World::founded().desired.names.pvc(0);
     let journal = World::founded().desired.names.journal();
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {
         let mut world = World::founded();
         world.intent = Intent { end, ..Intent::default() };
-        for key in [&claim, &journal] {
+        for key in [&pvc, &journal] {
             written_down(&mut world, key);
         }
         let plan = world.applicable_plan();

@@ -99,7 +99,7 @@ fn misses_something(world: &World) -> bool {
         || world.live.passwords.values().any(|found| matches!(found, Lookup::Failed(_)))
         || matches!(world.members, Members::Failed(_))
         || matches!(world.live.pods, Lookup::Failed(_))
-        || matches!(world.live.claims, Lookup::Failed(_))
+        || matches!(world.live.pvcs, Lookup::Failed(_))
         || matches!(world.live.journal, Lookup::Failed(_))
         || world.live.objects.values().any(failed)
 }
@@ -163,7 +163,7 @@ fn recording_is_deterministic_and_omits_volatile_state() {
         body["metadata"]["resourceVersion"] = json!("77");
         body["status"]["conditions"] = json!([{ "type": "Seen" }]);
     }
-    later.claims()[0].version = "99".into();
+    later.pvcs()[0].version = "99".into();
     assert_eq!(text(&world), text(&later));
     let size = text(&world).len();
     assert!(size < 60_000, "{size}");

@@ -40,7 +40,7 @@ fn worlds() -> Vec<World> {
     let mut destroyed = World::founded();
     destroyed.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     let mut unread = World::founded();
-    unread.live.claims = Lookup::Failed("forbidden".into());
+    unread.live.pvcs = Lookup::Failed("forbidden".into());
     let mut edited = World::founded();
     let names = edited.desired.names.clone();
     edited.body(&names.stateful_set())["spec"]["template"]["spec"]["containers"][0]["image"] = json!("other");
@@ -214,7 +214,7 @@ fn saved_plan_and_recording_in_format_1_1_remain_readable() {
     let plan = Saved::read(&read("saved/1.1.json")).unwrap();
     assert!(plan.text().contains("protect_claim"));
     let recording = etcdctl_stack::world::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
-    assert!(recording.observed().live.claims.found().unwrap().iter().all(|claim| claim.prunable));
+    assert!(recording.observed().live.pvcs.found().unwrap().iter().all(|pvc| pvc.prunable));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use etcdctl_stack::{
         object::ObjectKey,
     },
     world::observed::{
-        Claim, Conflict, Journal, Lookup, Members, SecretFacts, Unread, journal::BootstrapRecord,
+        Conflict, Journal, Lookup, Members, Pvc, SecretFacts, Unread, journal::BootstrapRecord,
     },
 };
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use crate::{
     harness::{
         warnings::WarningTexts,
-        worlds::{Change, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
+        worlds::{Change, World, codes, days, good, handshakes, pod, pvc, reasons, stack, stops, titles},
     },
     texts::Texts as _,
 };
@@ -548,9 +548,9 @@ fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
     world.body(&names.bootstrap())["data"] = window;
     world.live.pods = Lookup::Found(vec![pod(&desired, 0)]);
     world.handshakes = handshakes(&desired, 1);
-    world.live.claims = Lookup::Found(vec![Claim { cluster_id: None, ..claim(&desired, 0) }]);
+    world.live.pvcs = Lookup::Found(vec![Pvc { cluster_id: None, ..pvc(&desired, 0) }]);
     let founding =
-        BootstrapRecord { started_at: days(0), claim_uid: Some(claim(&desired, 0).uid), snapshot: None };
+        BootstrapRecord { started_at: days(0), pvc_uid: Some(pvc(&desired, 0).uid), snapshot: None };
     world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
     world.members = Members::Failed("certificate not valid yet".into());
     let plan = world.plan();

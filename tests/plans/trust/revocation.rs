@@ -169,7 +169,7 @@ fn plan_says_why_a_revocation_is_not_enforced() {
 #[test]
 fn member_whose_pvc_is_being_deleted_is_not_restarted() {
     let mut world = wanting(recorded(""), WEB);
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     let plan = world.plan();
     assert_eq!((codes(&plan), plan.restarts().len()), (vec!["plan::claim_lost"], 0));
 }

@@ -108,7 +108,7 @@ fn run_that_is_killed_after_the_revocation_still_owes_the_restarts() {
 #[test]
 fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
     let mut world = after(&without_role());
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     let plan = world.applicable_plan();
     assert_eq!((verbs(&plan), plan.complete), (vec!["revoke"], false));
     warns_of(&plan, "watches that are already open keep their old access");
@@ -126,7 +126,7 @@ fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
     const GUARD: &str = "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['certificates']\n";
     let mut world = after(&format!("{ORDERS}{GUARD}"));
     world.desired = settle(&stack(&format!("{}{GUARD}", without_role())), &world.live);
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     let plan = world.applicable_plan();
     assert_eq!((verbs(&plan), plan.complete), (vec!["apply", "revoke"], false));
 }
@@ -136,7 +136,7 @@ fn blocked_restarts_are_not_postponed_if_the_plan_changes_anything_else() {
     let mut world = after(ORDERS);
     let file = format!("{}[pod]\nannotations = {{ a = 'b' }}\n", without_role());
     world.desired = settle(&stack(&file), &world.live);
-    world.claims()[1].terminating = true;
+    world.pvcs()[1].terminating = true;
     assert_eq!(codes(&world.plan()), ["plan::claim_lost"]);
 }
 

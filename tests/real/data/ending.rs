@@ -74,14 +74,14 @@ fn destroy_leaves_other_stacks_and_objects_in_the_namespace_untouched() {
     says(&plan, &["left alone in", "3 ConfigMap", "kept: PersistentVolumeClaim/data-ends-0", "Destroy it:"]);
     let digest = place.tool("plan", &["--destroy", "--json"]).expect(0).json()["digest"].clone();
     place.tool("destroy", &["--expect", digest.as_str().expect("a digest")]).expect(0);
-    let claims = [0, 1, 2].map(|ordinal| format!("persistentvolumeclaim/data-ends-{ordinal}"));
+    let pvcs = [0, 1, 2].map(|ordinal| format!("persistentvolumeclaim/data-ends-{ordinal}"));
     let kept = [
         "secret/ends-client-ca",
         "secret/ends-peer-ca",
         "configmap/ends-journal",
         "lease.coordination.k8s.io/ends-lock",
     ];
-    let mut expected: Vec<String> = kept.map(str::to_owned).into_iter().chain(claims).collect();
+    let mut expected: Vec<String> = kept.map(str::to_owned).into_iter().chain(pvcs).collect();
     wait_until("Kubernetes has collected its garbage", 60, || left(&place).len() <= expected.len());
     let mut is = left(&place);
     is.sort();
@@ -91,8 +91,8 @@ fn destroy_leaves_other_stacks_and_objects_in_the_namespace_untouched() {
 
     // Nothing is left to do, and the rest goes by name.
     says(&place.tool("destroy", &["--auto-approve"]).expect(0), &["Nothing left to destroy."]);
-    let claims = [0, 1, 2].map(|ordinal| format!("PersistentVolumeClaim/data-ends-{ordinal}")).join(",");
-    let delete = format!("{claims},Secret/ends-client-ca,Secret/ends-peer-ca");
+    let pvcs = [0, 1, 2].map(|ordinal| format!("PersistentVolumeClaim/data-ends-{ordinal}")).join(",");
+    let delete = format!("{pvcs},Secret/ends-client-ca,Secret/ends-peer-ca");
     let refused = place.tool("destroy", &["--auto-approve", "--delete", &delete]).expect(3);
     says(&refused, &["Needs: --allow-data-loss data-ends-0,data-ends-1,data-ends-2"]);
     let allow = ["--allow-data-loss", "all", "--allow-delete", "Secret/ends-client-ca,Secret/ends-peer-ca"];
@@ -192,15 +192,15 @@ fn apply_after_destroy_reuses_the_pvcs_and_ca_and_keeps_the_data() {
     let place = Place::new("back", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     place.etcdctl(&["put", "greeting", "hello"]).expect(0);
-    let claims = |place: &Place| {
+    let pvcs = |place: &Place| {
         let list = place.kubectl(&["get", "pvc", "-o", "jsonpath={.items[*].metadata.uid}"]);
         list.expect(0).stdout
     };
     let authority = |place: &Place| place.get("secret", "back-client-ca")["data"]["tls.crt"].clone();
-    let before = (claims(&place), authority(&place));
+    let before = (pvcs(&place), authority(&place));
     place.tool("destroy", &["--auto-approve"]).expect(0);
     place.tool("apply", &["--auto-approve"]).expect(0);
-    assert_eq!((claims(&place), authority(&place)), before);
+    assert_eq!((pvcs(&place), authority(&place)), before);
     let read = place.etcdctl(&["get", "greeting", "--print-value-only"]).expect(0);
     assert_eq!(read.stdout.trim(), "hello");
     let status = place.tool("status", &["--json"]).expect(0).json();

@@ -12,7 +12,7 @@ use super::{
     continuous::private_key,
     months,
     scheduled::job,
-    stores::{begin, create_claim, leaves_no_pod},
+    stores::{begin, create_pvc, leaves_no_pod},
 };
 use crate::harness::{
     cleaning::Finally,
@@ -297,7 +297,7 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
     let file = |keep: u8| scheduled_file("", "claim = 'backups'", &format!("keep = {keep}"));
     let place = Place::new("refill", &file(2));
     begin(&place, "");
-    create_claim(&place);
+    create_pvc(&place);
     place.apply(&[]);
     // The volume has room for three snapshots.
     fault(&["shrink", &place.namespace, "backups", "15"]);
@@ -389,7 +389,7 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
         run(copy.current_dir(server.folder.path().join("backups"))).expect(0);
     };
 
-    create_claim(&place);
+    create_pvc(&place);
     place.write(&scheduled_file("", "claim = 'backups'", ""));
     place.apply(&[]);
     copy_to(&volume(&place));

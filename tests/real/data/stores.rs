@@ -32,7 +32,7 @@ pub fn begin(place: &Place, private: &str) {
     wait_until("pods can be created", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
 }
 
-pub fn create_claim(place: &Place) {
+pub fn create_pvc(place: &Place) {
     let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
     place.gets(&json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" }, "spec": spec }).to_string());
 }
@@ -85,7 +85,7 @@ fn soak_lost_stack_is_restored_from_scheduled_snapshots_on_a_pvc() {
     begin(&place, &private);
     says(&place.tool("plan", &[]).expect(3), &["PVC `backups` in `backup.claim` does not exist"]);
     says(&place.tool("backups", &[]).expect(1), &["persistentvolumeclaim \"backups\" not found"]);
-    create_claim(&place);
+    create_pvc(&place);
     says(&place.apply(&[]), &["will be lost if namespace", "the backup has passed its test"]);
     for name in ["one", "two", "three"] {
         place.put(&["key", name]);
@@ -132,7 +132,7 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     let (private, public) = private_key();
     let place = Place::new("brim", &file("claim = 'backups'\nkeep = 1", &public));
     begin(&place, &private);
-    create_claim(&place);
+    create_pvc(&place);
     place.apply(&[]);
     // The first pod binds the claim.
     place.tool("backups", &[]);

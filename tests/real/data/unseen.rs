@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{
     continuous::Streamed,
     retention::listed,
-    stores::{begin, create_claim, leaves_no_pod},
+    stores::{begin, create_pvc, leaves_no_pod},
 };
 use crate::harness::{
     kubernetes::{Ended, Place, fault, says, skip_unless_may_break, try_fault, wait_until},
@@ -53,7 +53,7 @@ fn soak_local_backup_pvc_is_neither_trusted_blindly_nor_stranded_silently() {
     let schedule = format!("schedule = '{NEVER}'\nkeep = 3");
     let place = Place::new("unseen", &on_pvc("", &schedule));
     begin(&place, "");
-    create_claim(&place);
+    create_pvc(&place);
     place.apply(&[]);
     let plan_for = |file: String| {
         place.write(&file);

@@ -30,7 +30,7 @@ fn chooses(place: &Place, status: &Ended, words: &str) -> Ended {
 }
 
 fn data_path(place: &Place) -> String {
-    let volume = try_fault(&["volume", &place.namespace, &place.claim(&place.member(0))]).stdout;
+    let volume = try_fault(&["volume", &place.namespace, &place.pvc(&place.member(0))]).stdout;
     format!("{}/{}", volume.trim(), place.data_directory())
 }
 

@@ -21,11 +21,11 @@ use crate::harness::{
 
 /// What founding twice would change: the claim, and an index that only grows.
 fn founder(place: &Place) -> Option<(String, u64)> {
-    let claim =
+    let pvc =
         place.kubectl(&["get", "pvc", &format!("data-{}-0", place.name), "-o", "jsonpath={.metadata.uid}"]);
     let status = place.etcdctl(&["endpoint", "status", "-w", "json", "--command-timeout=3s"]);
     let parsed: Value = serde_json::from_str(&status.stdout).ok()?;
-    Some((claim.stdout, parsed[0]["Status"]["raftIndex"].as_u64()?))
+    Some((pvc.stdout, parsed[0]["Status"]["raftIndex"].as_u64()?))
 }
 
 /// One cluster, brought up through kills until a run gets through.
@@ -38,12 +38,12 @@ fn campaign(place: &Place, moments: impl Iterator<Item = When>) -> usize {
             break;
         }
         kills += 1;
-        if let Some((claim, index)) = founder(place) {
-            if let Some((old_claim, old_index)) = &last {
-                assert_eq!(&claim, old_claim, "founded again, on another volume");
+        if let Some((pvc, index)) = founder(place) {
+            if let Some((old_pvc, old_index)) = &last {
+                assert_eq!(&pvc, old_pvc, "founded again, on another volume");
                 assert!(index >= *old_index, "the log of ordinal 0 shrank from {old_index} to {index}");
             }
-            last = Some((claim, index));
+            last = Some((pvc, index));
         }
         let (key, value) = (format!("key-{kills}"), format!("{when:?}"));
         if last.is_some() && place.etcdctl(&["put", &key, &value, "--command-timeout=3s"]).code == 0 {

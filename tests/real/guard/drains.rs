@@ -92,7 +92,7 @@ fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted
     let is_alone = |node: &Option<String>| nodes.iter().filter(|other| *other == node).count() == 1;
     members.retain(|member| is_alone(&node_of(member)) && node_of(member) != of_guard);
     let member = members.first().expect("a member with a node of its own");
-    let claim = place.uid("pvc", &place.claim(member));
+    let pvc = place.uid("pvc", &place.pvc(member));
     let _node = Registered::as_it_is(&place, &node_of(member).expect("a node"));
     let cut = Cut::node_of(&place, member);
     place.tells("RepairBlocked", "no proof that its data is lost");
@@ -100,7 +100,7 @@ fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     place.expect_repair("lost-node", 3, || drop(kubectl(&["delete", "node", &cut.0]).expect(0)));
-    assert_ne!(place.uid("pvc", &place.claim(member)), claim);
+    assert_ne!(place.uid("pvc", &place.pvc(member)), pvc);
     place.ends_well(3);
     load.finish("a node is deleted");
 }

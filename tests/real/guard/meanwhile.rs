@@ -45,7 +45,7 @@ fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
     let place =
         guarded_in_shared_directory("", "repairs = [\"lost-volume\"]\nwait = \"60s\"\nskip_snapshot = true");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
-    let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
+    let (load, pvc) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
     let volume = try_fault(&["volume", &place.namespace, "data-orders-1"]).expect(0).stdout;
     let (data, away) = (Path::new(volume.trim()).join("data"), Path::new(volume.trim()).join("away"));
     fault(&["kill", &place.namespace, "orders-1", "STOP"]);
@@ -61,7 +61,7 @@ fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
     fs::rename(&away, &data).expect("the volume");
     place.until("orders-1 is back", 120, || place.is_ready("orders-1"));
     println!("{}", place.guard_log());
-    assert_eq!(place.uid("pvc", "data-orders-1"), claim);
+    assert_eq!(place.uid("pvc", "data-orders-1"), pvc);
     place.ends_well(3);
     load.finish("a volume that returns");
 }

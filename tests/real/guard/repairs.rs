@@ -30,10 +30,10 @@ fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() 
     let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     let load = Load::start(&place);
-    let claim = || place.uid("pvc", "data-orders-1");
-    let first = claim();
+    let pvc = || place.uid("pvc", "data-orders-1");
+    let first = pvc();
     place.expect_repair("lost-volume", 3, || place.empty("orders-1"));
-    assert!(claim() != first && snapshots(&place) == 1);
+    assert!(pvc() != first && snapshots(&place) == 1);
     let proofs = place.proofs("lost-volume");
     assert!(
         proofs.last().is_some_and(|proof| proof.ends_with("even after its pod was recreated")),
@@ -42,10 +42,10 @@ fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() 
     says(&place.tool("history", &[]).expect(0), &["by the guard", "even after its pod was recreated"]);
     place.ends_well(3);
 
-    let second = claim();
+    let second = pvc();
     place.empty("orders-1");
     place.tells("BreakerOpened", "orders-1 has lost its volume twice within a day");
-    assert_eq!((claim(), place.metric("guard_breaker_open", "lost-volume")), (second, Some(1.0)));
+    assert_eq!((pvc(), place.metric("guard_breaker_open", "lost-volume")), (second, Some(1.0)));
     let status = place.tool("status", &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     let resume = status.split('`').find(|part| part.starts_with("etcdctl-stack guard resume"));
     place.expect_repair("lost-volume", 3, || drop(place.types(resume.expect("advice")).expect(0)));
@@ -61,12 +61,12 @@ fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
     let place = guarded_in_shared_directory(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
     store_keys(&place, "another");
     place.restart_guard();
-    let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
+    let (load, pvc) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
     place.empty("orders-1");
     place.tells("RepairBlocked", "deploy/guard.yaml");
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
     place.tells("BreakerOpened", "failed 2 times in a row");
-    assert_eq!(place.uid("pvc", "data-orders-1"), claim);
+    assert_eq!(place.uid("pvc", "data-orders-1"), pvc);
     assert_eq!(place.etcdctl(&["member", "list"]).expect(0).stdout.lines().count(), 3);
 
     // A person takes over what the guard has begun.

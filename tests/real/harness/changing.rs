@@ -123,7 +123,7 @@ impl Place {
     }
 
     /// The claim of a member.
-    pub fn claim(&self, member: &str) -> String {
+    pub fn pvc(&self, member: &str) -> String {
         format!("data-{member}")
     }
 
@@ -189,7 +189,7 @@ impl Place {
     /// some notice before, and die by themselves.
     #[track_caller]
     pub fn empty(&self, member: &str) {
-        fault(&["wipe", &self.namespace, &self.claim(member)]);
+        fault(&["wipe", &self.namespace, &self.pvc(member)]);
         let killed = try_fault(&["kill", &self.namespace, member, "KILL"]);
         assert!(killed.code == 0 || killed.stderr.contains("no running process"), "{killed:?}");
     }

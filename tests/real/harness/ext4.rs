@@ -74,14 +74,14 @@ impl Disks {
     }
 
     /// The UIDs of the members' claims, which stay the same unless one is deleted.
-    pub fn claims(place: &Place) -> [String; 3] {
-        [0, 1, 2].map(|ordinal| place.uid("pvc", &place.claim(&place.member(ordinal))))
+    pub fn pvcs(place: &Place) -> [String; 3] {
+        [0, 1, 2].map(|ordinal| place.uid("pvc", &place.pvc(&place.member(ordinal))))
     }
 
     /// Runs a script in a second mount of the volume, which ends with the script.
     fn on_volume(&self, place: &Place, member: &str, script: &str) {
-        let claim = place.get("pvc", &place.claim(member));
-        let volume = place.get("pv", claim["spec"]["volumeName"].as_str().expect("it is bound"));
+        let pvc = place.get("pvc", &place.pvc(member));
+        let volume = place.get("pv", pvc["spec"]["volumeName"].as_str().expect("it is bound"));
         let device = volume["spec"]["local"]["path"].as_str().expect("a device");
         let mounted = format!(r#"mkdir -p "$2"; mount "$1" "$2"; cd "$2"; {script}"#);
         run(Command::new("unshare").args([

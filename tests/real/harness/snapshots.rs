@@ -13,7 +13,7 @@ pub fn saved(place: &Place) -> String {
 pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
     let lost = || ordinals.iter().map(|ordinal| place.member(*ordinal));
     for member in lost() {
-        place.kubectl(&["delete", "pvc", &place.claim(&member), "--wait=false"]).expect(0);
+        place.kubectl(&["delete", "pvc", &place.pvc(&member), "--wait=false"]).expect(0);
         place.delete_pods(&[&member]);
     }
     lost().for_each(|member| place.stays_out(&member));

@@ -13,7 +13,7 @@ use crate::{
 
 /// The folder with a member's log and database.
 pub fn files(place: &Place, member: &str) -> PathBuf {
-    let volume = try_fault(&["volume", &place.namespace, &place.claim(member)]).expect(0).stdout;
+    let volume = try_fault(&["volume", &place.namespace, &place.pvc(member)]).expect(0).stdout;
     PathBuf::from(volume.trim()).join(place.data_directory()).join("member")
 }
 

@@ -35,7 +35,7 @@ fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
     let file = |size: &str| members(3) + &disks.storage(size);
     let place = Place::new("full", &file("1Gi"));
     let person = OnCall::of(&place);
-    let claims = Disks::claims(&place);
+    let pvcs = Disks::pvcs(&place);
     disks.fill(&place, "full-2", 200);
     overflow(&place);
     place.write(&file(&person.is_told_to_set("storage.size")));
@@ -50,7 +50,7 @@ fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
     println!("{crashes:#?}");
     place.write(&file("1Gi"));
     free(&disks, &place, &["full-2"]);
-    assert_eq!(Disks::claims(&place), claims);
+    assert_eq!(Disks::pvcs(&place), pvcs);
     assert_eq!(person.ends("a full disk", 3), 0);
 }
 
@@ -64,7 +64,7 @@ fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
     let place = Place::new("orders", &format!("{}{}{guard}", members(3), disks.storage("1Gi")));
     let person = OnCall::of(&place);
     let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
-    let claims = Disks::claims(&place);
+    let pvcs = Disks::pvcs(&place);
     disks.fill(&place, "orders-2", 200);
     overflow(&place);
     person.sees(&["the guard is blocked: orders-2 does not run", "no proof that its data is lost"]);
@@ -85,7 +85,7 @@ fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
 
     free(&disks, &place, &["orders-0", "orders-1", "orders-2"]);
     assert!(!place.tool("history", &[]).expect(0).stdout.contains("by the guard"));
-    assert_eq!(Disks::claims(&place), claims);
+    assert_eq!(Disks::pvcs(&place), pvcs);
     assert_eq!(person.ends("three full disks beside a guard", 3), 0);
 }
 
@@ -98,7 +98,7 @@ fn soak_restore_without_disk_space_is_blocked_or_reports_the_full_volume() {
     let mut person = OnCall::of(&place);
     // A member that stops frees the 64 MB of its next log file, which a small snapshot could do with.
     place.fill(&["-size", "1000000", "-keys", "50"]);
-    let (claims, snapshot) = (Disks::claims(&place), saved(&place));
+    let (pvcs, snapshot) = (Disks::pvcs(&place), saved(&place));
     let restore = [&["--restore", &snapshot], &ALLOWED[..]].concat();
     disks.fill(&place, "tight-0", 20 << 10);
     wait_until("the kubelet has measured the volume", 300, || {
@@ -123,6 +123,6 @@ fn soak_restore_without_disk_space_is_blocked_or_reports_the_full_volume() {
     let abandon = stopped.stderr.lines().map(str::trim).find(|line| line.ends_with(" --abandon"));
     disks.free(&place, "tight-0");
     person.types(abandon.expect("the way back"));
-    assert_eq!(Disks::claims(&place), claims);
+    assert_eq!(Disks::pvcs(&place), pvcs);
     assert_eq!(person.ends("a restore without room", 3), 0);
 }

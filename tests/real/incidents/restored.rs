@@ -45,11 +45,11 @@ fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
         place.write(&format!("{}[storage]\n{storage}", members(1)));
         place.apply(&[]);
         let template = place.get("statefulset", "velero")["spec"]["volumeClaimTemplates"][0].take();
-        let [claim, template] = [place.get("pvc", "data-velero-0"), template].map(|it| {
+        let [pvc, template] = [place.get("pvc", "data-velero-0"), template].map(|it| {
             json!([it["metadata"]["labels"]["team"], it["metadata"]["annotations"]["example.com/most"]])
         });
-        assert_eq!(claim, template);
-        claim
+        assert_eq!(pvc, template);
+        pvc
     };
     assert_eq!(
         with("labels.team = \"a\"\nannotations.\"example.com/most\" = \"50Gi\""),

@@ -23,7 +23,7 @@ fn locked(place: &Place, member: &str) -> fs::File {
 }
 
 fn volume(place: &Place, member: &str) -> PathBuf {
-    try_fault(&["volume", &place.namespace, &place.claim(member)]).expect(0).stdout.trim().into()
+    try_fault(&["volume", &place.namespace, &place.pvc(member)]).expect(0).stdout.trim().into()
 }
 
 #[test]

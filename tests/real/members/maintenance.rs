@@ -75,8 +75,8 @@ fn restores(place: &Place) {
 
 fn old_folders_go_with_their_members(place: &Place) {
     let folders = |member: &str| {
-        let claim = place.get("pvc", &place.claim(member));
-        let volume = claim["spec"]["volumeName"].as_str().expect("it is bound");
+        let pvc = place.get("pvc", &place.pvc(member));
+        let volume = pvc["spec"]["volumeName"].as_str().expect("it is bound");
         let path = kubectl(&["get", "pv", volume, "-o", "jsonpath={.spec.local.path}"]).expect(0).stdout;
         fs::read_dir(path).expect("a local volume").count()
     };

@@ -40,7 +40,7 @@ fn scaling_between_one_and_five_members_loses_no_writes() {
     let sizes: Vec<u64> = saved.filter_map(|file| Some(file.metadata().ok()?.len())).collect();
     assert!(sizes.iter().any(|size| *size > 10_000), "no snapshot was saved: {sizes:?}");
 
-    claims_that_were_left_need_a_permission(&place, &load);
+    leftover_pvcs_need_an_allowance(&place, &load);
     scales(&place, &load, 5, 3, "", &[]);
     scales(&place, &load, 3, 1, "", &[]);
     load.finish("1 -> 3 -> 5 -> 3 -> 5 -> 3 -> 1");
@@ -48,9 +48,9 @@ fn scaling_between_one_and_five_members_loses_no_writes() {
 
 /// Claims of members that went hold their data; a joining one must not start
 /// on it.
-fn claims_that_were_left_need_a_permission(place: &Place, load: &Load) {
+fn leftover_pvcs_need_an_allowance(place: &Place, load: &Load) {
     let left = ["data-scale-3", "data-scale-4"];
-    let uids = || left.map(|claim| place.uid("pvc", claim));
+    let uids = || left.map(|pvc| place.uid("pvc", pvc));
     let before = uids();
     assert!(before.iter().all(|uid| !uid.is_empty()), "a claim went with its member: {before:?}");
     place.write(&members(5));
@@ -76,7 +76,7 @@ fn scale_down_deletes_pvcs_when_configured_and_allowed() {
     says(&place.tool("plan", &[]).expect(3), &["--allow-data-loss", "data-delete-1", "data-delete-2"]);
     scales(&place, &load, 3, 1, delete, &["--allow-data-loss", "all"]);
     wait_until("the claims are gone", 30, || {
-        ["data-delete-1", "data-delete-2"].iter().all(|claim| place.uid("pvc", claim).is_empty())
+        ["data-delete-1", "data-delete-2"].iter().all(|pvc| place.uid("pvc", pvc).is_empty())
     });
     assert!(!place.uid("pvc", "data-delete-0").is_empty(), "the last member's claim was deleted");
     scales(&place, &load, 1, 3, delete, &[]);
@@ -151,14 +151,14 @@ fn replaces(place: &Place, load: &Load, what: &str, member: &str) {
         let mut members = status["members"].as_array().into_iter().flatten();
         members.find(|one| one["name"] == member).map(|one| one["id"].clone())
     };
-    let claim = place.claim(member);
-    let (before, old_id, old_claim) = (place.pods(), id(&place.status()), place.uid("pvc", &claim));
+    let pvc = place.pvc(member);
+    let (before, old_id, old_pvc) = (place.pods(), id(&place.status()), place.uid("pvc", &pvc));
     place.tool("plan", &["--replace", member]).expect(3);
-    load.during(what, || place.apply(&["--replace", member, "--allow-data-loss", &claim]));
+    load.during(what, || place.apply(&["--replace", member, "--allow-data-loss", &pvc]));
     place.is_settled(before.len());
     only_these_changed(&before, &place.pods(), &[member]);
     assert_ne!(id(&place.status()), old_id, "it has its old id");
-    assert_ne!(place.uid("pvc", &claim), old_claim, "it has its old volume");
+    assert_ne!(place.uid("pvc", &pvc), old_pvc, "it has its old volume");
 }
 
 /// A member without its data stays out, and the plan says what helps.

@@ -249,7 +249,7 @@ fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_grown_volumes() 
 /// The volumes of this class are large enough already, so only the volume claim template changes.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_a_new_claim_template() {
+fn soak_backups_and_the_guard_work_after_a_rollback_that_leaves_a_new_pvc_template() {
     skip_unless_may_break!("scheduled backups");
     backups_and_the_guard_work_afterwards("local", "2Gi", &["still applied: StatefulSet/kept was recreated"]);
 }

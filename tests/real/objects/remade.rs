@@ -33,9 +33,9 @@ fn has_classes() -> bool {
 
 impl Place {
     fn sizes(&self) -> Vec<Value> {
-        let claims = self.kubectl(&["get", "pvc", "-o", "json"]).expect(0).json();
-        let items = claims["items"].as_array().cloned().unwrap_or_default();
-        items.iter().map(|claim| claim["status"]["capacity"]["storage"].clone()).collect()
+        let pvcs = self.kubectl(&["get", "pvc", "-o", "json"]).expect(0).json();
+        let items = pvcs["items"].as_array().cloned().unwrap_or_default();
+        items.iter().map(|pvc| pvc["status"]["capacity"]["storage"].clone()).collect()
     }
 
     fn is_gone(&self, kind: &str) -> bool {
@@ -94,15 +94,15 @@ fn deleted_stateful_set_is_recreated_with_its_existing_pods_or_pvcs() {
     place.is_settled(3);
     assert_eq!(place.pods(), pods, "a pod was touched");
 
-    let claims = |place: &Place| [0, 1, 2].map(|i| place.uid("pvc", &format!("data-gone-{i}")));
-    let before = claims(&place);
+    let pvcs = |place: &Place| [0, 1, 2].map(|i| place.uid("pvc", &format!("data-gone-{i}")));
+    let before = pvcs(&place);
     place.kubectl(&["delete", "statefulset", "gone"]).expect(0);
     wait_until("the pods are gone", 60, || place.pods().is_empty());
     let plan = place.tool("plan", &[]).expect(0);
     says(&plan, &["with 3 replicas: bring gone-0, gone-1, gone-2 back with their data"]);
     load.during("deleted with its pods", || place.apply(&[]));
     place.is_settled(3);
-    assert_eq!(claims(&place), before, "a claim was made anew");
+    assert_eq!(pvcs(&place), before, "a claim was made anew");
     load.finish("a StatefulSet that somebody deleted");
 }
 

@@ -29,7 +29,7 @@ pub fn spare_host_volume(place: &Place) -> ClusterWide {
     volume(place, 9, &Value::Null)
 }
 
-fn volume(place: &Place, ordinal: usize, claim: &Value) -> ClusterWide {
+fn volume(place: &Place, ordinal: usize, pvc: &Value) -> ClusterWide {
     fs::create_dir_all(folder(place, ordinal)).expect("a writable folder");
     let name = format!("{}-{ordinal}", place.namespace);
     let volume: Value = json!({
@@ -37,7 +37,7 @@ fn volume(place: &Place, ordinal: usize, claim: &Value) -> ClusterWide {
         "metadata": { "name": name },
         "spec": {
             "capacity": { "storage": "8Gi" }, "accessModes": ["ReadWriteOnce"], "storageClassName": "",
-            "claimRef": claim,
+            "claimRef": pvc,
             "hostPath": { "path": folder(place, ordinal) },
         },
     });

@@ -135,8 +135,8 @@ fn soak_access_is_revoked_while_a_terminating_pvc_postpones_the_restart() {
     let place = applied("postponed", 3);
     let watch = Watch::open(&place, &[]);
     let member = format!("{}-1", place.name);
-    let claim = format!("data-{member}");
-    place.kubectl(&["delete", "pvc", &claim, "--wait=false"]).expect(0);
+    let pvc = format!("data-{member}");
+    place.kubectl(&["delete", "pvc", &pvc, "--wait=false"]).expect(0);
 
     let pods = place.pods();
     place.write(&file(3, "nothing"));
@@ -147,6 +147,6 @@ fn soak_access_is_revoked_while_a_terminating_pvc_postpones_the_restart() {
     assert_eq!(place.pods(), pods);
     says(&place.as_reader(None, &["get", "orders/x"]).expect(1), &["permission denied"]);
 
-    place.apply(&["--replace", &member, "--allow-data-loss", &claim]);
+    place.apply(&["--replace", &member, "--allow-data-loss", &pvc]);
     watch.has_ended(&place);
 }

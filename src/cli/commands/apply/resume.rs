@@ -17,8 +17,8 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
     let is_pending = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
     let mut consent: Consent = needed(plan);
-    consent.data_loss.retain(|claim| is_pending(Cost::DataLoss { claim: claim.clone() }));
-    consent.at_risk.retain(|claim| is_pending(Cost::EmptiedNode { claim: claim.clone(), in_bucket: false }));
+    consent.data_loss.retain(|pvc| is_pending(Cost::DataLoss { pvc: pvc.clone() }));
+    consent.at_risk.retain(|pvc| is_pending(Cost::EmptiedNode { pvc: pvc.clone(), in_bucket: false }));
     // A safeguard may be needed until the change has finished, and `apply` never rejects one.
     consent.delete.retain(|object| {
         Safeguard::named(object).is_some() || is_pending(Cost::Deletion { object: object.clone() })
@@ -39,8 +39,8 @@ mod tests {
     fn resume_flags_omit_pvcs_that_are_already_deleted() {
         let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
         let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
-        let claim = |name: &str| step(Cost::DataLoss { claim: name.to_owned() });
-        let steps = vec![step(Cost::Downtime { member: "a-0".into() }), claim("data-a-2"), claim("data-a-1")];
+        let pvc = |name: &str| step(Cost::DataLoss { pvc: name.to_owned() });
+        let steps = vec![step(Cost::Downtime { member: "a-0".into() }), pvc("data-a-2"), pvc("data-a-1")];
         let plan = saved.made().unwrap().plan.edited(|plan| plan.steps = steps);
         let intent = Intent { restart: true, skip_snapshot: true, ..Intent::default() };
         let after = |outcome| {

@@ -30,7 +30,7 @@ use crate::{
 pub struct ChartPvc {
     pub address: Address,
     /// The stack file as if `backup.claim` named the PVC, which makes the PVC a store like any other.
-    pub as_backup_claim: StackFile,
+    pub as_backup_pvc: StackFile,
 }
 
 impl ChartPvc {
@@ -46,28 +46,28 @@ impl ChartPvc {
             &stack.namespace,
             &format!("{}-snapshots", stack.name),
         );
-        let address = Address { cloud: Cloud::Claim, bucket: key.name.clone(), path: String::new() };
+        let address = Address { cloud: Cloud::Pvc, bucket: key.name.clone(), path: String::new() };
         let found = cluster::object(&key, loaded, global).await;
         if let Lookup::Failed(reason) = &found {
             warn_not_searched(&address, reason, output);
         }
         found.found()?;
-        let mut as_backup_claim = loaded.clone();
-        let stack = &mut as_backup_claim.checked.stack;
+        let mut as_backup_pvc = loaded.clone();
+        let stack = &mut as_backup_pvc.checked.stack;
         stack.backup =
             Some(Backup::on_pvc(address.clone(), BucketPods { image, secret: None, service_account: None }));
         // Like the chart's Jobs, follow the volume. It may be on a node that the members have left.
         stack.placement.node_selector.clear();
         stack.placement.affinity = None;
-        Some(ChartPvc { address, as_backup_claim })
+        Some(ChartPvc { address, as_backup_pvc })
     }
 
     /// Records on the PVC that the stack's data was deleted on purpose, so that a new release needs no token.
     pub async fn mark_destroyed(&self, at: Timestamp, global: &Global, output: &Output) {
-        let Some(store) = Store::in_bucket(&self.as_backup_claim.checked.stack) else { return };
+        let Some(store) = Store::in_bucket(&self.as_backup_pvc.checked.stack) else { return };
         let mark = DestroyMark::for_all_installs(at);
         let marked = with_progress(store.mark_destroyed(&mark), output);
-        if let Err(error) = with_reader_pod(&self.as_backup_claim, global, Reads::Names, marked).await {
+        if let Err(error) = with_reader_pod(&self.as_backup_pvc, global, Reads::Names, marked).await {
             let what = message!(
                 "could not record in `{address}` that you deleted the data: {error}",
                 address = self.address,
@@ -79,9 +79,9 @@ impl ChartPvc {
 
     /// Lists the PVC through a pod. If that fails, warns and returns `None`.
     pub async fn list(&self, global: &Global, output: &Output) -> Option<Catalog> {
-        let store = Store::in_bucket(&self.as_backup_claim.checked.stack)?;
+        let store = Store::in_bucket(&self.as_backup_pvc.checked.stack)?;
         let listed = with_reader_pod(
-            &self.as_backup_claim,
+            &self.as_backup_pvc,
             global,
             Reads::Names,
             with_progress(store.catalog(), output),
@@ -100,7 +100,7 @@ pub async fn is_named_for_deletion(arguments: &Backups, loaded: &StackFile, outp
     arguments.delete.iter().any(|typed| {
         let is_local =
             typed.contains('/') || local.iter().any(|kept| name(kept) == snapshot_base_name(typed));
-        Cloud::of(typed) == Some(Cloud::Claim) || !is_local
+        Cloud::of(typed) == Some(Cloud::Pvc) || !is_local
     })
 }
 

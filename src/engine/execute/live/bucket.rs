@@ -25,7 +25,7 @@ use crate::{
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
-            claims::disk_waits::describe_start_wait,
+            pvcs::disk_waits::describe_start_wait,
             restorer::{OLDER_IMAGE, Progress, progress},
             way_back::Judge,
         },

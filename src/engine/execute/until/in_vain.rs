@@ -27,7 +27,7 @@ impl<W: World> Run<'_, W> {
         for ordinal in ordinals() {
             let name = self.names.member(ordinal);
             let is_lost = match self.world.pod(ordinal).await {
-                Lookup::Found(pod) => recorded.get(&name).is_some_and(|record| record.claim_uid != pod.uid),
+                Lookup::Found(pod) => recorded.get(&name).is_some_and(|record| record.pvc_uid != pod.uid),
                 Lookup::Absent => true,
                 Lookup::Failed(_) => false,
             };

@@ -354,12 +354,12 @@ fn previous_managers(change: &Change) -> Option<Vec<From>> {
 }
 
 /// Builds the entry for a PVC whose data is deleted.
-fn deleted_pvc_resource(plan: &Plan, claim: &Deleted) -> ResourceChange {
-    let Deleted { key, recreated } = claim;
+fn deleted_pvc_resource(plan: &Plan, pvc: &Deleted) -> ResourceChange {
+    let Deleted { key, recreated } = pvc;
     let actions: &[&str] = if *recreated { RECREATE } else { &["delete"] };
     let uid = plan.steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
-        Action::DeleteClaim { claim, uid, .. } | Action::DiscardBootstrapClaim { claim, uid, .. }
-            if *claim == key.name =>
+        Action::DeletePvc { pvc, uid, .. } | Action::DiscardBootstrapPvc { pvc, uid, .. }
+            if *pvc == key.name =>
         {
             Some(uid.clone())
         }

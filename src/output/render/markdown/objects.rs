@@ -82,10 +82,10 @@ fn change_row(plan: &Plan, change: &Change) -> Row {
 }
 
 /// Builds the row for a PVC whose data is deleted.
-fn deleted_pvc_row(claim: &Deleted) -> Row {
+fn deleted_pvc_row(pvc: &Deleted) -> Row {
     let (sign, change) =
-        if claim.recreated { ("♻️", "recreated empty") } else { ("🗑️", "**deleted**") };
-    [sign, &object_label(&claim.key), change, "**DELETES DATA**"].map(str::to_owned)
+        if pvc.recreated { ("♻️", "recreated empty") } else { ("🗑️", "**deleted**") };
+    [sign, &object_label(&pvc.key), change, "**DELETES DATA**"].map(str::to_owned)
 }
 
 fn object_label(key: &ObjectKey) -> String {

@@ -20,7 +20,7 @@ use crate::{
         source::{Moving, Phase, SourceReading},
     },
     world::{
-        observed::{Claim, Journal, Observed, Served},
+        observed::{Journal, Observed, Pvc, Served},
         roster::Roster,
     },
 };
@@ -33,7 +33,7 @@ pub struct Unfinished<'a> {
     /// The source cluster's status, or `None` if it does not respond.
     pub source: Option<&'a SourceReading>,
     /// The PVCs that are known to exist.
-    claims: &'a [Claim],
+    pvcs: &'a [Pvc],
 }
 
 /// Which side of a move has, or may have, the newest writes.
@@ -84,19 +84,19 @@ pub fn lost_copy_advice(writes: CopyWrites) -> Message {
 
 impl<'a> Unfinished<'a> {
     /// Returns the move's recorded state, without querying etcd. Returns `None` if there is no move, or if the source
-    /// has not been fenced yet. `claims` is `None` if the PVCs could not be read.
-    pub fn from_journal(journal: &'a Journal, served: &Served, claims: Option<&'a [Claim]>) -> Option<Self> {
+    /// has not been fenced yet. `pvcs` is `None` if the PVCs could not be read.
+    pub fn from_journal(journal: &'a Journal, served: &Served, pvcs: Option<&'a [Pvc]>) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
             Phase::Open => return None,
             Phase::Fenced | Phase::Stopping => Stage::BeforeTheStop,
-            Phase::Stopped if claims.is_some_and(|claims| journal.has_lost_moved_data(claims)) => {
+            Phase::Stopped if pvcs.is_some_and(|pvcs| journal.has_lost_moved_data(pvcs)) => {
                 Stage::CopyLost(if served.is_nothing() { CopyWrites::None } else { CopyWrites::Possible })
             }
             Phase::Stopped if served.is_nothing() => Stage::Stopped,
             Phase::Stopped => Stage::MayServe,
         };
-        Some(Unfinished { moving, stage, source: None, claims: claims.unwrap_or_default() })
+        Some(Unfinished { moving, stage, source: None, pvcs: pvcs.unwrap_or_default() })
     }
 
     /// Returns the move's recorded state, updated with the current status of both clusters. Returns `None` if there
@@ -107,7 +107,7 @@ impl<'a> Unfinished<'a> {
         let unknown = || Served::infer_from_journal(journal, desired.names.data_folder());
         let served = folders::reconciled_volume_record(desired, live)
             .map_or_else(|_| unknown(), |record| record.served);
-        let recorded = Unfinished::from_journal(journal, &served, live.claims.found().map(Vec::as_slice))?;
+        let recorded = Unfinished::from_journal(journal, &served, live.pvcs.found().map(Vec::as_slice))?;
         let fence = recorded.moving.fence;
         let roster = Roster::of(&desired.names, observed);
         let serves = roster.has_quorum()
@@ -128,7 +128,7 @@ impl<'a> Unfinished<'a> {
         match self.stage {
             Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(CopyWrites::None) => true,
             // If a PVC exists, the data might have survived: a recreated PVC can bind to the same volume.
-            Stage::CopyLost(CopyWrites::Possible) => self.claims.is_empty(),
+            Stage::CopyLost(CopyWrites::Possible) => self.pvcs.is_empty(),
             Stage::MayServe | Stage::Serves => false,
         }
     }
@@ -248,8 +248,8 @@ impl<'a> Unfinished<'a> {
     }
 
     fn recreated_pvc_advice(self) -> Help {
-        let named = |claim: &Claim| Named { kind: Kind::PersistentVolumeClaim, name: claim.name.clone() };
-        let delete = self.claims.iter().map(named).collect();
+        let named = |pvc: &Pvc| Named { kind: Kind::PersistentVolumeClaim, name: pvc.name.clone() };
+        let delete = self.pvcs.iter().map(named).collect();
         let destroy = Command::apply(Intent {
             end: Some(Ending::Destroy),
             delete,

@@ -14,9 +14,9 @@ use crate::{
     plan::{Blocked, Code, model::given::Given},
     value::quantity::Quantity,
     world::{
-        observed::{Claim, journal::Restored},
+        observed::{Pvc, journal::Restored},
         roster::Known,
-        rules::claims::expansion::may_allow_expansion,
+        rules::pvcs::expansion::may_allow_expansion,
     },
 };
 
@@ -24,11 +24,11 @@ use crate::{
 /// `members::volumes`, this ignores any capacity beyond the request, and includes PVCs that are not bound.
 pub fn ordinals_with_undersized_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let is_resumed = resumes_recovery_with_this_size(given);
-    let is_small = |claim: &Claim| {
-        claim.assured_size() < Some(given.desired.stack.storage.size)
-            && (is_resumed || !may_allow_expansion(&given.observed.live, claim))
+    let is_small = |pvc: &Pvc| {
+        pvc.assured_size() < Some(given.desired.stack.storage.size)
+            && (is_resumed || !may_allow_expansion(&given.observed.live, pvc))
     };
-    given.ordinals_where(|member| member.claim.is_some_and(is_small))
+    given.ordinals_where(|member| member.pvc.is_some_and(is_small))
 }
 
 /// Whether an unfinished recovery was approved with the same `storage.size`. That run has already found that the
@@ -56,7 +56,7 @@ pub fn may_recreate_stateful_set(given: Given<'_>) -> bool {
     let small = ordinals_with_undersized_pvcs(given);
     let fits = |member: &Known<'_>| {
         small.contains(&member.ordinal) && !member.is_volume_unreachable()
-            || member.claim.is_none_or(|claim| claim.requested == Some(size))
+            || member.pvc.is_none_or(|pvc| pvc.requested == Some(size))
     };
     // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -76,7 +76,7 @@ pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> 
         .roster
         .members()
         .find(|member| member.is_full_and_unexpandable() && !small.contains(&member.ordinal))?;
-    let larger = Quantity::in_mebibytes(2 * member.claim?.requested?.bytes());
+    let larger = Quantity::in_mebibytes(2 * member.pvc?.requested?.bytes());
     let reason =
         format!("the volume of {} is full and cannot grow, so nothing can be restored onto it", member.name);
     let help = format!("set `storage.size` to \"{larger}\" or more: `--recover` then moves to new volumes");

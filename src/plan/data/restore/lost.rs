@@ -11,7 +11,7 @@ use crate::{
     plan::model::facts::replicas,
     value::member::{Role, quorum},
     world::{
-        observed::{Claim, Live, journal::Source},
+        observed::{Live, Pvc, journal::Source},
         roster::{Known, Roster},
     },
 };
@@ -23,14 +23,14 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
     let has_recorded_bootstrap = live.journal.found().is_some_and(|journal| {
         let founding = journal.founding.as_ref();
-        founding.is_some_and(|founding| founding.claim_uid.is_some() || journal.cluster_id.is_none())
+        founding.is_some_and(|founding| founding.pvc_uid.is_some() || journal.cluster_id.is_none())
     });
     let has_cluster_annotation = roster
         .members()
-        .any(|member| member.claim.is_some_and(|claim| claim.cluster_id.is_some()))
+        .any(|member| member.pvc.is_some_and(|pvc| pvc.cluster_id.is_some()))
         || live.object(&desired.names.stateful_set()).is_some_and(|set| set.annotation(CLUSTER_ID).is_some());
     // During an adoption, the journal only records a member once that member has a volume.
-    let is_half_adopted = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_claim));
+    let is_half_adopted = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_pvc));
     if !recorded.is_empty() || has_recorded_bootstrap || !has_cluster_annotation || is_half_adopted {
         return recorded;
     }
@@ -52,8 +52,8 @@ fn estimate_cluster_size(desired: &Desired, live: &Live, roster: &Roster<'_>) ->
         return started;
     }
     let wanted = usize::from(desired.stack.members);
-    let with_claims = roster.members().filter(|member| member.claim.is_some());
-    with_claims.map(|member| member.ordinal + 1).max().unwrap_or(wanted).min(wanted)
+    let with_pvcs = roster.members().filter(|member| member.pvc.is_some());
+    with_pvcs.map(|member| member.ordinal + 1).max().unwrap_or(wanted).min(wanted)
 }
 
 /// Returns true if so many voters are permanently down that the rest cannot form a quorum. Returns false if no voters
@@ -70,21 +70,21 @@ pub fn is_beyond_repair(desired: &Desired, live: &Live, roster: &Roster<'_>) -> 
 /// Returns true if a snapshot was restored onto the first member's volume, and that volume was lost before a second
 /// member joined.
 pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
-    let (Some(journal), Some(claims)) = (live.journal.found(), live.claims.found()) else { return false };
-    let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref()) else {
+    let (Some(journal), Some(pvcs)) = (live.journal.found(), live.pvcs.found()) else { return false };
+    let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref()) else {
         return false;
     };
     let is_being_restored = journal.unfinished_restore().is_some_and(|restore| {
         restore.instead_of != journal.folder && !matches!(restore.source, Source::Folder(_))
     });
-    let is_only_volume = journal.members.values().all(|member| is_being_restored && member.claim_uid == *uid);
+    let is_only_volume = journal.members.values().all(|member| is_being_restored && member.pvc_uid == *uid);
     // A backup tool may have recreated the PVC with the same data and a new UID.
-    let is_recreated = claims.iter().any(|claim| {
-        claim.uid != *uid && claim.cluster_id.is_some() && claim.cluster_id == journal.cluster_id
-    });
+    let is_recreated = pvcs
+        .iter()
+        .any(|pvc| pvc.uid != *uid && pvc.cluster_id.is_some() && pvc.cluster_id == journal.cluster_id);
     journal.is_restored()
         && is_only_volume
-        && !Claim::is_listed_with_volume(claims, uid)
+        && !Pvc::is_listed_with_volume(pvcs, uid)
         && !is_recreated
         && !roster.members().any(|member| member.answer().is_some_and(|status| status.role == Role::Voter))
 }

@@ -20,7 +20,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{Claim, DormantCluster, Journal, Live},
+        observed::{DormantCluster, Journal, Live, Pvc},
         roster::Roster,
     },
 };
@@ -99,9 +99,9 @@ pub struct Voters {
 impl Voters {
     pub fn of(desired: &Desired, live: &Live, cluster: &DormantCluster) -> Self {
         let names = &desired.names;
-        let claims = live.claims.found().map_or(&[][..], Vec::as_slice);
-        let bootstrap_uid = cluster.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
-        let annotated_id = |ordinal: usize| live.claim(&names.claim(ordinal).name)?.cluster_id;
+        let pvcs = live.pvcs.found().map_or(&[][..], Vec::as_slice);
+        let bootstrap_uid = cluster.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
+        let annotated_id = |ordinal: usize| live.pvc(&names.pvc(ordinal).name)?.cluster_id;
         let mut all: BTreeSet<usize> =
             cluster.members.keys().filter_map(|name| names.ordinal_named(name)).collect();
         // Member 0 is always a voter. Its record can be missing if a run was interrupted right after recording the
@@ -113,18 +113,18 @@ impl Voters {
             all.extend(0..=highest.unwrap_or(0));
         }
         let is_annotated = |ordinal: usize| {
-            live.claim(&names.claim(ordinal).name).is_some_and(|claim| {
-                claim.cluster_id.is_some() && claim.cluster_id == cluster.cluster_id && claim.phase != "Lost"
+            live.pvc(&names.pvc(ordinal).name).is_some_and(|pvc| {
+                pvc.cluster_id.is_some() && pvc.cluster_id == cluster.cluster_id && pvc.phase != "Lost"
             })
         };
         let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {
             // A backup tool may have recreated the PVC with the same data and a new UID.
             _ if is_annotated(ordinal) => true,
-            (Some(member), _) => Claim::is_listed_with_volume(claims, &member.claim_uid),
-            (None, Some(uid)) if ordinal == 0 => Claim::is_listed_with_volume(claims, uid),
+            (Some(member), _) => Pvc::is_listed_with_volume(pvcs, &member.pvc_uid),
+            (None, Some(uid)) if ordinal == 0 => Pvc::is_listed_with_volume(pvcs, uid),
             // The cluster has a single member, whose PVC was not recorded. Assume that the current PVC is the original.
             (None, _) if cluster.cluster_id.is_some() && all.len() == 1 => {
-                live.claim(&names.claim(0).name).is_some()
+                live.pvc(&names.pvc(0).name).is_some()
             }
             (None, _) if cluster.cluster_id.is_some() => annotated_id(ordinal).is_some(),
             (None, _) => cluster.founding.is_some(),
@@ -150,13 +150,13 @@ pub fn why_cannot_switch_back(desired: &Desired, live: &Live, previous: &Dormant
             lost.join(", ")
         ));
     }
-    let mut terminating = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
-    if let Some(claim) =
-        terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid))
+    let mut terminating = live.pvcs.found().into_iter().flatten().filter(|pvc| pvc.terminating);
+    if let Some(pvc) =
+        terminating.find(|pvc| previous.members.values().any(|member| member.pvc_uid == pvc.uid))
     {
         return Some(format!(
             "PVC `{}`, which has data from before the last restore, is being deleted",
-            claim.name
+            pvc.name
         ));
     }
     let wanted = desired.stack.version;

@@ -231,7 +231,7 @@ fn check_terminating_pvcs(
          does not let a new pod mount a terminating PVC",
         join_names(&kept)
     );
-    Some(Blocked::because(Code::ClaimLost, reason, help))
+    Some(Blocked::because(Code::PvcLost, reason, help))
 }
 
 /// Builds the error for a cluster that has no data left to recover. The help points to the best alternative: a pod
@@ -269,12 +269,12 @@ fn join_names(members: &[&Known<'_>]) -> String {
 
 /// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
 fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
-    let claims = pvc_names_of(members.iter().copied().filter(|member| member.is_volume_unreachable()));
-    (!claims.is_empty()).then(|| {
+    let pvcs = pvc_names_of(members.iter().copied().filter(|member| member.is_volume_unreachable()));
+    (!pvcs.is_empty()).then(|| {
         format!(
             "No node can use the volume of {}. Delete the PVC only if the volume is gone for \
              good, then plan again",
-            claims.join(", ")
+            pvcs.join(", ")
         )
     })
 }

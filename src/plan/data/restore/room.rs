@@ -15,7 +15,7 @@ use crate::{
     plan::{Blocked, Code, Intent, Warning, WarningCode, model::given::Given},
     value::quantity::Quantity,
     world::{
-        observed::{Claim, DormantCluster, Live},
+        observed::{DormantCluster, Live, Pvc},
         roster::{Known, Roster},
         rules::room::NEW_LOG,
     },
@@ -29,7 +29,7 @@ const PREALLOCATED_WAL_BYTES: u64 = NEW_LOG / 2;
 /// is unknown.
 pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
-    let capacity = first.claim?.capacity?;
+    let capacity = first.pvc?.capacity?;
     let database_bytes = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
     (Quantity::from_bytes(database_bytes.saturating_add(bytes)) > capacity).then(|| {
         Blocked::because(
@@ -68,7 +68,7 @@ pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let reason = format!(
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
         member.name,
-        member.claim?.name,
+        member.pvc?.name,
         describe_required_space(given, intent)
     );
     let help = "free up space on that volume, or first apply a larger `storage.size`. The kubelet measures free space every \
@@ -79,7 +79,7 @@ pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 /// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
 /// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
 pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warning> {
-    let claim = given.roster.at(0)?.claim?;
+    let pvc = given.roster.at(0)?.pvc?;
     if !needs_etcdutl(given) {
         return None;
     }
@@ -89,7 +89,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
     };
-    let holds_more = count_dormant_databases(&given.observed.live, claim) > 0;
+    let holds_more = count_dormant_databases(&given.observed.live, pvc) > 0;
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict = match (
@@ -116,8 +116,8 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
 
 /// Returns a sentence that says how many databases the volumes hold after a restore.
 pub(super) fn describe_databases_on_volumes(live: &Live) -> String {
-    let claims = live.claims.found().into_iter().flatten();
-    match claims.map(|claim| count_dormant_databases(live, claim)).max().unwrap_or(0) {
+    let pvcs = live.pvcs.found().into_iter().flatten();
+    match pvcs.map(|pvc| count_dormant_databases(live, pvc)).max().unwrap_or(0) {
         0 => {
             "Each volume holds both the old and the restored database until its member is replaced".to_owned()
         }
@@ -130,17 +130,17 @@ pub(super) fn describe_databases_on_volumes(live: &Live) -> String {
 }
 
 /// Counts the inactive data directories that the journal records for this PVC.
-fn count_dormant_databases(live: &Live, claim: &Claim) -> usize {
-    let is_on_claim =
-        |dormant: &&DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
-    live.journal.found().map_or(0, |journal| journal.set_aside.values().filter(is_on_claim).count())
+fn count_dormant_databases(live: &Live, pvc: &Pvc) -> usize {
+    let is_on_pvc =
+        |dormant: &&DormantCluster| dormant.members.values().any(|member| member.pvc_uid == pvc.uid);
+    live.journal.found().map_or(0, |journal| journal.set_aside.values().filter(is_on_pvc).count())
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.
 fn remaining_members_with_pvcs<'a>(
     Given { desired, roster, .. }: Given<'a>,
 ) -> impl Iterator<Item = &'a Known<'a>> {
-    roster.members().take(desired.stack.members.into()).filter(|member| member.claim.is_some())
+    roster.members().take(desired.stack.members.into()).filter(|member| member.pvc.is_some())
 }
 
 /// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores

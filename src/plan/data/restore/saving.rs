@@ -56,7 +56,7 @@ pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Resul
 /// Returns true if any of these members has a `ReadWriteOncePod` PVC. Such a volume can only be read once the member's
 /// pod is gone.
 pub fn has_read_write_once_pod_pvc(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
-    volumes.iter().filter_map(|ordinal| roster.at(*ordinal)?.claim).any(|claim| claim.is_exclusive)
+    volumes.iter().filter_map(|ordinal| roster.at(*ordinal)?.pvc).any(|pvc| pvc.is_exclusive)
 }
 
 /// Whether an interrupted restore has to save another snapshot, because its members were not stopped yet and

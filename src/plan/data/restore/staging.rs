@@ -24,7 +24,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Claim, Live, Observed, Proposal, journal::Source},
+        observed::{Live, Observed, Proposal, Pvc, journal::Source},
         roster::{Known, Roster},
     },
 };
@@ -148,14 +148,14 @@ pub fn snapshot_objects_to_dry_run(desired: &Desired, live: &Live, intent: &Inte
     let may_stage = restoring.is_some() && !rebuild::is_next(desired, live, intent);
     let staged = if may_stage { snapshot_staging_pod(desired, live, intent, None) } else { None };
     let staged = staged.map(|pod| with_disk(pod, snapshot_bytes(intent)));
-    let claim = staged.as_ref().and_then(holder_pvc);
+    let pvc = staged.as_ref().and_then(holder_pvc);
     // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
     let restoring = match &staged {
-        Some(_) => claim.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
+        Some(_) => pvc.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
         None => restoring,
     };
     let scheduled = if intent.end.is_none() { changed_cron_jobs(desired, live) } else { Vec::new() };
-    [restoring, staged, claim]
+    [restoring, staged, pvc]
         .into_iter()
         .flatten()
         .chain(scheduled.into_iter().map(pod_from_cron_job))
@@ -210,16 +210,15 @@ fn snapshot_staging_pod(
         return None;
     }
     let has_node = live.pod(&names.member(0)).is_some_and(|pod| pod.node.is_some());
-    let claim = live.claim(&names.claim(0).name);
-    let is_shared =
-        claim.is_some_and(|claim| claim.phase == "Bound" && !claim.terminating && !claim.is_exclusive);
+    let pvc = live.pvc(&names.pvc(0).name);
+    let is_shared = pvc.is_some_and(|pvc| pvc.phase == "Bound" && !pvc.terminating && !pvc.is_exclusive);
     // If the first member's pod has no node, the staging volume and the member's volume could end up in different
     // zones.
-    if !has_node && !is_shared && claim.is_some_and(|claim| claim.phase == "Bound") {
+    if !has_node && !is_shared && pvc.is_some_and(|pvc| pvc.phase == "Bound") {
         return None;
     }
-    let class = claim.and_then(|claim| claim.class.clone()).or_else(|| stack.storage.class.clone());
-    let size = claim.and_then(Claim::assured_size).unwrap_or(stack.storage.size);
+    let class = pvc.and_then(|pvc| pvc.class.clone()).or_else(|| stack.storage.class.clone());
+    let size = pvc.and_then(Pvc::assured_size).unwrap_or(stack.storage.size);
     let pod = way_back::restore_pod(desired, live, source);
     Some(with_staging(pod, stack, names, &Staging { has_node, is_shared, class, size }))
 }

@@ -6,7 +6,7 @@
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
-    Blocked, Claim, Deletions, Desired, Draft, Live, Named, holds_cluster_data, is_ca_secret, kept_pvcs,
+    Blocked, Deletions, Desired, Draft, Live, Named, Pvc, holds_cluster_data, is_ca_secret, kept_pvcs,
     pvc_key,
 };
 use crate::plan::Code;
@@ -23,7 +23,7 @@ pub fn check_kept_pvcs(
     live: &Live,
     deletions: &Deletions,
 ) -> Vec<usize> {
-    let kept: Vec<&Claim> = kept_pvcs(live, deletions).collect();
+    let kept: Vec<&Pvc> = kept_pvcs(live, deletions).collect();
     let reasons = [
         retention_policy_reason(desired, live, deletions),
         owned_pvc_reason(desired, deletions, &kept),
@@ -34,12 +34,12 @@ pub fn check_kept_pvcs(
     plan.blocked.extend(ca_reason);
     let names = &desired.names;
     (0..super::ORDINALS)
-        .filter(|ordinal| kept.iter().any(|pvc| pvc.name == names.claim(*ordinal).name))
+        .filter(|ordinal| kept.iter().any(|pvc| pvc.name == names.pvc(*ordinal).name))
         .collect()
 }
 
 /// Returns true if deleting or scaling down the StatefulSet would delete its PVCs.
-pub fn takes_claims_along(set: &Object) -> bool {
+pub fn takes_pvcs_along(set: &Object) -> bool {
     let policy = set.body.pointer(&format!("/spec/{POLICY}"));
     let retains = |when: &str| policy.and_then(|policy| policy.get(when)).is_none_or(|how| how == "Retain");
     !(retains("whenDeleted") && retains("whenScaled"))
@@ -47,9 +47,9 @@ pub fn takes_claims_along(set: &Object) -> bool {
 
 fn retention_policy_reason(desired: &Desired, live: &Live, deletions: &Deletions) -> Option<Blocked> {
     let set = desired.names.stateful_set();
-    (deletions.has(&set) && takes_claims_along(live.object(&set)?)).then(|| {
+    (deletions.has(&set) && takes_pvcs_along(live.object(&set)?)).then(|| {
         Blocked::because(
-            Code::ClaimsNotKept,
+            Code::PvcsNotKept,
             format!("deleting `{set}` would delete its PVCs and their data (`spec.{POLICY}`)"),
             "run `apply` to set the policy back to `Retain` (it prints instructions if it cannot), then plan \
              again",
@@ -57,15 +57,14 @@ fn retention_policy_reason(desired: &Desired, live: &Live, deletions: &Deletions
     })
 }
 
-fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
-    let has_owner = |claim: &&&Claim| !claim.owners.is_empty();
-    let describe = |claim: &&Claim| {
-        format!("{} belongs to {}", pvc_display_name(desired, claim), claim.owners.join(", "))
-    };
+fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Pvc]) -> Option<Blocked> {
+    let has_owner = |pvc: &&&Pvc| !pvc.owners.is_empty();
+    let describe =
+        |pvc: &&Pvc| format!("{} belongs to {}", pvc_display_name(desired, pvc), pvc.owners.join(", "));
     let owned: Vec<String> = kept.iter().filter(has_owner).map(describe).collect();
     (stops_members(desired, deletions) && !owned.is_empty()).then(|| {
         Blocked::because(
-            Code::ClaimsNotKept,
+            Code::PvcsNotKept,
             format!("Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
                 {}", owned.join("; ")),
             "if the owner is a StatefulSet, set its PVC retention policy back to `Retain` and wait for \
@@ -76,20 +75,19 @@ fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -
 }
 
 /// Blocks the plan if a kept PVC is terminating, since it will disappear as soon as its pod stops.
-fn terminating_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
-    let terminating = |claim: &&&Claim| {
-        claim.terminating
-            && deletions.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
+fn terminating_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Pvc]) -> Option<Blocked> {
+    let terminating = |pvc: &&&Pvc| {
+        pvc.terminating && deletions.pods.iter().any(|ordinal| desired.names.pvc(*ordinal).name == pvc.name)
     };
     let terminating: Vec<String> =
-        kept.iter().filter(terminating).map(|claim| pvc_display_name(desired, claim)).collect();
+        kept.iter().filter(terminating).map(|pvc| pvc_display_name(desired, pvc)).collect();
     let (are, pods_stop, them, their) = match terminating.len() {
         1 => ("is", "its pod stops", "it", "its"),
         _ => ("are", "their pods stop", "them", "their"),
     };
     (!terminating.is_empty()).then(|| {
         Blocked::because(
-            Code::ClaimsNotKept,
+            Code::PvcsNotKept,
             format!(
                 "{} {are} marked for deletion, and will be gone once {pods_stop}",
                 terminating.join(", ")
@@ -111,24 +109,23 @@ fn ca_needed_reason(
     desired: &Desired,
     live: &Live,
     deletions: &Deletions,
-    kept: &[&Claim],
+    kept: &[&Pvc],
 ) -> Option<Blocked> {
-    let needs_ca = |claim: &&&Claim| {
-        holds_cluster_data(plan, live, claim) || (plan.recorded.is_none() && claim.cluster_id.is_some())
+    let needs_ca = |pvc: &&&Pvc| {
+        holds_cluster_data(plan, live, pvc) || (plan.recorded.is_none() && pvc.cluster_id.is_some())
     };
-    let claims: Vec<String> =
-        kept.iter().filter(needs_ca).map(|claim| pvc_display_name(desired, claim)).collect();
+    let pvcs: Vec<String> = kept.iter().filter(needs_ca).map(|pvc| pvc_display_name(desired, pvc)).collect();
     let keys = deletions.applied().map(|target| &target.key).filter(|key| is_ca_secret(desired, key));
     let keys: Vec<String> = keys.map(|key| format!("`{key}`")).collect();
-    (!claims.is_empty() && !keys.is_empty()).then(|| {
+    (!pvcs.is_empty() && !keys.is_empty()).then(|| {
         Blocked::because(
             Code::AuthorityNeeded,
-            format!("{} would be unusable without {}", claims.join(", "), keys.join(", ")),
+            format!("{} would be unusable without {}", pvcs.join(", "), keys.join(", ")),
             "name the PVCs with `--delete` as well, or leave the CA out of `--delete`",
         )
     })
 }
 
-fn pvc_display_name(desired: &Desired, claim: &Claim) -> String {
-    Named::from(&pvc_key(desired, claim)).to_string()
+fn pvc_display_name(desired: &Desired, pvc: &Pvc) -> String {
+    Named::from(&pvc_key(desired, pvc)).to_string()
 }

@@ -17,7 +17,7 @@ use crate::{
             journal::{Run, Snapshot},
         },
         roster::Roster,
-        rules::claims::was_never_bound,
+        rules::pvcs::was_never_bound,
     },
 };
 
@@ -181,8 +181,8 @@ fn has_never_started(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     let may_have_bootstrapped = founding.is_some_and(|founding| {
-        let mut claims = live.claims.found().into_iter().flatten();
-        founding.claim_uid.is_some() && !claims.any(|claim| was_never_bound(claim, founding))
+        let mut pvcs = live.pvcs.found().into_iter().flatten();
+        founding.pvc_uid.is_some() && !pvcs.any(|pvc| was_never_bound(pvc, founding))
     });
     let responds = matches!(observed.members, Members::Read(_));
     matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !responds

@@ -47,9 +47,9 @@ fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<
             ..need
         });
     }
-    let claim = known.claim.filter(|claim| !claim.terminating && !context.desired.names.data_in_pods);
+    let pvc = known.pvc.filter(|pvc| !pvc.terminating && !context.desired.names.data_in_pods);
     let id = known.id()?;
-    let command = Command::replace(&subject).with_data_loss_allowance(claim.map(|claim| claim.name.clone()));
+    let command = Command::replace(&subject).with_data_loss_allowance(pvc.map(|pvc| pvc.name.clone()));
     let obstacle = health_obstacle(context, Some(known));
     let need =
         Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };

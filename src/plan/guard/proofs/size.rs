@@ -36,8 +36,8 @@ pub fn scaling_needs(context: GuardContext<'_>) -> Vec<Need> {
             ..Need::new(context, Repair::Replicas, proof)
         };
         let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
-        let claims = if undoes_a_shrink { old_pvc_needs(context, &need) } else { Vec::new() };
-        [need].into_iter().chain(claims).collect()
+        let pvcs = if undoes_a_shrink { old_pvc_needs(context, &need) } else { Vec::new() };
+        [need].into_iter().chain(pvcs).collect()
     };
     let Some(scaler) = foreign_replica_owners(set).into_iter().next() else { return set_back(scaled, None) };
     let scaled_to = replicas(set);
@@ -72,15 +72,15 @@ fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'
 /// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
 /// The wait and the command are copied from `base`.
 fn old_pvc_needs(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
-    let need_for_claim = |known: &Known<'_>| {
+    let need_for_pvc = |known: &Known<'_>| {
         let subject = known.name.clone();
-        let claim = known.claim?;
-        let proof = format!("PVC `{}` has the data of a former member", claim.name);
-        Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..base.clone() })
+        let pvc = known.pvc?;
+        let proof = format!("PVC `{}` has the data of a former member", pvc.name);
+        Some(Need { repair: Repair::Sizes, subject, identity: pvc.uid.clone(), proof, ..base.clone() })
     };
     members_yet_to_join(context)
         .filter(|known| has_former_member_pvc(context, known))
-        .filter_map(need_for_claim)
+        .filter_map(need_for_pvc)
         .collect()
 }
 
@@ -117,8 +117,7 @@ fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
 /// Returns true if the PVC of `known` has the data of a member that was removed from this cluster: the PVC is
 /// annotated with the cluster's ID, but etcd lists no member at that ordinal.
 pub fn has_former_member_pvc(context: GuardContext<'_>, known: &Known<'_>) -> bool {
-    let is_ours = known
-        .claim
-        .is_some_and(|claim| claim.cluster_id.is_some() && claim.cluster_id == context.journal.cluster_id);
+    let is_ours =
+        known.pvc.is_some_and(|pvc| pvc.cluster_id.is_some() && pvc.cluster_id == context.journal.cluster_id);
     is_ours && known.listed.is_none()
 }

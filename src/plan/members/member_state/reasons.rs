@@ -17,9 +17,9 @@ use crate::{
         message::{Message, message},
     },
     world::{
-        observed::{Claim, EtcdReading, Journal, Lookup},
+        observed::{EtcdReading, Journal, Lookup, Pvc},
         roster::{Known, Roster},
-        rules::{claims::Doubt, links},
+        rules::{links, pvcs::Doubt},
     },
 };
 
@@ -45,11 +45,11 @@ pub fn block_if_cluster_id_differs(roster: &Roster<'_>, id: Id) -> Option<Blocke
 pub fn block_if_member_count_unknown(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
     let Given { desired, observed, .. } = given;
     state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
-    let claims = observed.live.claims.found().into_iter().flatten();
-    let (annotated, others): (Vec<_>, Vec<_>) = claims.partition(|claim| claim.cluster_id == Some(id));
-    let names: Vec<&str> = annotated.iter().map(|claim| claim.name.as_str()).collect();
+    let pvcs = observed.live.pvcs.found().into_iter().flatten();
+    let (annotated, others): (Vec<_>, Vec<_>) = pvcs.partition(|pvc| pvc.cluster_id == Some(id));
+    let names: Vec<&str> = annotated.iter().map(|pvc| pvc.name.as_str()).collect();
     let journal = desired.names.journal();
-    let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
+    let help = match others.iter().map(|pvc| pvc.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
             message!(
                 "there is no PVC to start from: restore a snapshot with {restore}",
@@ -161,7 +161,7 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
     let lost = given.ordinals_where(|known| match listed.get(&known.ordinal) {
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
-        Some((super::UNKNOWN_ID, _)) => known.claim.is_none(),
+        Some((super::UNKNOWN_ID, _)) => known.pvc.is_none(),
         // A resumed `--restore previous` accepts replaced volumes, because its original plan already named those
         // members.
         Some(_) if is_returning && known.recorded_pvc_problem() == Some(Doubt::Another) => true,
@@ -225,7 +225,7 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
             let what = known.recorded_pvc_problem()?;
             let member = &known.name;
             Some(Blocked::because(
-                Code::ClaimLost,
+                Code::PvcLost,
                 format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
                 match what {
                     Doubt::Recreated if are_all_recreated => {
@@ -307,7 +307,7 @@ pub fn block_if_restart_loses_data(
     let first = names.first()?;
     if !state.in_pods {
         return Some(Blocked::because(
-            Code::ClaimLost,
+            Code::PvcLost,
             format!(
                 "{} must restart to load the current CAs, but a restart would lose the data on a PVC that \
                  is being deleted",
@@ -443,17 +443,17 @@ fn block_replacing_departing_members(desired: &Desired, state: &State) -> Vec<Bl
 
 /// Blocks bootstrap if data may already exist. A PVC is only allowed if the bootstrap in progress created it, or if it
 /// holds nothing but data from before a restore.
-pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
+pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Pvc) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let Lookup::Found(claims) = &observed.live.claims else { return Vec::new() };
+    let Lookup::Found(pvcs) = &observed.live.pvcs else { return Vec::new() };
     let mut blocked = Vec::new();
-    let first = names.claim(0).name;
-    let seen = founding.and_then(|founding| founding.claim_uid.as_ref());
-    if seen.is_some_and(|uid| !claims.iter().any(|claim| claim.name == first && claim.uid == *uid)) {
+    let first = names.pvc(0).name;
+    let seen = founding.and_then(|founding| founding.pvc_uid.as_ref());
+    if seen.is_some_and(|uid| !pvcs.iter().any(|pvc| pvc.name == first && pvc.uid == *uid)) {
         blocked.push(Blocked::because(
-            Code::BootstrapClaim,
+            Code::BootstrapPvc,
             format!(
                 "PVC `{first}` was deleted or recreated after the bootstrap began, and the original volume \
                  may have held the cluster's data"
@@ -488,12 +488,12 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
         None => "delete the PVC if its data is not needed, or choose another stack name".into(),
     };
     let holder = if names.data_in_pods { "pod" } else { "PVC" };
-    let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
-    blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|claim| {
-        let name = &claim.name;
-        if claim.is_unbound() {
+    let is_expected = |pvc: &Pvc| founding.is_some() && pvc.name == first || is_dormant(pvc);
+    blocked.extend(pvcs.iter().filter(|pvc| !is_expected(pvc)).map(|pvc| {
+        let name = &pvc.name;
+        if pvc.is_unbound() {
             return Blocked::because(
-                Code::ClaimExists,
+                Code::PvcExists,
                 format!("PVC `{name}` exists without a volume, but no cluster is recorded"),
                 message!(
                     "delete it with {delete}, then plan again",
@@ -504,7 +504,7 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
         let reason = format!(
             "{holder} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
         );
-        Blocked::because(Code::ClaimExists, reason, &help)
+        Blocked::because(Code::PvcExists, reason, &help)
     }));
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
     if listed > 1 {

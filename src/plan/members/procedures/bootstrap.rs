@@ -6,13 +6,13 @@
 
 use super::{
     grow,
-    state::{FirstClaim, Listed, Move, State, Volume},
+    state::{FirstPvc, Listed, Move, State, Volume},
 };
 use crate::{
     desired::{Window, with_replicas},
     plan::{
         Action, Cost, Fill, Precondition, Step, Wait,
-        actions::{Inputs, apply, claim_uid, no_new_foreign_fields, stateful_set, uid, window},
+        actions::{Inputs, apply, no_new_foreign_fields, pvc_uid, stateful_set, uid, window},
     },
 };
 
@@ -21,7 +21,7 @@ enum Bootstrap {
     /// Delete the StatefulSet of an earlier attempt.
     DiscardStatefulSet,
     /// Delete the PVC of an earlier attempt.
-    DiscardClaim(FirstClaim),
+    DiscardPvc(FirstPvc),
     /// Allow ordinal 0 to bootstrap a cluster.
     OpenFounding,
     /// Start ordinal 0 and wait until it is the leader.
@@ -34,8 +34,8 @@ pub fn next(state: &State) -> Box<dyn Move> {
     if state.discard.stateful_set {
         return Box::new(Bootstrap::DiscardStatefulSet);
     }
-    if let Some(claim) = state.discard.claim {
-        return Box::new(Bootstrap::DiscardClaim(claim));
+    if let Some(pvc) = state.discard.pvc {
+        return Box::new(Bootstrap::DiscardPvc(pvc));
     }
     if state.has_data && state.window.is_none() {
         return grow::seal();
@@ -55,14 +55,14 @@ impl Move for Bootstrap {
                 state.recreate.is_due = false;
                 state.replicas = 0;
             }
-            Bootstrap::DiscardClaim(_) => state.discard.claim = None,
+            Bootstrap::DiscardPvc(_) => state.discard.pvc = None,
             Bootstrap::OpenFounding => state.window = Some(Window::Founding),
             Bootstrap::StartFounder => state.replicas = 1,
             Bootstrap::RecordCluster => {
                 state.recorded = true;
                 state.quorum = true;
                 state.members.insert(0, Listed::Voter);
-                state.claims.entry(0).and_modify(|volume| *volume = Volume::Held);
+                state.pvcs.entry(0).and_modify(|volume| *volume = Volume::Held);
                 state.unrecorded.insert(0);
             }
         }
@@ -71,7 +71,7 @@ impl Move for Bootstrap {
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
             Bootstrap::DiscardStatefulSet => discard_stateful_set_step(inputs, before),
-            Bootstrap::DiscardClaim(claim) => discard_pvc_step(inputs, *claim),
+            Bootstrap::DiscardPvc(pvc) => discard_pvc_step(inputs, *pvc),
             Bootstrap::OpenFounding => allow_bootstrap_step(inputs),
             Bootstrap::StartFounder => start_first_member_step(inputs, before),
             Bootstrap::RecordCluster => record_cluster_step(inputs, before),
@@ -87,7 +87,7 @@ fn discard_stateful_set_step(inputs: &Inputs<'_>, before: &State) -> Step {
     let pvc_stays = if is_first_pvc_terminating(inputs) {
         None
     } else {
-        Some(Precondition::ClaimsStay { ordinals: vec![0] })
+        Some(Precondition::PvcsStay { ordinals: vec![0] })
     };
     Step::new(title, vec![Action::Delete { key: key.clone(), uid: uid(inputs, &key) }])
         .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![before.replicas] }])
@@ -96,24 +96,24 @@ fn discard_stateful_set_step(inputs: &Inputs<'_>, before: &State) -> Step {
         .waits_for([Wait::Gone { ordinal: 0 }])
 }
 
-fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstClaim) -> Step {
-    let key = inputs.desired.names.claim(0);
+fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstPvc) -> Step {
+    let key = inputs.desired.names.pvc(0);
     let title = match first {
-        FirstClaim::NeverBound => format!("delete {key}, which has never had a volume"),
-        FirstClaim::MayHoldData if is_first_pvc_terminating(inputs) => {
+        FirstPvc::NeverBound => format!("delete {key}, which has never had a volume"),
+        FirstPvc::MayHoldData if is_first_pvc_terminating(inputs) => {
             format!("finish deleting {key}, which is already terminating, and its volume")
         }
-        FirstClaim::MayHoldData => format!("delete {key} and its volume, which does not fit the stack file"),
+        FirstPvc::MayHoldData => format!("delete {key} and its volume, which does not fit the stack file"),
     };
-    let may_hold_data = first == FirstClaim::MayHoldData;
-    let uid = claim_uid(inputs, 0);
-    Step::new(title, vec![Action::DiscardBootstrapClaim { claim: key.name.clone(), uid, may_hold_data }])
+    let may_hold_data = first == FirstPvc::MayHoldData;
+    let uid = pvc_uid(inputs, 0);
+    Step::new(title, vec![Action::DiscardBootstrapPvc { pvc: key.name.clone(), uid, may_hold_data }])
         .requires([Precondition::NeverFounded])
-        .costing(may_hold_data.then_some(Cost::DataLoss { claim: key.name }))
+        .costing(may_hold_data.then_some(Cost::DataLoss { pvc: key.name }))
 }
 
 fn is_first_pvc_terminating(inputs: &Inputs<'_>) -> bool {
-    inputs.roster.at(0).and_then(|known| known.claim).is_some_and(|claim| claim.terminating)
+    inputs.roster.at(0).and_then(|known| known.pvc).is_some_and(|pvc| pvc.terminating)
 }
 
 fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {
@@ -136,7 +136,7 @@ fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
     };
     Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
         .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![0, 1] }])
-        .requires([Precondition::SameFoundingClaim])
+        .requires([Precondition::SameBootstrapPvc])
         .waits_for([Wait::Founded { ordinal: 0 }])
 }
 
@@ -149,5 +149,5 @@ fn record_cluster_step(inputs: &Inputs<'_>, before: &State) -> Step {
     let actions = [Action::RecordCluster, apply(inputs, &single_replica, vec![Fill::ClusterId])];
     let title = "record the cluster ID; from now on it can never be bootstrapped again";
     Step::new(title, actions.into_iter().chain(cancel).collect())
-        .requires([Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim])
+        .requires([Precondition::Replicas { one_of: vec![1] }, Precondition::SameBootstrapPvc])
 }

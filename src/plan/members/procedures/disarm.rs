@@ -16,7 +16,7 @@ struct Disarm;
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let cannot_restart = |ordinal: &usize| {
         state.is_learner(*ordinal)
-            || state.members.contains_key(ordinal) && state.without_claim.contains(ordinal)
+            || state.members.contains_key(ordinal) && state.without_pvc.contains(ordinal)
     };
     let awaits_removal = state.replace.keys().any(cannot_restart);
     let is_due = state.space == Space::Regained && restart::next(state).is_none() && !awaits_removal;

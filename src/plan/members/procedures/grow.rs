@@ -11,7 +11,7 @@ use crate::{
     desired::Window,
     plan::{
         Action, Precondition, Step, Wait,
-        actions::{Inputs, apply_with_replicas, claim_uid, record_member, window},
+        actions::{Inputs, apply_with_replicas, pvc_uid, record_member, window},
     },
 };
 
@@ -36,7 +36,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 
 /// Adds `ordinal` as a learner. If its PVC could hold old data, returns the move that deletes the PVC instead.
 pub fn add_as_learner(state: &State, ordinal: usize) -> Box<dyn Move> {
-    match state.claims.get(&ordinal) {
+    match state.pvcs.get(&ordinal) {
         Some(Volume::Fresh | Volume::Elsewhere) | None => Box::new(Grow::Invite(ordinal)),
         Some(_) => shrink::delete_old_volume(state, ordinal),
     }
@@ -46,7 +46,7 @@ pub fn add_as_learner(state: &State, ordinal: usize) -> Box<dyn Move> {
 pub fn continue_join(state: &State) -> Option<Box<dyn Move>> {
     let (ordinal, listed) = state.members.iter().find(|(ordinal, _)| state.is_learner(**ordinal))?;
     let is_highest = state.members.keys().next_back() == Some(ordinal);
-    let volume = state.claims.get(ordinal);
+    let volume = state.pvcs.get(ordinal);
     let has_old_pvc = volume.is_some_and(|volume| *volume != Volume::Elsewhere) && state.replicas <= *ordinal;
     // If the learner has never had a pod, its PVC must be left over from an earlier member. Remove the learner so
     // that the PVC can be deleted.
@@ -146,7 +146,7 @@ fn mark_started(state: &mut State, ordinal: usize) {
         _ => Listed::Learner,
     };
     state.members.insert(ordinal, joined);
-    state.claims.insert(ordinal, Volume::Held);
+    state.pvcs.insert(ordinal, Volume::Held);
     state.mark_responsive(ordinal);
     state.replicas = state.replicas.max(ordinal + 1);
 }
@@ -161,11 +161,11 @@ fn add_learner_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed:
     }
     let is_new = !before.members.contains_key(&ordinal);
     let add = is_new.then(|| Action::AddLearner { ordinal, name: name.clone(), peer_url: peer_url.clone() });
-    let claim = if is_new { unused_pvc_precondition(inputs, before, ordinal) } else { None };
+    let pvc = if is_new { unused_pvc_precondition(inputs, before, ordinal) } else { None };
     let title = format!("add {name} as a learner (only {name} may join)");
     Step::new(title, add.into_iter().chain([open]).collect())
         .requires([Precondition::VotersHealthy, Precondition::NoOtherLearner { peer_url }])
-        .requires(claim)
+        .requires(pvc)
 }
 
 /// Returns the precondition that keeps a new member from starting on old data. If the member has a PVC, it must not be
@@ -174,19 +174,19 @@ fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) 
     if before.in_pods {
         // Only the pod that the journal recorded can hold old data.
         let record = inputs.roster.at(ordinal)?.record?;
-        return Some(Precondition::ClaimIsNot { ordinal, uid: record.claim_uid.clone() });
+        return Some(Precondition::PvcIsNot { ordinal, uid: record.pvc_uid.clone() });
     }
-    match before.claims.get(&ordinal) {
+    match before.pvcs.get(&ordinal) {
         // Do not require the PVC to be absent, because the StatefulSet controller may have created an empty PVC.
-        None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_claim) => return None,
-        None => return Some(Precondition::ClaimAbsent { ordinal }),
+        None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_pvc) => return None,
+        None => return Some(Precondition::PvcAbsent { ordinal }),
         // The old data is in a different directory, so the member will not see it.
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
     let deleted = inputs.intended.replace.get(&inputs.desired.names.member(ordinal));
-    let deleted = deleted.map_or_else(|| Some(claim_uid(inputs, ordinal)), |old| old.claim_uid.clone());
-    deleted.map(|uid| Precondition::ClaimIsNot { ordinal, uid })
+    let deleted = deleted.map_or_else(|| Some(pvc_uid(inputs, ordinal)), |old| old.pvc_uid.clone());
+    deleted.map(|uid| Precondition::PvcIsNot { ordinal, uid })
 }
 
 fn start_member_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
@@ -216,10 +216,10 @@ fn start_member_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Ste
 /// lower ordinal lacks its volume.
 fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
     let desired = inputs.desired;
-    let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);
+    let lacks_volume = |lower: &usize| !before.pvcs.contains_key(lower);
     let is_controller_stuck = before.replace.keys().any(|lower| *lower < ordinal && lacks_volume(lower));
-    let claim = desired.claim_of(ordinal)?;
-    is_controller_stuck.then(|| Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
+    let pvc = desired.pvc_of(ordinal)?;
+    is_controller_stuck.then(|| Action::CreatePod { ordinal, pvc, pod: desired.pod_of(ordinal) })
 }
 
 fn promote_learner_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {

@@ -48,7 +48,7 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
         .iter()
         .all(|ordinal| !state.rollout.needs_restart_to_grow(*ordinal) && !state.sick.contains(ordinal));
     let needs_new_template =
-        |ordinal: &usize| state.recreate.is_theirs || state.claims.get(ordinal) == Some(&Volume::Held);
+        |ordinal: &usize| state.recreate.is_theirs || state.pvcs.get(ordinal) == Some(&Volume::Held);
     let is_dead = |ordinal: &usize| state.is_dead(*ordinal) && needs_new_template(ordinal);
     if !can_grow || !state.replace.keys().any(is_dead) {
         return None;
@@ -125,7 +125,7 @@ impl Move for Recreate {
 /// Returns true if a new pod for this ordinal would find the member's data.
 fn has_data(state: &State, ordinal: usize) -> bool {
     let goes = state.replace.contains_key(&ordinal) || ordinal >= state.wanted;
-    !state.lost.contains(&ordinal) && (state.claims.contains_key(&ordinal) || !goes)
+    !state.lost.contains(&ordinal) && (state.pvcs.contains_key(&ordinal) || !goes)
 }
 
 /// Updates the state for a newly created pod. A pod without data cannot start, because the cluster is sealed.
@@ -133,7 +133,7 @@ fn mark_pod_created(state: &mut State, ordinal: usize) {
     if has_data(state, ordinal) {
         state.mark_restarted(ordinal);
     } else if state.replace.contains_key(&ordinal) {
-        state.claims.entry(ordinal).or_insert(Volume::Fresh);
+        state.pvcs.entry(ordinal).or_insert(Volume::Fresh);
     }
 }
 
@@ -156,7 +156,7 @@ fn scale_up_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let title =
         format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning_members(&members));
     Step::new(title, vec![apply_with_replicas(inputs, before.recreate.is_due, replicas)])
-        .requires([Precondition::RecordedClaims { ordinals: ordinals().filter(voters).collect() }])
+        .requires([Precondition::RecordedPvcs { ordinals: ordinals().filter(voters).collect() }])
         .requires([Precondition::Replicas { one_of: vec![before.replicas, replicas] }])
         .requires(lacks_data.then_some(Precondition::Sealed))
         .waits_for([Wait::Back { ordinals: (0..replicas).filter(voters).collect() }])
@@ -200,7 +200,7 @@ fn create_missing_stateful_set_step(inputs: &Inputs<'_>, before: &State, replica
     };
     let title = format!("create {} with {}{how}", names.stateful_set(), count(replicas, "replica"));
     Step::new(title, vec![apply_with_replicas(inputs, before.recreate.is_due, replicas)])
-        .requires([Precondition::Sealed, Precondition::RecordedClaims { ordinals: back.clone() }])
+        .requires([Precondition::Sealed, Precondition::RecordedPvcs { ordinals: back.clone() }])
         .requires([Precondition::Replicas { one_of: vec![0, replicas] }])
         .waits_for([Wait::Adopted { replicas }])
         .waits_for((!back.is_empty()).then_some(Wait::Back { ordinals: back }))

@@ -29,11 +29,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     // While joins are postponed, remove at most one member, and only if it has lost its PVC. Such a member cannot
     // restart, so it would keep the downgrade or peer TLS switch from finishing.
     let may_leave =
-        |ordinal: &usize| !state.joins_postponed || (is_first && state.without_claim.contains(ordinal));
+        |ordinal: &usize| !state.joins_postponed || (is_first && state.without_pvc.contains(ordinal));
     let listed =
         |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Listed).then_some(*ordinal);
     let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
-    let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
+    let has_volume = state.pvcs.contains_key(&ordinal) || state.in_pods;
     let removal = if has_volume { Replace::Remove(ordinal) } else { Replace::RecreateWithVolume(ordinal) };
     Some(with_snapshot_first(state, Box::new(removal)))
 }
@@ -101,7 +101,7 @@ impl Move for Replace {
             }
             Replace::RecreateWithVolume(ordinal) => {
                 state.mark_restarted(*ordinal);
-                state.claims.insert(*ordinal, Volume::Fresh);
+                state.pvcs.insert(*ordinal, Volume::Fresh);
                 state.sick.insert(*ordinal);
                 state.silent.insert(*ordinal);
             }
@@ -141,7 +141,7 @@ fn recreate_pod_with_empty_volume_step(inputs: &Inputs<'_>, before: &State, ordi
         vec![restart],
     )
     .requires([Precondition::Sealed, may_restart])
-    .waits_for([Wait::Emptied { ordinal, claim_uid: String::new() }])
+    .waits_for([Wait::Emptied { ordinal, pvc_uid: String::new() }])
     .costing([Cost::Restart { member: name }])
 }
 

@@ -7,9 +7,9 @@ use super::{
 use crate::{
     plan::{
         Action, Step, Wait,
-        actions::{Inputs, claim_uid},
+        actions::{Inputs, pvc_uid},
     },
-    world::rules::claims::expansion::request_to_lower,
+    world::rules::pvcs::expansion::request_to_lower,
 };
 
 /// Grow a member's volume. If its file system needs a restart, a second such move waits for it after that restart.
@@ -66,13 +66,13 @@ impl Move for Resize {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let ordinal = self.0;
-        let key = inputs.desired.names.claim(ordinal);
+        let key = inputs.desired.names.pvc(ordinal);
         let size = inputs.desired.stack.storage.size;
-        let claim = inputs.roster.at(ordinal).and_then(|known| known.claim);
-        let has = claim.and_then(|claim| claim.requested.filter(|asked| *asked < size).or(claim.capacity));
+        let pvc = inputs.roster.at(ordinal).and_then(|known| known.pvc);
+        let has = pvc.and_then(|pvc| pvc.requested.filter(|asked| *asked < size).or(pvc.capacity));
         let from = has.map(|has| format!("{has} -> ")).unwrap_or_default();
-        let uid = claim_uid(inputs, ordinal);
-        let lowers_from = claim.and_then(|claim| request_to_lower(inputs.live, claim, size));
+        let uid = pvc_uid(inputs, ordinal);
+        let lowers_from = pvc.and_then(|pvc| request_to_lower(inputs.live, pvc, size));
         let instead = lowers_from
             .map(|request| format!(", instead of the {request} that it requests,"))
             .unwrap_or_default();
@@ -82,7 +82,7 @@ impl Move for Resize {
             ("its volume and file system have grown", Wait::Grown { ordinal, size })
         };
         let title = format!("grow {key} {from}{size}{instead} and wait until {what}");
-        Step::new(title, vec![Action::Grow { ordinal, claim: key.name, uid, size, lowers_from }])
+        Step::new(title, vec![Action::Grow { ordinal, pvc: key.name, uid, size, lowers_from }])
             .waits_for([wait])
     }
 }

@@ -66,7 +66,7 @@ pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize
     let is_leaving =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
     let holds_data = |ordinal: &usize| {
-        state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
+        state.in_pods || (state.replace.contains_key(ordinal) && !state.pvcs.contains_key(ordinal))
     };
     let is_due = |ordinal: &usize| {
         state.rollout.outdated.contains(ordinal) || state.rollout.resizing.contains(ordinal)

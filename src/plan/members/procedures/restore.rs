@@ -11,7 +11,7 @@ use crate::{
     desired::{FOLDER, Window, volume_reader_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
-        actions::{Inputs, claim_uid, no_new_foreign_fields, pvc_without_spec, uid, window},
+        actions::{Inputs, no_new_foreign_fields, pvc_uid, pvc_without_spec, uid, window},
         data::{move_in, way_back},
         model::facts::data_folder,
         objects::between_moves::with_cluster_id,
@@ -77,7 +77,7 @@ impl Move for Restore {
             }
             Phase::ReadVolumes => Some(Restoring { to_read: [].into(), ..remaining.clone() }),
             Phase::DeletePvcs => {
-                state.claims.retain(|ordinal, _| !remaining.to_delete.contains(ordinal));
+                state.pvcs.retain(|ordinal, _| !remaining.to_delete.contains(ordinal));
                 Some(Restoring { to_delete: [].into(), ..remaining.clone() })
             }
             Phase::DeleteStatefulSet => {
@@ -184,7 +184,7 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
 }
 
 fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
-    let keys = || remaining.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.claim(*ordinal)));
+    let keys = || remaining.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.pvc(*ordinal)));
     let all = keys().map(|(_, key)| key.to_string()).collect::<Vec<_>>().join(", ");
     let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|known| known.volume_is_gone());
     let title = match remaining.to_delete.iter().all(is_gone) {
@@ -193,10 +193,10 @@ fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     };
     Step::new(
         title,
-        keys().map(|(ordinal, key)| Action::Delete { key, uid: claim_uid(inputs, ordinal) }).collect(),
+        keys().map(|(ordinal, key)| Action::Delete { key, uid: pvc_uid(inputs, ordinal) }).collect(),
     )
     .requires((!remaining.to_delete.iter().all(is_gone)).then_some(Precondition::SnapshotReadable))
-    .costing(keys().map(|(_, key)| Cost::DataLoss { claim: key.name }))
+    .costing(keys().map(|(_, key)| Cost::DataLoss { pvc: key.name }))
 }
 
 fn delete_stateful_set_step(inputs: &Inputs<'_>) -> Step {
@@ -241,7 +241,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
         inputs,
         remaining,
         &title,
-        desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }),
+        desired.pvc_of(0).map(|pvc| Action::Restore { snapshot, pvc, pod }),
     )
 }
 
@@ -269,7 +269,7 @@ fn switch_to_previous_directory_step(
     let annotate = |ordinal: &usize| {
         let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);
         object.body["metadata"]["annotations"][FOLDER] = inputs.folder.as_deref().into();
-        let expects = Expects::Uid(claim_uid(inputs, *ordinal));
+        let expects = Expects::Uid(pvc_uid(inputs, *ordinal));
         Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() }
     };
     let title = "switch the members back to the data from before the last restore";

@@ -5,7 +5,7 @@ use super::state::{Move, Replacing, State, Volume};
 use crate::{
     plan::{
         Action, Cost, Precondition, Step, Wait,
-        actions::{Inputs, apply_with_replicas, claim_uid},
+        actions::{Inputs, apply_with_replicas, pvc_uid},
         data::snapshot::Snapshot,
     },
     world::roster::Known,
@@ -18,7 +18,7 @@ enum Shrink {
     /// Remove the highest ordinal from etcd, and scale its pod away.
     Retire(usize),
     /// Delete the PVC of an ordinal that has no pod.
-    DeleteClaim(usize),
+    DeletePvc(usize),
     /// Delete the PVC and pod of a removed member, so that the StatefulSet recreates both.
     Empty(usize),
 }
@@ -34,10 +34,10 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let is_leftover = |(ordinal, volume): &(&usize, &Volume)| {
         **ordinal >= state.wanted.max(highest + 1) && **volume == Volume::Old
     };
-    if state.deletes_claims()
-        && let Some((ordinal, _)) = state.claims.iter().rev().find(is_leftover)
+    if state.deletes_pvcs()
+        && let Some((ordinal, _)) = state.pvcs.iter().rev().find(is_leftover)
     {
-        return Some(with_snapshot_first(state, Box::new(Shrink::DeleteClaim(*ordinal))));
+        return Some(with_snapshot_first(state, Box::new(Shrink::DeletePvc(*ordinal))));
     }
     if highest < state.wanted {
         return None;
@@ -66,7 +66,7 @@ pub fn delete_old_volume(state: &State, ordinal: usize) -> Box<dyn Move> {
     let has_pod = state.replicas > ordinal;
     with_snapshot_first(
         state,
-        Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }),
+        Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeletePvc(ordinal) }),
     )
 }
 
@@ -83,16 +83,16 @@ impl Move for Shrink {
                 state.mark_removed(*ordinal);
                 state.replicas = state.replicas.min(*ordinal);
                 if state.in_pods {
-                    state.claims.remove(ordinal);
+                    state.pvcs.remove(ordinal);
                 }
             }
-            Shrink::DeleteClaim(ordinal) => {
-                state.claims.remove(ordinal);
+            Shrink::DeletePvc(ordinal) => {
+                state.pvcs.remove(ordinal);
                 state.rollout.unbound.remove(ordinal);
             }
             Shrink::Empty(ordinal) => {
                 state.rollout.unbound.remove(ordinal);
-                state.claims.insert(*ordinal, Volume::Fresh);
+                state.pvcs.insert(*ordinal, Volume::Fresh);
                 // The new pod is made from the current template.
                 state.rollout.outdated.remove(ordinal);
             }
@@ -103,7 +103,7 @@ impl Move for Shrink {
         match self {
             Shrink::Save => Step::snapshot(),
             Shrink::Retire(ordinal) => scale_down_step(inputs, before, *ordinal),
-            Shrink::DeleteClaim(ordinal) => delete_pvc_step(inputs, *ordinal),
+            Shrink::DeletePvc(ordinal) => delete_pvc_step(inputs, *ordinal),
             Shrink::Empty(ordinal) => delete_pvc_and_pod_step(inputs, *ordinal),
         }
     }
@@ -136,33 +136,33 @@ fn scale_down_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step 
 
 fn delete_pvc_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let key = names.claim(ordinal);
-    let uid = claim_uid(inputs, ordinal);
+    let key = names.pvc(ordinal);
+    let uid = pvc_uid(inputs, ordinal);
     let why = if ordinal < usize::from(inputs.desired.stack.members) {
         "a joining member needs an empty volume"
     } else {
         "`storage.on_scale_down` is `delete`"
     };
-    let delete = Action::DeleteClaim { ordinal, claim: key.name.clone(), uid: uid.clone() };
+    let delete = Action::DeletePvc { ordinal, pvc: key.name.clone(), uid: uid.clone() };
     Step::new(format!("delete {key}: {why}"), vec![delete])
         .requires([Precondition::NotListed { peer_url: names.peer_url(ordinal) }])
-        .waits_for([Wait::ClaimGone { ordinal, uid }])
-        .costing([Cost::DataLoss { claim: key.name }])
+        .waits_for([Wait::PvcGone { ordinal, uid }])
+        .costing([Cost::DataLoss { pvc: key.name }])
 }
 
 fn delete_pvc_and_pod_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let name = names.member(ordinal);
-    let key = names.claim(ordinal);
-    let uid = claim_uid(inputs, ordinal);
-    let emptied = Wait::Emptied { ordinal, claim_uid: uid.clone() };
+    let key = names.pvc(ordinal);
+    let uid = pvc_uid(inputs, ordinal);
+    let emptied = Wait::Emptied { ordinal, pvc_uid: uid.clone() };
     let (title, cost, action) = if names.data_in_pods {
         // The other members have all the data that is deleted with the pod.
         let title = format!("recreate the pod of {name}, without data");
-        (title, Cost::Restart { member: name.clone() }, Action::DeleteClaim { ordinal, claim: name, uid })
+        (title, Cost::Restart { member: name.clone() }, Action::DeletePvc { ordinal, pvc: name, uid })
     } else {
         let title = format!("delete {key} and the pod of {name}, then wait until both are recreated");
-        (title, Cost::DataLoss { claim: key.name }, Action::Empty { ordinal, name, claim_uid: uid })
+        (title, Cost::DataLoss { pvc: key.name }, Action::Empty { ordinal, name, pvc_uid: uid })
     };
     let not_listed = Precondition::NotListed { peer_url: names.peer_url(ordinal) };
     Step::new(title, vec![action]).requires([not_listed]).waits_for([emptied]).costing([cost])
@@ -173,7 +173,7 @@ pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Act
     let names = &inputs.desired.names;
     // A member that could not restart to load new CAs rejects our connections, so it cannot be asked to transfer
     // leadership. If that member is the leader, the others hold an election instead.
-    let is_left_behind = before.silent.contains(&ordinal) && before.without_claim.contains(&ordinal);
+    let is_left_behind = before.silent.contains(&ordinal) && before.without_pvc.contains(&ordinal);
     Action::RemoveMember {
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),

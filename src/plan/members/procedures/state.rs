@@ -66,7 +66,7 @@ pub struct State {
     /// Voters whose journal entry or PVC annotations are missing or out of date.
     pub unrecorded: BTreeSet<usize>,
     /// What each existing PVC holds, by ordinal.
-    pub claims: BTreeMap<usize, Volume>,
+    pub pvcs: BTreeMap<usize, Volume>,
     /// Members whose replacement is not finished.
     pub replace: BTreeMap<usize, Replacing>,
     /// Members that have loaded an invalid CA. They reject all new connections, including those from a peer that
@@ -87,7 +87,7 @@ pub struct State {
     /// Whether joins are postponed to the next plan, because of a downgrade or a peer TLS switch.
     pub joins_postponed: bool,
     /// Members that would not survive a restart, because their PVCs are gone or being deleted.
-    pub without_claim: BTreeSet<usize>,
+    pub without_pvc: BTreeSet<usize>,
     /// Whether the stack file sets `cluster.hibernate`.
     pub hibernates: bool,
     /// Pending restarts, CA rotations and volume expansions.
@@ -156,12 +156,12 @@ pub struct Discard {
     /// Whether to delete the StatefulSet, and the first member's pod with it.
     pub stateful_set: bool,
     /// The first member's PVC, if it is to be deleted.
-    pub claim: Option<FirstClaim>,
+    pub pvc: Option<FirstPvc>,
 }
 
 /// What is known about the first member's PVC before a cluster is recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FirstClaim {
+pub enum FirstPvc {
     /// The PVC has never had a volume, so it holds no data.
     NeverBound,
     /// The PVC has a volume, and an earlier pod may have written to it.
@@ -174,7 +174,7 @@ pub struct Shrinking {
     /// The members that the journal records but etcd does not list. Excludes members that are being replaced.
     pub recorded_only: BTreeSet<usize>,
     /// Whether a member's PVC is deleted when the stack shrinks.
-    pub delete_claims: bool,
+    pub delete_pvcs: bool,
     /// Whether a replacement pod cannot be scheduled until a departing member frees its node.
     pub is_crowded: bool,
     /// Whether the member count follows the StatefulSet's replicas. If so, pods stop before their members are removed.
@@ -306,8 +306,8 @@ impl State {
     }
 
     /// Returns true if scaling down deletes the removed members' PVCs. A guard's repair always keeps them.
-    pub fn deletes_claims(&self) -> bool {
-        self.shrink.delete_claims && self.bounds.is_none()
+    pub fn deletes_pvcs(&self) -> bool {
+        self.shrink.delete_pvcs && self.bounds.is_none()
     }
 
     /// Returns the voter counts while one voter is restarting or paused.
@@ -412,12 +412,10 @@ impl State {
         if let Some(maintain) = &mut self.maintain {
             maintain.members.remove(&ordinal);
         }
-        if let Some(claim) = self
-            .claims
-            .get_mut(&ordinal)
-            .filter(|claim| !matches!(**claim, Volume::Fresh | Volume::Elsewhere))
+        if let Some(pvc) =
+            self.pvcs.get_mut(&ordinal).filter(|pvc| !matches!(**pvc, Volume::Fresh | Volume::Elsewhere))
         {
-            *claim = Volume::Old;
+            *pvc = Volume::Old;
         }
         // The member is no longer outdated, because its replacement is created from the current template.
         self.mark_restarted(ordinal);

@@ -58,7 +58,7 @@ impl Move for StopAll {
         let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
         let title = format!("stop {}, and wait until {pods} gone{tail}", members.join(", "));
         let step = Step::new(title, vec![Action::StopMembers { object, expects, take }])
-            .requires([Precondition::ClaimsStay { ordinals: ordinals.clone() }])
+            .requires([Precondition::PvcsStay { ordinals: ordinals.clone() }])
             .requires(staged)
             .requires(self.is_recovery.then_some(Precondition::NoQuorum))
             .waits_for(ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }))

@@ -16,7 +16,7 @@ fn healthy_cluster(members: usize, wanted: usize) -> State {
         replicas: members,
         members: (0..members).map(|ordinal| (ordinal, Listed::Voter)).collect(),
         leader: Some(members / 2),
-        claims: (0..members).map(|ordinal| (ordinal, Volume::Held)).collect(),
+        pvcs: (0..members).map(|ordinal| (ordinal, Volume::Held)).collect(),
         ..State::default()
     }
 }
@@ -51,7 +51,7 @@ fn starting_states() -> Vec<State> {
                 subsets(kept).filter(|dead| dead.is_subset(&replaced) && dead.len() <= can_lose(members))
             {
                 for outdated in [BTreeSet::new(), (0..members).collect()] {
-                    for delete_claims in [false, true] {
+                    for delete_pvcs in [false, true] {
                         let replace = replaced.iter().map(|ordinal| (*ordinal, Replacing::Listed)).collect();
                         let mut state = State {
                             replace,
@@ -60,7 +60,7 @@ fn starting_states() -> Vec<State> {
                             ..healthy_cluster(members, wanted)
                         };
                         state.rollout.outdated = outdated.clone();
-                        state.shrink.delete_claims = delete_claims;
+                        state.shrink.delete_pvcs = delete_pvcs;
                         starting_states.push(state);
                     }
                 }
@@ -82,15 +82,15 @@ fn new_cluster_bootstraps_one_member_then_adds_the_others() {
 fn scale_down_saves_a_snapshot_then_removes_the_highest_ordinals() {
     assert_eq!(planned_moves(healthy_cluster(5, 3)), "Save Retire(4) Retire(3)");
     let mut state = healthy_cluster(5, 3);
-    state.shrink.delete_claims = true;
-    assert_eq!(planned_moves(state), "Save Retire(4) DeleteClaim(4) Retire(3) DeleteClaim(3)");
+    state.shrink.delete_pvcs = true;
+    assert_eq!(planned_moves(state), "Save Retire(4) DeletePvc(4) Retire(3) DeletePvc(3)");
 }
 
 #[test]
 fn leftover_pvc_is_deleted_before_a_new_member_joins() {
     let mut state = healthy_cluster(3, 4);
-    state.claims.insert(3, Volume::Old);
-    assert_eq!(planned_moves(state), "Save DeleteClaim(3) Invite(3) Start(3) Seal Promote(3)");
+    state.pvcs.insert(3, Volume::Old);
+    assert_eq!(planned_moves(state), "Save DeletePvc(3) Invite(3) Start(3) Seal Promote(3)");
 }
 
 #[test]
@@ -250,12 +250,11 @@ fn scaling_never_starts_a_non_member_or_stops_a_member() {
 fn deletions_follow_a_snapshot_and_members_join_on_empty_volumes() {
     for (before, next_move, after) in starting_states().into_iter().flat_map(simulate_moves) {
         let name = format!("{next_move:?}");
-        let is_destructive =
-            ["Remove(", "DeleteClaim(", "Empty("].iter().any(|start| name.starts_with(start));
+        let is_destructive = ["Remove(", "DeletePvc(", "Empty("].iter().any(|start| name.starts_with(start));
         assert!(!is_destructive || !before.snapshot.is_owed(), "{next_move:?} of {before:#?}");
         for joins in after.members.keys().filter(|ordinal| !before.members.contains_key(ordinal)) {
-            let claim = before.claims.get(joins);
-            assert!(matches!(claim, None | Some(Volume::Fresh)), "{next_move:?} of {before:#?}");
+            let pvc = before.pvcs.get(joins);
+            assert!(matches!(pvc, None | Some(Volume::Fresh)), "{next_move:?} of {before:#?}");
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::{
     desired::Window,
     plan::{
         Action, Step, Wait,
-        actions::{Inputs, claim_uid},
+        actions::{Inputs, pvc_uid},
     },
 };
 
@@ -39,10 +39,10 @@ impl Move for RecreatePvc {
 
     fn step(&self, inputs: &Inputs<'_>, _: &State, _: &State) -> Step {
         let ordinal = self.0;
-        let key = inputs.desired.names.claim(ordinal);
-        let uid = claim_uid(inputs, ordinal);
+        let key = inputs.desired.names.pvc(ordinal);
+        let uid = pvc_uid(inputs, ordinal);
         let title = format!("recreate {key} and its pod: the PVC has never had a volume");
-        Step::new(title, vec![Action::RecreateUnboundClaim { ordinal, claim: key.name, uid: uid.clone() }])
-            .waits_for([Wait::Emptied { ordinal, claim_uid: uid }])
+        Step::new(title, vec![Action::RecreateUnboundPvc { ordinal, pvc: key.name, uid: uid.clone() }])
+            .waits_for([Wait::Emptied { ordinal, pvc_uid: uid }])
     }
 }

@@ -20,10 +20,10 @@ use crate::{
 /// Refuses the adoption if a member might restart without its data. A StatefulSet without a claim template
 /// passes, because its members rejoin with new volumes.
 pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> {
-    let claim = set.claim_template()?;
+    let pvc = set.pvc_template()?;
     let members = live.as_each_started(set);
     let mut containers = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
-    if let Some((etcd, path)) = containers.find_map(|etcd| Some((etcd, data_outside(etcd, claim)?))) {
+    if let Some((etcd, path)) = containers.find_map(|etcd| Some((etcd, data_outside(etcd, pvc)?))) {
         return Some(Refusal {
             why: format!("its data is in `{path}`, which is not on the volume of its first claim template"),
             help: match data_host_path(set, etcd) {

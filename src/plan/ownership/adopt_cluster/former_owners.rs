@@ -291,8 +291,8 @@ fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: App
     // Argo CD may treat the pods and PVCs as its own while the StatefulSet is being recreated.
     if applier == Applier::Application {
         objects.extend(live.pods.found().into_iter().flatten().map(|pod| format!("pod/{}", pod.name)));
-        let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
-        objects.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
+        let pvcs = set.pvc_template().and(live.pvcs.found()).into_iter().flatten();
+        objects.extend(pvcs.map(|pvc| format!("pvc/{}", pvc.name)));
     }
     objects.iter().map(|name| name.to_lowercase()).collect()
 }

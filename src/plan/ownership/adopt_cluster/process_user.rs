@@ -46,7 +46,7 @@ pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<W
     let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
     let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
-    if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {
+    if desired.stack.pod.run_as_user == 0 || set.pvc_template().is_none() {
         return Some(WarningCode::AdoptionChangesUser.warning(change));
     }
     Some(WarningCode::NewUserMayNotReadData.warning(format!(
@@ -63,7 +63,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
     }
     let change = describe_user_change(desired, live, set)?;
     let ignoring = &live.former.found()?.pvcs_without_fs_group;
-    let pvc = live.claims.found()?.iter().find(|pvc| ignoring.contains(&pvc.name))?;
+    let pvc = live.pvcs.found()?.iter().find(|pvc| ignoring.contains(&pvc.name))?;
     Some(Refusal {
         why: format!(
             "{change}. PVC `{}` is on a hostPath or NFS volume, which ignores `fsGroup`, so a new user could not read the data",

@@ -122,13 +122,13 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
 fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)> {
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
-    let claim = found.claim_template();
+    let pvc = found.pvc_template();
     let folder = data_dir_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
-    let is_hidden = claim.is_some() && folder.is_none() && names.inherited.data_dir.is_none();
+    let is_hidden = pvc.is_some() && folder.is_none() && names.inherited.data_dir.is_none();
     let comparisons = [
         ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
-        ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
+        ("inherited.claim", "its claim template", pvc.map(str::to_owned), names.inherited.claim.clone()),
         ("inherited.data_dir", "its data directory", folder, names.data_folder().to_owned()),
     ];
     let hidden = is_hidden.then(|| {
@@ -177,7 +177,7 @@ fn member_refusals(
     if let Some(address_refusal) = addresses::refusal(desired, observed, roster) {
         return vec![address_refusal];
     }
-    if found.claim_template().is_none() && uses_peer_auto_tls(found, &observed.live) {
+    if found.pvc_template().is_none() && uses_peer_auto_tls(found, &observed.live) {
         let why = "its members have no volumes, so each must rejoin as a new member. New members cannot \
              join, because the cluster uses self-signed peer certificates";
         return vec![refusal(why, new_stack_advice())];
@@ -185,12 +185,12 @@ fn member_refusals(
     let mut why = Vec::new();
     let replicas = found.replicas().unwrap_or(1);
     let members = usize::from(desired.stack.members);
-    if let Some(claim) = directly_mounted_pvc(found) {
+    if let Some(pvc) = directly_mounted_pvc(found) {
         why.push(refusal(
-            format!("its data is on PVC `{claim}`, which does not come from a claim template"),
+            format!("its data is on PVC `{pvc}`, which does not come from a claim template"),
             new_stack_advice(),
         ));
-    } else if found.claim_template().is_none() {
+    } else if found.pvc_template().is_none() {
         why.extend(move_to_pvcs_refusal(desired, &observed.live, roster, found));
     }
     if replicas != members {
@@ -310,7 +310,7 @@ fn directly_mounted_pvc(set: &Object) -> Option<&str> {
     let has_data =
         |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
     let volume = items(&spec["volumes"]).find(has_data)?;
-    let is_templated = volume["name"].as_str() == set.claim_template();
+    let is_templated = volume["name"].as_str() == set.pvc_template();
     if is_templated { None } else { volume["persistentVolumeClaim"]["claimName"].as_str() }
 }
 
@@ -350,11 +350,11 @@ fn move_to_pvcs_refusal(
             ),
         ));
     }
-    let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
+    let pvc = roster.members().find_map(|known| live.pvc(&desired.names.pvc(known.ordinal).name))?;
     Some(refusal(
         format!(
             "{location}. The adoption moves each member to a new, empty PVC, but PVC `{}` already exists",
-            claim.name
+            pvc.name
         ),
         "delete that PVC, or set `inherited.claim` to another name",
     ))

@@ -81,7 +81,7 @@ pub fn dropped_access_limit_refusals(desired: &Desired, set: &Object) -> Vec<Ref
 pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     let members = live.as_each_started(set);
     let mut containers = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
-    let log = containers.find_map(|etcd| misplaced_wal_refusal(desired, etcd, set.claim_template()));
+    let log = containers.find_map(|etcd| misplaced_wal_refusal(desired, etcd, set.pvc_template()));
     let path =
         |set: &Object| set.etcd().and_then(data_path).unwrap_or_else(|| "its default folder".to_owned());
     let other = members.iter().find(|(_, member_set)| data_dir_of(member_set) != data_dir_of(set));
@@ -98,7 +98,7 @@ pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> 
 }
 
 /// Checks that `inherited.wal_dir` matches the location of a member's write-ahead log.
-fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
+fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, pvc: Option<&str>) -> Option<Refusal> {
     let wanted = desired.names.inherited.wal_dir.as_ref();
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {
@@ -112,7 +112,7 @@ fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -
         NOT_SHOWN => "its write-ahead log is in a separate folder whose path is set in a Secret".to_owned(),
         path => format!("its write-ahead log is in a separate folder, `{path}`"),
     };
-    match claim.and_then(|claim| wal_directory_on_volume(etcd, claim)) {
+    match pvc.and_then(|pvc| wal_directory_on_volume(etcd, pvc)) {
         Some(folder) if Some(&folder) == wanted => None,
         Some(folder) => {
             Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{folder}\"").into() })

@@ -13,7 +13,7 @@ use crate::{
     value::member::{Alarm, Id, Role},
     world::{
         observed::{
-            Claim, EtcdReading, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Traits, Trouble,
+            EtcdReading, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Pvc, Traits, Trouble,
             journal::RecordedMember,
         },
         recording::Recording,
@@ -27,27 +27,27 @@ const EMPTY: &str = "couldn't find local name";
 /// A state's name in the table, and a function that puts a healthy member into that state.
 type State = (&'static str, fn(&mut Case));
 
-const CLAIMS: &[State] = &[
+const PVCS: &[State] = &[
     ("own", |_| {}),
-    ("own, not annotated", |case| case.claim().cluster_id = None),
-    ("own, cannot grow", |case| case.claim().class = None),
+    ("own, not annotated", |case| case.pvc().cluster_id = None),
+    ("own, cannot grow", |case| case.pvc().class = None),
     ("only annotated", |case| case.journal.members.clear()),
     ("annotated, no journal", |case| case.journal = Journal::default()),
-    ("unrecorded", |case| (case.claim().cluster_id, case.journal.members) = (None, [].into())),
-    ("recreated", |case| case.claim().uid = "new".into()),
-    ("another", |case| (case.claim().uid, case.claim().cluster_id) = ("new".into(), None)),
-    ("of another cluster", |case| (case.claim().uid, case.claim().cluster_id) = ("new".into(), Some(Id(9)))),
-    ("after a former member", |case| (case.claim().uid, case.record().id) = ("new".into(), Id(9))),
-    ("not bound", |case| case.claim().phase = "Pending".into()),
-    ("volume gone", |case| case.claim().phase = "Lost".into()),
-    ("terminating", |case| case.claim().terminating = true),
-    ("terminating, unrecorded", |case| (case.claim().terminating, case.journal.members) = (true, [].into())),
-    ("held", |case| (case.claim().terminating, case.claim().finalizers) = (true, vec!["backup".into()])),
-    ("absent", |case| case.claims = Lookup::Found(Vec::new())),
-    ("never recorded", |case| (case.claims, case.journal.members) = (Lookup::Found(Vec::new()), [].into())),
-    ("not read", |case| case.claims = Lookup::Failed("forbidden".into())),
-    ("its pod", |case| (case.in_pod, case.record().claim_uid) = (true, "pod".into())),
-    ("an earlier pod", |case| (case.in_pod, case.record().claim_uid) = (true, "old pod".into())),
+    ("unrecorded", |case| (case.pvc().cluster_id, case.journal.members) = (None, [].into())),
+    ("recreated", |case| case.pvc().uid = "new".into()),
+    ("another", |case| (case.pvc().uid, case.pvc().cluster_id) = ("new".into(), None)),
+    ("of another cluster", |case| (case.pvc().uid, case.pvc().cluster_id) = ("new".into(), Some(Id(9)))),
+    ("after a former member", |case| (case.pvc().uid, case.record().id) = ("new".into(), Id(9))),
+    ("not bound", |case| case.pvc().phase = "Pending".into()),
+    ("volume gone", |case| case.pvc().phase = "Lost".into()),
+    ("terminating", |case| case.pvc().terminating = true),
+    ("terminating, unrecorded", |case| (case.pvc().terminating, case.journal.members) = (true, [].into())),
+    ("held", |case| (case.pvc().terminating, case.pvc().finalizers) = (true, vec!["backup".into()])),
+    ("absent", |case| case.pvcs = Lookup::Found(Vec::new())),
+    ("never recorded", |case| (case.pvcs, case.journal.members) = (Lookup::Found(Vec::new()), [].into())),
+    ("not read", |case| case.pvcs = Lookup::Failed("forbidden".into())),
+    ("its pod", |case| (case.in_pod, case.record().pvc_uid) = (true, "pod".into())),
+    ("an earlier pod", |case| (case.in_pod, case.record().pvc_uid) = (true, "old pod".into())),
 ];
 
 const PROCESSES: &[State] = &[
@@ -149,15 +149,15 @@ fn table() -> Vec<String> {
     let in_pods = stack("[storage]\nkind = \"memory\"\n");
     let base = base_observed_state();
     let mut rows = Vec::new();
-    for (claim, change_claim) in CLAIMS {
+    for (pvc, change_pvc) in PVCS {
         for (process, change_process) in PROCESSES {
             let mut case = Case::healthy(&on_volumes);
-            change_claim(&mut case);
+            change_pvc(&mut case);
             change_process(&mut case);
             let desired = if case.in_pod { &in_pods } else { &on_volumes };
             let all = verdicts(desired, &case.observed(desired, base.clone()));
             let all: Vec<String> = all.into_iter().flatten().collect();
-            rows.push(format!("{claim:23} | {process:27} | {}", all.join(" ")).trim_end().to_owned());
+            rows.push(format!("{pvc:23} | {process:27} | {}", all.join(" ")).trim_end().to_owned());
         }
     }
     rows
@@ -165,7 +165,7 @@ fn table() -> Vec<String> {
 
 /// The observed state of the member under test.
 struct Case {
-    claims: Lookup<Vec<Claim>>,
+    pvcs: Lookup<Vec<Pvc>>,
     in_pod: bool,
     journal: Journal,
     pod: Option<Pod>,
@@ -190,14 +190,14 @@ impl Case {
             "storage_version": "", "db_size": 1, "db_size_in_use": 1, "db_size_quota": 0, "raft_index": 1,
             "raft_applied_index": 1, "raft_term": 1, "revision": 1, "errors": [],
         });
-        let claim = json!({
-            "name": desired.names.claim(0).name, "uid": "claim", "version": "1", "phase": "Bound",
+        let pvc = json!({
+            "name": desired.names.pvc(0).name, "uid": "claim", "version": "1", "phase": "Bound",
             "cluster_id": cluster, "terminating": false, "owners": [], "class": "grows",
         });
-        let members = [(NAME.to_owned(), RecordedMember { peer_url, id, claim_uid: "claim".into() })].into();
+        let members = [(NAME.to_owned(), RecordedMember { peer_url, id, pvc_uid: "claim".into() })].into();
         let traits = Some(Traits::default());
         Case {
-            claims: Lookup::Found(vec![from_json(claim)]),
+            pvcs: Lookup::Found(vec![from_json(pvc)]),
             in_pod: false,
             journal: Journal { cluster_id: Some(cluster), members, ..Journal::default() },
             pod: from_json(json!({
@@ -218,7 +218,7 @@ impl Case {
         let names = &desired.names;
         let tie = json!({ "key": "metadata.name", "operator": "In", "values": [self.node_of_volume] });
         live.volumes = Lookup::Found(from_json(json!([{
-            "name": "volume", "claim": format!("ns/{}", names.claim(0).name), "free": false, "emptied": true,
+            "name": "volume", "claim": format!("ns/{}", names.pvc(0).name), "free": false, "emptied": true,
             "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [{ "matchFields": [tie] }] },
         }])));
         let class = json!({ "name": "grows", "is_default": true, "expandable": true, "binding_mode": "" });
@@ -226,8 +226,8 @@ impl Case {
         let mut set = desired.stateful_set.clone();
         set.body["spec"]["replicas"] = json!(3);
         live.objects.insert(names.stateful_set(), Lookup::Found(set));
-        let of_pods = Lookup::Found(self.pod.iter().map(Claim::of_pod).collect());
-        live.claims = if self.in_pod { of_pods } else { self.claims };
+        let of_pods = Lookup::Found(self.pod.iter().map(Pvc::of_pod).collect());
+        live.pvcs = if self.in_pod { of_pods } else { self.pvcs };
         live.pods = Lookup::Found(self.pod.into_iter().collect());
         (live.journal, live.nodes) = (Lookup::Found(self.journal), Lookup::Found(self.nodes));
         let refusal = (names.pod(0), Proposal::Rejected { message: "denied".into(), fields: Vec::new() });
@@ -239,9 +239,9 @@ impl Case {
         }
     }
 
-    fn claim(&mut self) -> &mut Claim {
-        let Lookup::Found(claims) = &mut self.claims else { panic!("the claims were not read") };
-        &mut claims[0]
+    fn pvc(&mut self) -> &mut Pvc {
+        let Lookup::Found(pvcs) = &mut self.pvcs else { panic!("the claims were not read") };
+        &mut pvcs[0]
     }
 
     fn record(&mut self) -> &mut RecordedMember {

@@ -21,7 +21,7 @@ pub(super) fn explain_full_volume(pod: &Object, failed_container: &Value) -> Opt
     let named =
         |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
     let container = named("containers", &failed_container["name"])?;
-    let claim = items(&container["volumeMounts"])
+    let pvc = items(&container["volumeMounts"])
         .filter(|mount| mount["readOnly"] != true)
         .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;
     let flag =
@@ -29,7 +29,7 @@ pub(super) fn explain_full_volume(pod: &Object, failed_container: &Value) -> Opt
     let member = flag("--name=")?;
     let folder = flag("--data-dir=")?.rsplit('/').next()?;
     Some(format!(
-        "cannot write, because the volume of {member} (PVC {claim}) is full. The volume needs room for \
+        "cannot write, because the volume of {member} (PVC {pvc}) is full. The volume needs room for \
          the snapshot, plus {} for etcd's write-ahead log. Free up space on the volume and resume the \
          run. The incomplete directory `{}` can be deleted. Alternatively, use `--abandon`, then either \
          apply a larger `storage.size` or get an empty volume with `--replace {member}`",

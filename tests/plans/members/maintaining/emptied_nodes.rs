@@ -21,21 +21,21 @@ const AUTOSCALER: &str = "[placement]\nautoscaler = true\n";
 const HIBERNATE: &str = "[cluster]\nhibernate = true\n";
 const BUCKET: &str = "[backup]\nbucket = \"s3://backups/etcd\"\nimage = \"etcdctl-stack:0.1.0\"\n";
 const HOST: &str = "kubernetes.io/hostname";
-const CLAIMS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
+const PVCS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
 
 /// Three members whose volumes are tied to a label of their nodes.
 pub fn on_volumes(file: &str, label: &str) -> World {
-    let volume = |(ordinal, claim): (usize, &str)| -> Volume {
+    let volume = |(ordinal, pvc): (usize, &str)| -> Volume {
         let here = json!({ "key": label, "operator": "In", "values": [format!("node-{}", ordinal + 1)] });
         let body = json!({
-            "name": format!("volume-{ordinal}"), "claim": format!("etcd-orders/{claim}"), "free": false,
+            "name": format!("volume-{ordinal}"), "claim": format!("etcd-orders/{pvc}"), "free": false,
             "on_demand": true, "emptied": true, "access_modes": [], "mode": "Filesystem",
             "nodes": { "nodeSelectorTerms": [{ "matchExpressions": [here] }] },
         });
         serde_json::from_value(body).expect("a volume")
     };
     let mut world = World::wanting(file);
-    world.live.volumes = Lookup::Found(CLAIMS.into_iter().enumerate().map(volume).collect());
+    world.live.volumes = Lookup::Found(PVCS.into_iter().enumerate().map(volume).collect());
     world
 }
 
@@ -62,7 +62,7 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
         ("", &|world| world.intent.end = Some(Ending::Destroy)),
     ];
     for (number, (file, change)) in table.into_iter().enumerate() {
-        for (bucket, at_risk) in [("", &CLAIMS[..]), (BUCKET, &[])] {
+        for (bucket, at_risk) in [("", &PVCS[..]), (BUCKET, &[])] {
             let mut world = on_volumes(&format!("{AUTOSCALER}{file}{bucket}"), HOST);
             change(&mut world);
             let plan = world.plan();
@@ -80,8 +80,8 @@ fn skip_snapshot_on_autoscaled_local_volumes_needs_an_allowance_even_with_a_buck
     world.intent.skip_snapshot = true;
     let plan = world.plan();
     let mut given = Allowances { downtime: true, ..Allowances::default() };
-    assert_eq!(given.missing(&plan).flags(), [format!("--allow-data-loss {}", CLAIMS.join(","))]);
-    given.data_loss = Which::These(CLAIMS.map(str::to_owned).into());
+    assert_eq!(given.missing(&plan).flags(), [format!("--allow-data-loss {}", PVCS.join(","))]);
+    given.data_loss = Which::These(PVCS.map(str::to_owned).into());
     assert!(given.missing(&plan).is_empty());
     assert_eq!(given.beside_the_plan(&plan), (vec![], vec![]));
 }
@@ -120,8 +120,8 @@ fn uninstalling(karpenter_api: Lookup<()>) -> World {
 #[test]
 fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent() {
     for (karpenter_api, at_risk, check) in [
-        (Lookup::Found(()), &CLAIMS[..], "whether Karpenter, which is installed, manages them"),
-        (Lookup::Failed("the server is busy".into()), &CLAIMS[..], "installed: the server is busy"),
+        (Lookup::Found(()), &PVCS[..], "whether Karpenter, which is installed, manages them"),
+        (Lookup::Failed("the server is busy".into()), &PVCS[..], "installed: the server is busy"),
         (Lookup::Absent, &[][..], "whether an autoscaler may remove them"),
     ] {
         let plan = uninstalling(karpenter_api).applicable_plan();
@@ -133,7 +133,7 @@ fn unreadable_nodes_count_as_autoscaled_unless_karpenter_is_known_to_be_absent()
 #[test]
 fn cloud_disks_need_no_allowance_under_karpenter_even_if_nodes_are_unreadable() {
     let mut world = uninstalling(Lookup::Found(()));
-    world.live.provisioners = CLAIMS.map(|claim| (claim.to_owned(), "ebs.csi.aws.com".to_owned())).into();
+    world.live.provisioners = PVCS.map(|pvc| (pvc.to_owned(), "ebs.csi.aws.com".to_owned())).into();
     assert!(needed(&world.applicable_plan()).is_empty());
 }
 
@@ -144,11 +144,11 @@ fn unreadable_volumes_count_as_local_under_an_autoscaler() {
     let plan = world.plan();
     assert!(plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == Outcome::Unchecked));
     assert!(says_how_to_keep_nodes(&plan), "{:?}", plan.warnings);
-    assert_eq!(needed(&plan).at_risk, CLAIMS);
+    assert_eq!(needed(&plan).at_risk, PVCS);
 }
 
 #[test]
 fn volumes_with_an_unrecognized_affinity_count_as_local_under_an_autoscaler() {
     let plan = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}"), "example.com/rack").plan();
-    assert_eq!(needed(&plan).at_risk, CLAIMS);
+    assert_eq!(needed(&plan).at_risk, PVCS);
 }

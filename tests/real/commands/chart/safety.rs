@@ -62,7 +62,7 @@ fn an_allowance_approves_one_change(major: u8) {
         json!({ "storage": { "size": "1Gi", "on_scale_down": "delete" }, "placement": { "nodes": "off" } }),
     );
     let upgrade = |rest: &str| place.helm(&format!("upgrade shop {chart} --reuse-values {rest}"));
-    let (two, claim) = ("--set etcd.cluster.members=2", || place.uid("pvc", "data-shop-etcd-2"));
+    let (two, pvc) = ("--set etcd.cluster.members=2", || place.uid("pvc", "data-shop-etcd-2"));
     place.helm(&format!("install shop {chart} --wait")).expect(0);
     place.gets_the_applied_file();
     let mut load = Load::start(&place);
@@ -76,10 +76,10 @@ fn an_allowance_approves_one_change(major: u8) {
         .stdin(fs::File::open(rendered).expect("a file")));
     says(&plan.expect(3), &["remove shop-etcd-2", &once]);
     upgrade(&format!("{two},{once}")).expect(0);
-    assert_eq!((claim(), place.asks_for()), (String::new(), None));
+    assert_eq!((pvc(), place.asks_for()), (String::new(), None));
 
     place.helm("rollback shop 1").expect(0);
-    let second = claim();
+    let second = pvc();
     place.helm("rollback shop 4").expect(1);
     says(&place.by_name("status", ""), &["another operation"]);
     place.helm("rollback shop").expect(0);
@@ -93,7 +93,7 @@ fn an_allowance_approves_one_change(major: u8) {
     says(&notes, &["also approves later upgrades"]);
     upgrade(&withdraw).expect(0);
     upgrade(two).expect(1);
-    assert!(!second.is_empty() && claim() == second);
+    assert!(!second.is_empty() && pvc() == second);
     place.helm("test shop --logs").expect(0);
     load.stop();
     assert_eq!(load.verify(), [""; 0]);
@@ -121,8 +121,8 @@ fn a_release_of_the_first_chart_upgrades_without_a_restart(major: u8) {
     assert!(place.is_stopped());
 
     place.helm(&format!("install new {CHART} --set {values},global.imageRegistry=registry.k8s.io")).expect(0);
-    for claim in ["data-new-etcd-0", "new-etcd-snapshots"] {
-        assert_eq!(place.get("pvc", claim)["spec"]["storageClassName"], "grows");
+    for pvc in ["data-new-etcd-0", "new-etcd-snapshots"] {
+        assert_eq!(place.get("pvc", pvc)["spec"]["storageClassName"], "grows");
     }
 }
 

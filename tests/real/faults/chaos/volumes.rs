@@ -37,7 +37,7 @@ fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
 
     let wiped = ["majority-0", "majority-1"];
     for member in wiped {
-        fault(&["wipe", &place.namespace, &place.claim(member)]);
+        fault(&["wipe", &place.namespace, &place.pvc(member)]);
     }
     place.delete_pods(&wiped);
     wiped.iter().for_each(|member| place.stays_out(member));

@@ -4,16 +4,16 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExpansionCause, ExpansionFailure, Pod};
 use crate::value::{
-    claim_metadata::ClaimMetadata,
     command::Command,
     member::Id,
     message::{Message, message},
+    pvc_metadata::PvcMetadata,
     quantity::Quantity,
 };
 
-/// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Claim::of_pod`].
+/// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Pvc::of_pod`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Claim {
+pub struct Pvc {
     /// The PVC's name, such as `data-<stack>-<ordinal>`.
     pub name: String,
     /// The PVC's UID.
@@ -58,28 +58,28 @@ pub struct Claim {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Vec<String>,
     /// The labels and annotations that came from a stack file.
-    #[serde(default, skip_serializing_if = "ClaimMetadata::is_empty")]
-    pub metadata: ClaimMetadata,
+    #[serde(default, skip_serializing_if = "PvcMetadata::is_empty")]
+    pub metadata: PvcMetadata,
     /// The name of the bound PersistentVolume. Not serialized.
     #[serde(skip)]
     pub volume: Option<String>,
 }
 
-impl Claim {
-    /// Whether the PVC with this UID is among `claims`, and its volume has not been deleted.
-    pub(crate) fn is_listed_with_volume(claims: &[Claim], uid: &str) -> bool {
-        claims.iter().any(|claim| claim.uid == uid && claim.phase != "Lost")
+impl Pvc {
+    /// Whether the PVC with this UID is among `pvcs`, and its volume has not been deleted.
+    pub(crate) fn is_listed_with_volume(pvcs: &[Pvc], uid: &str) -> bool {
+        pvcs.iter().any(|pvc| pvc.uid == uid && pvc.phase != "Lost")
     }
 
-    /// Builds a stand-in `Claim` for a pod that stores its data without a PVC. Deleting such a pod loses the data, just
+    /// Builds a stand-in `Pvc` for a pod that stores its data without a PVC. Deleting such a pod loses the data, just
     /// as deleting a PVC would.
     pub fn of_pod(pod: &Pod) -> Self {
-        Claim {
+        Pvc {
             name: pod.name.clone(),
             uid: pod.uid.clone(),
             phase: "Bound".to_owned(),
             terminating: pod.terminating,
-            ..Claim::default()
+            ..Pvc::default()
         }
     }
 

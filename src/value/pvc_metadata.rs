@@ -16,22 +16,22 @@ const MANAGED_NAMES_ANNOTATION: &str = "etcdctl-stack/claim-metadata";
 
 /// The PVC labels and annotations that come from a stack file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClaimMetadata {
+pub struct PvcMetadata {
     /// `storage.labels`.
     pub labels: BTreeMap<String, String>,
     /// `storage.annotations`.
     pub annotations: BTreeMap<String, String>,
 }
 
-impl ClaimMetadata {
+impl PvcMetadata {
     /// Returns true if there are no labels and no annotations.
     pub fn is_empty(&self) -> bool {
         self.labels.is_empty() && self.annotations.is_empty()
     }
 
     /// Reads the labels and annotations that a stack file has set on a PVC or PVC template.
-    pub(crate) fn from_pvc(claim: &Value) -> Self {
-        let metadata = &claim["metadata"];
+    pub(crate) fn from_pvc(pvc: &Value) -> Self {
+        let metadata = &pvc["metadata"];
         let names: Value = metadata["annotations"][MANAGED_NAMES_ANNOTATION]
             .as_str()
             .and_then(|text| serde_json::from_str(text).ok())
@@ -40,11 +40,11 @@ impl ClaimMetadata {
             let entry = |name: &str| Some((name.to_owned(), metadata[table][name].as_str()?.to_owned()));
             items(&names[table]).filter_map(Value::as_str).filter_map(entry).collect()
         };
-        ClaimMetadata { labels: table("labels"), annotations: table("annotations") }
+        PvcMetadata { labels: table("labels"), annotations: table("annotations") }
     }
 
     /// Returns a merge patch for a PVC's `metadata` that replaces `before` with `self`.
-    pub(crate) fn merge_patch_from(&self, before: &ClaimMetadata) -> Value {
+    pub(crate) fn merge_patch_from(&self, before: &PvcMetadata) -> Value {
         let table = |before: &BTreeMap<String, String>, after: &BTreeMap<String, String>| {
             let removed = before.keys().map(|name| (name.clone(), Value::Null));
             Value::Object(
@@ -63,14 +63,14 @@ impl ClaimMetadata {
     }
 
     /// Sets these labels and annotations on a PVC or PVC template, replacing those from an earlier stack file.
-    pub(crate) fn apply_to_pvc(&self, claim: &mut Value) {
-        let patch = self.merge_patch_from(&ClaimMetadata::from_pvc(claim));
+    pub(crate) fn apply_to_pvc(&self, pvc: &mut Value) {
+        let patch = self.merge_patch_from(&PvcMetadata::from_pvc(pvc));
         for table in ["labels", "annotations"] {
             for (name, value) in patch[table].as_object().into_iter().flatten() {
-                match claim.pointer_mut(&format!("/metadata/{table}")).and_then(Value::as_object_mut) {
+                match pvc.pointer_mut(&format!("/metadata/{table}")).and_then(Value::as_object_mut) {
                     Some(entries) if value.is_null() => drop(entries.shift_remove(name)),
                     _ if value.is_null() => {}
-                    _ => claim["metadata"][table][name] = value.clone(),
+                    _ => pvc["metadata"][table][name] = value.clone(),
                 }
             }
         }
@@ -84,15 +84,14 @@ mod tests {
     #[test]
     fn only_metadata_set_by_the_stack_file_is_removed() {
         let plain = json!({ "metadata": { "labels": { "theirs": "1" }, "annotations": { "note": "2" } } });
-        let wanted =
-            ClaimMetadata { labels: [("ours".into(), "3".into())].into(), ..ClaimMetadata::default() };
-        let mut claim = plain.clone();
-        wanted.apply_to_pvc(&mut claim);
+        let wanted = PvcMetadata { labels: [("ours".into(), "3".into())].into(), ..PvcMetadata::default() };
+        let mut pvc = plain.clone();
+        wanted.apply_to_pvc(&mut pvc);
         assert_eq!(
-            (ClaimMetadata::from_pvc(&claim), &claim["metadata"]["labels"]),
+            (PvcMetadata::from_pvc(&pvc), &pvc["metadata"]["labels"]),
             (wanted, &json!({ "theirs": "1", "ours": "3" }))
         );
-        ClaimMetadata::default().apply_to_pvc(&mut claim);
-        assert_eq!(claim, plain);
+        PvcMetadata::default().apply_to_pvc(&mut pvc);
+        assert_eq!(pvc, plain);
     }
 }

@@ -14,7 +14,7 @@ use crate::{
 ///
 /// Kubernetes keeps repeating that a PVC waits for its provisioner, so a failure is preferred even if it is older.
 pub fn find_disk_event(events: &[Event]) -> Option<&Event> {
-    let of_pvcs = || events.iter().filter(|event| event.claim.is_some() && event.is_about_provisioning());
+    let of_pvcs = || events.iter().filter(|event| event.pvc.is_some() && event.is_about_provisioning());
     let is_mount_failure =
         |event: &&Event| ["FailedAttachVolume", "FailedMount"].contains(&event.reason.as_str());
     of_pvcs()
@@ -30,7 +30,7 @@ pub fn find_disk_event(events: &[Event]) -> Option<&Event> {
 /// volume. The pod's own Events may be obsolete, so they only count if its status gives no reason.
 pub fn describe_start_wait(from_status: String, events: &[Event]) -> String {
     match find_disk_event(events) {
-        Some(event) if event.claim.is_some() || from_status.is_empty() => format!(" ({event})"),
+        Some(event) if event.pvc.is_some() || from_status.is_empty() => format!(" ({event})"),
         _ => from_status,
     }
 }
@@ -78,13 +78,8 @@ mod tests {
     use super::*;
     use crate::value::object::{Kind, ObjectKey};
 
-    fn event(claim: Option<&str>, reason: &str) -> Event {
-        Event {
-            claim: claim.map(str::to_owned),
-            reason: reason.to_owned(),
-            message: "why".to_owned(),
-            at: None,
-        }
+    fn event(pvc: Option<&str>, reason: &str) -> Event {
+        Event { pvc: pvc.map(str::to_owned), reason: reason.to_owned(), message: "why".to_owned(), at: None }
     }
 
     #[test]
@@ -111,8 +106,8 @@ mod tests {
         Object { key, body: json!({ "spec": { "accessModes": modes } }) }
     }
 
-    fn pod(node: &str, claim: &str, status: Value) -> Object {
-        let volumes = json!([{ "persistentVolumeClaim": { "claimName": claim } }]);
+    fn pod(node: &str, pvc: &str, status: Value) -> Object {
+        let volumes = json!([{ "persistentVolumeClaim": { "claimName": pvc } }]);
         let body =
             json!({ "metadata": {}, "spec": { "nodeName": node, "volumes": volumes }, "status": status });
         Object { key: ObjectKey::new(Kind::Pod, "etcd", &format!("on-{node}")), body }

@@ -5,7 +5,7 @@
 
 use crate::{
     value::quantity::Quantity,
-    world::observed::{Claim, ExpansionCause, Live, Lookup},
+    world::observed::{ExpansionCause, Live, Lookup, Pvc},
 };
 
 /// The first minor version of Kubernetes in which the feature `RecoverVolumeExpansionFailure` is on by default.
@@ -19,34 +19,34 @@ pub fn has_expansion_recovery(live: &Live) -> bool {
     minor.is_none_or(|minor| minor >= FIRST_MINOR_WITH_RECOVERY)
 }
 
-/// Returns the members' PVCs that have the StorageClass of `claim`, including `claim` itself.
-fn with_same_class<'a>(live: &'a Live, claim: &'a Claim) -> impl Iterator<Item = &'a Claim> {
-    live.claims.found().into_iter().flatten().filter(|other| other.class == claim.class)
+/// Returns the members' PVCs that have the StorageClass of `pvc`, including `pvc` itself.
+fn with_same_class<'a>(live: &'a Live, pvc: &'a Pvc) -> impl Iterator<Item = &'a Pvc> {
+    live.pvcs.found().into_iter().flatten().filter(|other| other.class == pvc.class)
 }
 
 /// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
 /// since the API server will reject an unsupported expansion anyway.
-pub fn has_expandable_class(live: &Live, claim: &Claim) -> bool {
+pub fn has_expandable_class(live: &Live, pvc: &Pvc) -> bool {
     let Lookup::Found(classes) = &live.storage_classes else { return true };
-    classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
+    classes.iter().any(|class| pvc.class.as_ref() == Some(&class.name) && class.expandable)
 }
 
-/// Returns the PVC whose failed expansion shows that `claim` cannot grow to any size while it belongs to a member.
-pub fn find_proof_of_fixed_size<'a>(live: &'a Live, claim: &'a Claim) -> Option<&'a Claim> {
-    if claim.expansion_cause() == Some(ExpansionCause::FileSystemRefused) {
-        return Some(claim);
+/// Returns the PVC whose failed expansion shows that `pvc` cannot grow to any size while it belongs to a member.
+pub fn find_proof_of_fixed_size<'a>(live: &'a Live, pvc: &'a Pvc) -> Option<&'a Pvc> {
+    if pvc.expansion_cause() == Some(ExpansionCause::FileSystemRefused) {
+        return Some(pvc);
     }
-    with_same_class(live, claim).find(|other| other.expansion_cause() == Some(ExpansionCause::NeedsDetach))
+    with_same_class(live, pvc).find(|other| other.expansion_cause() == Some(ExpansionCause::NeedsDetach))
 }
 
 /// Whether nothing is known that keeps the PVC's volume from growing to some larger size.
-pub fn may_allow_expansion(live: &Live, claim: &Claim) -> bool {
-    has_expandable_class(live, claim) && find_proof_of_fixed_size(live, claim).is_none()
+pub fn may_allow_expansion(live: &Live, pvc: &Pvc) -> bool {
+    has_expandable_class(live, pvc) && find_proof_of_fixed_size(live, pvc).is_none()
 }
 
-/// Returns the PVC for which the driver of `claim` has refused exactly this size.
-pub fn find_refusal_of_size<'a>(live: &'a Live, claim: &'a Claim, size: Quantity) -> Option<&'a Claim> {
-    with_same_class(live, claim).find(|other| {
+/// Returns the PVC for which the driver of `pvc` has refused exactly this size.
+pub fn find_refusal_of_size<'a>(live: &'a Live, pvc: &'a Pvc, size: Quantity) -> Option<&'a Pvc> {
+    with_same_class(live, pvc).find(|other| {
         other.expansion_cause() == Some(ExpansionCause::SizeRefused) && other.requested == Some(size)
     })
 }
@@ -55,8 +55,8 @@ pub fn find_refusal_of_size<'a>(live: &'a Live, claim: &'a Claim, size: Quantity
 ///
 /// Every expansion waits for the kubelet for a while, so waiting alone is no evidence. It has to do on a Kubernetes that
 /// reports no failures.
-pub fn needs_remount(live: &Live, claim: &Claim) -> bool {
-    with_same_class(live, claim).any(|other| {
+pub fn needs_remount(live: &Live, pvc: &Pvc) -> bool {
+    with_same_class(live, pvc).any(|other| {
         other.expansion_cause() == Some(ExpansionCause::NeedsRemount)
             || other.waits_for_restart() && !has_expansion_recovery(live)
     })
@@ -65,10 +65,10 @@ pub fn needs_remount(live: &Live, claim: &Claim) -> bool {
 /// Returns the PVC's request if that is larger than `size`, and can be lowered to `size`. Kubernetes only allows this
 /// for a request that stays above the volume's capacity. A resizer that has begun to expand the volume ignores the lower
 /// request, unless its attempt fails.
-pub fn request_to_lower(live: &Live, claim: &Claim, size: Quantity) -> Option<Quantity> {
-    let is_resizing = claim.growing.is_some() && claim.expansion_cause().is_none();
+pub fn request_to_lower(live: &Live, pvc: &Pvc, size: Quantity) -> Option<Quantity> {
+    let is_resizing = pvc.growing.is_some() && pvc.expansion_cause().is_none();
     let may_lower = has_expansion_recovery(live)
         && !is_resizing
-        && claim.assured_size().is_some_and(|assured| assured < size);
-    claim.requested.filter(|requested| may_lower && *requested > size)
+        && pvc.assured_size().is_some_and(|assured| assured < size);
+    pvc.requested.filter(|requested| may_lower && *requested > size)
 }

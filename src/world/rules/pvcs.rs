@@ -12,7 +12,7 @@ use thiserror::Error;
 use crate::{
     value::member::Id,
     world::observed::{
-        Claim,
+        Pvc,
         journal::{BootstrapRecord, RecordedMember},
     },
 };
@@ -45,14 +45,14 @@ pub enum Doubt {
 ///
 /// A trusted PVC is not being deleted and has the recorded UID. If the member has no record, the PVC must be
 /// annotated with the ID `cluster` instead.
-pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
-    let Some(claim) = claim else { return Some(Doubt::Absent) };
-    if claim.terminating {
+pub fn doubt(pvc: Option<&Pvc>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
+    let Some(pvc) = pvc else { return Some(Doubt::Absent) };
+    if pvc.terminating {
         return Some(Doubt::Terminating);
     }
-    let is_annotated = cluster.is_some() && claim.cluster_id == cluster;
+    let is_annotated = cluster.is_some() && pvc.cluster_id == cluster;
     match recorded {
-        Some(recorded) if recorded.claim_uid == claim.uid => None,
+        Some(recorded) if recorded.pvc_uid == pvc.uid => None,
         Some(_) if is_annotated => Some(Doubt::Recreated),
         Some(_) => Some(Doubt::Another),
         None if is_annotated => None,
@@ -64,9 +64,9 @@ pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: 
 ///
 /// If the bootstrap recorded another UID, that earlier PVC may have been bound before it was deleted, so the result is
 /// `false`.
-pub(crate) fn was_never_bound(claim: &Claim, bootstrap: &BootstrapRecord) -> bool {
-    let is_original = bootstrap.claim_uid.as_ref().is_none_or(|uid| *uid == claim.uid);
-    is_original && claim.is_unbound()
+pub(crate) fn was_never_bound(pvc: &Pvc, bootstrap: &BootstrapRecord) -> bool {
+    let is_original = bootstrap.pvc_uid.as_ref().is_none_or(|uid| *uid == pvc.uid);
+    is_original && pvc.is_unbound()
 }
 
 #[cfg(test)]
@@ -76,30 +76,30 @@ mod tests {
     #[test]
     fn pvc_is_identified_by_its_uid_or_cluster_id_annotation() {
         let cluster = Id(7);
-        let claim = |uid: &str, cluster_id: Option<u64>| -> Claim {
+        let pvc = |uid: &str, cluster_id: Option<u64>| -> Pvc {
             let fields = serde_json::json!({
                 "name": "data-orders-0", "uid": uid, "version": "", "phase": "Bound",
                 "cluster_id": cluster_id.map(Id), "terminating": false, "owners": [],
             });
             serde_json::from_value(fields).unwrap()
         };
-        let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };
-        let terminating = Claim { terminating: true, ..claim("its-own", Some(7)) };
+        let recorded = RecordedMember { peer_url: String::new(), id: Id(1), pvc_uid: "its-own".to_owned() };
+        let terminating = Pvc { terminating: true, ..pvc("its-own", Some(7)) };
         let table = [
-            (Some(claim("its-own", Some(7))), true, None),
-            (Some(claim("its-own", None)), true, None),
-            (Some(claim("other", Some(7))), true, Some(Doubt::Recreated)),
-            (Some(claim("other", Some(7))), false, None),
-            (Some(claim("other", None)), true, Some(Doubt::Another)),
-            (Some(claim("other", Some(5))), true, Some(Doubt::Another)),
-            (Some(claim("its-own", None)), false, Some(Doubt::Unrecorded)),
+            (Some(pvc("its-own", Some(7))), true, None),
+            (Some(pvc("its-own", None)), true, None),
+            (Some(pvc("other", Some(7))), true, Some(Doubt::Recreated)),
+            (Some(pvc("other", Some(7))), false, None),
+            (Some(pvc("other", None)), true, Some(Doubt::Another)),
+            (Some(pvc("other", Some(5))), true, Some(Doubt::Another)),
+            (Some(pvc("its-own", None)), false, Some(Doubt::Unrecorded)),
             (Some(terminating), true, Some(Doubt::Terminating)),
             (None, true, Some(Doubt::Absent)),
         ];
-        for (claim, is_recorded, expected) in table {
-            let found = doubt(claim.as_ref(), is_recorded.then_some(&recorded), Some(cluster));
-            assert_eq!(found, expected, "{claim:?}, {is_recorded}");
+        for (pvc, is_recorded, expected) in table {
+            let found = doubt(pvc.as_ref(), is_recorded.then_some(&recorded), Some(cluster));
+            assert_eq!(found, expected, "{pvc:?}, {is_recorded}");
         }
-        assert_eq!(doubt(Some(&claim("its-own", None)), None, None), Some(Doubt::Unrecorded));
+        assert_eq!(doubt(Some(&pvc("its-own", None)), None, None), Some(Doubt::Unrecorded));
     }
 }

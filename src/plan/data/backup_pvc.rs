@@ -23,7 +23,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         && !is_resumed
         && plan.intended.restore.is_none();
     let refuse = |reason: String, help: &str| {
-        Blocked::because(Code::BackupClaim, reason, help).with_stack_key("backup.claim")
+        Blocked::because(Code::BackupPvc, reason, help).with_stack_key("backup.claim")
     };
     let prunes = desired
         .stack
@@ -39,12 +39,12 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
             delete = Command::tool("backups").args(["--delete", "NAME"]),
         )));
     }
-    if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
+    if (0..ORDINALS).any(|ordinal| desired.names.pvc(ordinal).name == name) {
         plan.blocked.push(refuse(
             format!("PVC `{name}` is for a member's data"),
             "name another one in `backup.claim`",
         ));
-    } else if live.lacks_backup_claim {
+    } else if live.lacks_backup_pvc {
         let missing = refuse(
             format!("PVC `{name}` in `backup.claim` does not exist"),
             &format!("create it in namespace {namespace}"),
