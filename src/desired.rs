@@ -167,7 +167,7 @@ pub struct SecretRequest {
     /// The certificate to issue.
     pub request: Request,
     /// The Secret of the signing CA. `None` if this certificate is itself a CA.
-    pub authority: Option<ObjectKey>,
+    pub ca: Option<ObjectKey>,
     /// The Secret to import a CA from. `None` if we generate the certificate.
     pub copy_of: Option<ObjectKey>,
 }

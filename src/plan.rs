@@ -147,7 +147,7 @@ pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::due_renewals::due_renewals;
-pub use trust::loaded_authorities::{Outlived, outlived};
+pub use trust::loaded_cas::{Outlived, outlived};
 pub(crate) use trust::revocation::findings as revocation;
 pub(crate) use trust::{after_restore, arriving_users, bindings};
 

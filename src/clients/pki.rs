@@ -22,8 +22,8 @@ use time::OffsetDateTime;
 
 use crate::value::certificate::{BACKDATED, Credentials, Facts, Pair, Request, Usage};
 
-pub(crate) use facts::parse_ca as read_authority;
-pub use facts::{authorities, facts, handshake};
+pub(crate) use facts::parse_ca;
+pub use facts::{facts, handshake, parse_cas};
 pub(crate) use identity::load_client_identity;
 pub use renew::renew;
 use renew::trust_bundle;
@@ -52,7 +52,7 @@ pub enum Error {
     NoUsage,
     /// The signing certificate is not a CA certificate.
     #[error("the CA's certificate is not a CA certificate (basic constraints: CA is false)")]
-    NotAuthority,
+    NotCa,
     /// The CA's private key does not match its certificate.
     #[error("the CA's private key does not belong to its certificate")]
     KeyMismatch,
@@ -61,11 +61,11 @@ pub enum Error {
     OfAnother,
     /// The CA expired at the given time.
     #[error("the CA's certificate expired at {0}; renew it first")]
-    AuthorityEnded(Timestamp),
-    /// The request's usage does not fit the function: `leaf` was asked for a CA, or `authority` for a leaf.
+    CaExpired(Timestamp),
+    /// The request's usage does not fit the function: `leaf` was asked for a CA, or `self_signed_ca` for a leaf.
     #[error(
         "this operation cannot issue a {} certificate",
-        if matches!(.0, Usage::Authority) { "CA" } else { "server or client" }
+        if matches!(.0, Usage::Ca) { "CA" } else { "server or client" }
     )]
     WrongUsage(Usage),
     /// The requested number of days puts the expiry beyond the latest date that X.509 supports.
@@ -90,7 +90,7 @@ pub enum Signer {
     /// Finish a rotation by replacing the given CA with its successor. Nothing is signed.
     TakesOver(Credentials),
     /// Sign a leaf certificate with the given CA.
-    Authority(Credentials),
+    Ca(Credentials),
     /// Sign a leaf certificate with the given CA's successor during a rotation.
     ByNext(Credentials),
 }
@@ -126,13 +126,11 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
         Signer::TakesOver(Credentials { next: Some(next), ca_pem, .. }) => {
             ca_credentials(next, None, ca_pem, now)
         }
-        Signer::Authority(authority) => {
-            leaf_credentials(request, &certificate_and_key(&authority), &authority, now)
-        }
-        Signer::ByNext(authority) => {
+        Signer::Ca(ca) => leaf_credentials(request, &certificate_and_key(&ca), &ca, now),
+        Signer::ByNext(ca) => {
             // If there is no successor, the rotation has finished and the current CA is the new CA.
-            let next = authority.next.clone().unwrap_or_else(|| certificate_and_key(&authority));
-            leaf_credentials(request, &next, &authority, now)
+            let next = ca.next.clone().unwrap_or_else(|| certificate_and_key(&ca));
+            leaf_credentials(request, &next, &ca, now)
         }
     };
     issued.map(Some)
@@ -157,7 +155,7 @@ fn create_or_import_ca(
     copied: Option<Credentials>,
     now: Timestamp,
 ) -> Result<(Pair, String), Error> {
-    let Some(copied) = copied else { return Ok((authority(request, now)?, String::new())) };
+    let Some(copied) = copied else { return Ok((self_signed_ca(request, now)?, String::new())) };
     let Pair { certificate_pem, key_pem } = certificate_and_key(&copied);
     let pair = Pair { certificate_pem: renew::first_certificate_pem(&certificate_pem)?, key_pem };
     // Check that the imported CA can sign certificates.
@@ -172,12 +170,12 @@ fn create_or_import_ca(
 fn leaf_credentials(
     request: &Request,
     signer: &Pair,
-    authority: &Credentials,
+    ca: &Credentials,
     now: Timestamp,
 ) -> Result<Credentials, Error> {
-    let mut trust_bundle = trust_bundle(authority, now)?;
+    let mut trust_bundle = trust_bundle(ca, now)?;
     if request.usage == Usage::Client {
-        trust_bundle.push_str(&renew::parent_cas(authority)?);
+        trust_bundle.push_str(&renew::parent_cas(ca)?);
     }
     let mut leaf = leaf(request, signer, now)?;
     // Append the intermediate CA for clients that trust only the root.
@@ -194,8 +192,8 @@ fn certificate_and_key(credentials: &Credentials) -> Pair {
 }
 
 /// Issues a self-signed CA with a new P-256 key. The CA can sign only leaf certificates.
-pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
-    if request.usage != Usage::Authority {
+pub fn self_signed_ca(request: &Request, now: Timestamp) -> Result<Pair, Error> {
+    if request.usage != Usage::Ca {
         return Err(Error::WrongUsage(request.usage));
     }
     let key = new_key()?;
@@ -208,15 +206,15 @@ pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
 
 /// Issues a leaf certificate with a new P-256 key. It expires no later than its CA, because a chain is valid
 /// only while all of its certificates are.
-pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair, Error> {
+pub fn leaf(request: &Request, ca: &Pair, now: Timestamp) -> Result<Pair, Error> {
     let purposes = extended_key_usages(request.usage)?;
-    let (issuer, authority_ends) = load_issuer(authority)?;
-    if authority_ends <= now {
-        return Err(Error::AuthorityEnded(authority_ends));
+    let (issuer, ca_expiry) = load_issuer(ca)?;
+    if ca_expiry <= now {
+        return Err(Error::CaExpired(ca_expiry));
     }
     let key = new_key()?;
-    let wanted_expiry = if request.ends_with_ca { authority_ends } else { requested_expiry(request, now)? };
-    let mut params = certificate_params(request, &key, now, wanted_expiry.min(authority_ends))?;
+    let wanted_expiry = if request.ends_with_ca { ca_expiry } else { requested_expiry(request, now)? };
+    let mut params = certificate_params(request, &key, now, wanted_expiry.min(ca_expiry))?;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = purposes;
@@ -226,7 +224,7 @@ pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair,
 
 fn extended_key_usages(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Error> {
     match usage {
-        Usage::Authority => Err(Error::WrongUsage(usage)),
+        Usage::Ca => Err(Error::WrongUsage(usage)),
         Usage::ServerAndClient => {
             Ok(vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth])
         }
@@ -237,10 +235,10 @@ fn extended_key_usages(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Err
 
 /// Returns an `rcgen` issuer for the CA, and the CA's expiry time. Also checks that the certificate is a CA and
 /// that the key matches, which `rcgen` does not do.
-fn load_issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
-    let der = facts::first_certificate(authority.certificate_pem.as_bytes())?;
+fn load_issuer(ca: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
+    let der = facts::first_certificate(ca.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&der)?;
-    let key = renew::ca_signing_key(authority, &certificate)?;
+    let key = renew::ca_signing_key(ca, &certificate)?;
     let ends = facts::to_timestamp(certificate.validity().not_after)?;
     Ok((Issuer::from_ca_cert_der(&der, key).map_err(issue_error)?, ends))
 }

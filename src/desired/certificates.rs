@@ -22,17 +22,16 @@ use crate::{
 
 /// Returns a Secret for every certificate that the tool issues, CAs first.
 pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
-    let client = Some(names.client_authority());
-    let peer = Some(names.peer_authority());
+    let client = Some(names.client_ca());
+    let peer = Some(names.peer_ca());
     let existing = &stack.tls.existing;
     let mut all = Vec::new();
     if existing.client.is_none() {
-        let generated =
-            secret_request(stack, names, names.client_authority(), None, ca_request(stack, "client"));
+        let generated = secret_request(stack, names, names.client_ca(), None, ca_request(stack, "client"));
         all.push(SecretRequest { copy_of: names.imported(), ..generated });
     }
     if existing.peer.is_none() {
-        all.push(secret_request(stack, names, names.peer_authority(), None, ca_request(stack, "peer")));
+        all.push(secret_request(stack, names, names.peer_ca(), None, ca_request(stack, "peer")));
     }
     if existing.client.is_none() {
         all.push(secret_request(
@@ -69,17 +68,17 @@ fn secret_request(
     stack: &Stack,
     names: &Names,
     key: ObjectKey,
-    authority: Option<ObjectKey>,
+    ca: Option<ObjectKey>,
     request: Request,
 ) -> SecretRequest {
     let object = labels::object(stack, names, key, json!({ "type": "Opaque" }));
-    SecretRequest { object, request, authority, copy_of: None }
+    SecretRequest { object, request, ca, copy_of: None }
 }
 
 fn ca_request(stack: &Stack, side: &str) -> Request {
     Request {
         subject: format!("{} {side} authority", stack.name),
-        usage: Usage::Authority,
+        usage: Usage::Ca,
         dns_names: BTreeSet::new(),
         ip_addresses: BTreeSet::new(),
         days: stack.tls.ca_days,
@@ -163,5 +162,5 @@ fn leaf_request(
 /// CA's owner decides how long its certificates may last.
 fn leaves_end_with_ca(stack: &Stack) -> bool {
     let guard_renews = stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::Certificates));
-    stack.tls.has_default_leaf_days && !guard_renews && stack.tls.authority.is_none()
+    stack.tls.has_default_leaf_days && !guard_renews && stack.tls.ca.is_none()
 }

@@ -36,7 +36,7 @@ pub struct Names {
     /// Whether peer URLs use `https`.
     pub peer_tls: bool,
     /// The Secret to import the client CA from. `None` if no CA is imported.
-    pub authority: Option<String>,
+    pub ca: Option<String>,
     /// The externally managed certificate Secrets.
     pub existing: Existing,
     /// The names that an adopted cluster keeps.
@@ -60,7 +60,7 @@ impl Names {
             domain,
             ports: *ports,
             peer_tls: tls.peers != PeerTls::Off,
-            authority: tls.authority.clone(),
+            ca: tls.ca.clone(),
             existing: tls.existing.clone(),
             inherited: inherited.clone(),
             data_in_pods: storage.kind != StorageKind::Volume,
@@ -86,7 +86,7 @@ impl Names {
             domain,
             ports,
             peer_tls: true,
-            authority: None,
+            ca: None,
             existing: Existing::default(),
             inherited: Inherited::default(),
             data_in_pods: false,
@@ -240,10 +240,10 @@ impl Names {
     }
 
     /// The Secret of the client or peer CA.
-    pub fn authority(&self, side: Side) -> ObjectKey {
+    pub fn ca(&self, side: Side) -> ObjectKey {
         match side {
-            Side::Client => self.client_authority(),
-            Side::Peer => self.peer_authority(),
+            Side::Client => self.client_ca(),
+            Side::Peer => self.peer_ca(),
         }
     }
 
@@ -265,12 +265,12 @@ impl Names {
     }
 
     /// The Secret of the CA that signs client and server certificates.
-    pub fn client_authority(&self) -> ObjectKey {
+    pub fn client_ca(&self) -> ObjectKey {
         self.key(Kind::Secret, "-client-ca")
     }
 
     /// The Secret of the CA that signs the peer certificate.
-    pub fn peer_authority(&self) -> ObjectKey {
+    pub fn peer_ca(&self) -> ObjectKey {
         self.key(Kind::Secret, "-peer-ca")
     }
 
@@ -323,7 +323,7 @@ impl Names {
 
     /// The Secret that the client CA is imported from, if any.
     pub fn imported(&self) -> Option<ObjectKey> {
-        self.authority.as_ref().map(|secret| ObjectKey::new(Kind::Secret, &self.namespace, secret))
+        self.ca.as_ref().map(|secret| ObjectKey::new(Kind::Secret, &self.namespace, secret))
     }
 
     /// The externally managed certificates, without duplicates.

@@ -204,7 +204,7 @@ pub fn certificate_volume(name: &str, secret: &str, provided: Option<&Provided>)
     let Some(Provided { secret, keys: [ca, certificate, key], trust }) = provided else {
         return json!({ "name": name, "secret": { "secretName": secret, "defaultMode": 0o440 } });
     };
-    let authorities = match trust {
+    let ca_source = match trust {
         None => json!({ "secret": { "name": secret, "items": [{ "key": ca, "path": "ca.crt" }] } }),
         Some(trust) => {
             let kind = if trust.kind == Kind::ConfigMap { "configMap" } else { "secret" };
@@ -212,7 +212,7 @@ pub fn certificate_volume(name: &str, secret: &str, provided: Option<&Provided>)
         }
     };
     let items = json!([{ "key": certificate, "path": "tls.crt" }, { "key": key, "path": "tls.key" }]);
-    let sources = json!([{ "secret": { "name": secret, "items": items } }, authorities]);
+    let sources = json!([{ "secret": { "name": secret, "items": items } }, ca_source]);
     json!({ "name": name, "projected": { "defaultMode": 0o440, "sources": sources } })
 }
 

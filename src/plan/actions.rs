@@ -113,14 +113,14 @@ pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Actio
 
 /// Issues a certificate.
 pub fn issue(inputs: &Inputs<'_>, secret: &SecretRequest, reason: IssueReason, writes: Writes) -> Action {
-    let SecretRequest { object, request, authority, copy_of } = secret.clone();
-    let authority = authority.or(copy_of);
+    let SecretRequest { object, request, ca, copy_of } = secret.clone();
+    let ca = ca.or(copy_of);
     let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
     Action::Issue {
         expects: expected_identity(inputs, &object.key),
         object,
         request,
-        authority,
+        ca,
         writes,
         reason,
         take,

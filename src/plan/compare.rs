@@ -27,7 +27,7 @@ use super::{
     },
     trust::{
         certificates::{self, Judge, Verdict},
-        lost_authority, revocation,
+        lost_ca, revocation,
     },
 };
 use crate::{
@@ -134,8 +134,8 @@ pub fn compare_selected(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
 fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     let names = &desired.names;
     let used = [
-        names.client_authority(),
-        names.peer_authority(),
+        names.client_ca(),
+        names.peer_ca(),
         names.server_secret(),
         names.peer_secret(),
         names.operator_secret(),
@@ -143,10 +143,7 @@ fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) 
     let used = used.contains(key);
     let works = matches!(
         reason,
-        IssueReason::Names(_)
-            | IssueReason::Authority
-            | IssueReason::Rotation(_)
-            | IssueReason::Expiring(0..)
+        IssueReason::Names(_) | IssueReason::Ca | IssueReason::Rotation(_) | IssueReason::Expiring(0..)
     );
     used && !works
 }
@@ -346,7 +343,7 @@ impl Comparison {
             && theirs.is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
             || founding.is_some_and(|founding| founding.pvc_uid.is_some());
-        let is_ca_in_use = is_ca_in_use && !lost_authority::may_reissue_from_new_ca(given, secret);
+        let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(given, secret);
         let frozen = found.and_then(immutable::immutable_secret_change);
         let judge = Judge {
             desired,
@@ -358,7 +355,7 @@ impl Comparison {
         let verdict = match judge.judge(secret) {
             Verdict::Good if !unchangeable.is_empty() => recreate::certificate(secret, unchangeable),
             // Recreating an immutable CA Secret would lose the only copy of its private key.
-            Verdict::Issue(_) if secret.authority.is_none() && frozen.is_some() => {
+            Verdict::Issue(_) if secret.ca.is_none() && frozen.is_some() => {
                 recreate::certificate(secret, frozen.as_slice())
             }
             verdict => verdict,
@@ -380,7 +377,7 @@ impl Comparison {
         let key = &secret.object.key;
         let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
         let left = certificates::days_left(facts, now);
-        if facts.usage == Usage::Authority && left < i64::from(before) {
+        if facts.usage == Usage::Ca && left < i64::from(before) {
             self.warnings.push(
                 WarningCode::CaExpiring.warning(format!("the CA in `{key}` {}", certificates::end(left))),
             );

@@ -185,10 +185,10 @@ fn certificates_step(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bo
 fn choose_secret_write(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> Writes {
     let key = &secret.object.key;
     let is_new = inputs.live.object(key).is_none() || inputs.recreated.contains_key(key);
-    let next = secret.authority.as_ref().and_then(|authority| rotation::incoming_ca(inputs.live, authority));
+    let next = secret.ca.as_ref().and_then(|ca| rotation::incoming_ca(inputs.live, ca));
     match reason {
-        IssueReason::Rotation(_) if secret.authority.is_none() => Writes::Next,
-        IssueReason::Missing if secret.authority.is_none() => Writes::First,
+        IssueReason::Rotation(_) if secret.ca.is_none() => Writes::Next,
+        IssueReason::Missing if secret.ca.is_none() => Writes::First,
         _ if is_new => Writes::First,
         _ if next.is_some_and(|next| rotation::is_signed_by(inputs.live, key, next)) => Writes::ByNext,
         _ => Writes::Another,
@@ -196,8 +196,8 @@ fn choose_secret_write(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &Iss
 }
 
 fn certificates_title(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> String {
-    let authorities = Side::BOTH.map(|side| desired.names.authority(side));
-    let created = authorities.iter().filter_map(|key| match issues.get(key)? {
+    let cas = Side::BOTH.map(|side| desired.names.ca(side));
+    let created = cas.iter().filter_map(|key| match issues.get(key)? {
         IssueReason::Rotation(name) => Some(format!("`{name}`")),
         _ => None,
     });

@@ -374,7 +374,7 @@ fn describe_blocker(blocker: &Blocked) -> Message {
 /// Returns true if `--allow-new-certificates` or a `--take` of the replica count resolves this blocking reason. Both
 /// flags work with any operation, so `PlannedAdvice` adds them automatically.
 fn is_resolved_by_flag(reason: &Blocked) -> bool {
-    reason.is(Code::AuthorityLost) || causes::conflicting_replicas_field(reason).is_some()
+    reason.is(Code::CaLost) || causes::conflicting_replicas_field(reason).is_some()
 }
 
 /// A candidate `apply`: its intent, including any flags that it turned out to need, and the resulting plan. The
@@ -406,7 +406,7 @@ impl PlannedAdvice {
             let plan = plan(PlanInputs::new(given.desired, given.observed, &intent, given.now));
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
-            intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
+            intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::CaLost));
             intent
                 .take
                 .extend(plan.blocked.iter().filter_map::<Owned, _>(causes::conflicting_replicas_field));
@@ -454,13 +454,13 @@ impl PlannedAdvice {
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let others = caveats::other_deletions_caveat(&intent, &plan);
-        let authority = caveats::authority(&intent);
+        let new_ca_caveat = caveats::new_ca(&intent);
         let purpose = message!(
-            "{purpose}{rollback}{others}{authority}",
+            "{purpose}{rollback}{others}{new_ca_caveat}",
             purpose = purpose.into(),
             rollback,
             others,
-            authority
+            new_ca_caveat
         );
         if full_members.is_empty() {
             return Remedy::Apply { flags, purpose }.into();

@@ -351,7 +351,8 @@ pub struct Tls {
     /// Client certificates to issue.
     pub users: Vec<User>,
     /// The Secret with the CA for client and server certificates. If `None`, the tool generates a CA.
-    pub authority: Option<String>,
+    #[serde(rename = "authority")]
+    pub ca: Option<String>,
     /// Externally issued certificates.
     pub existing: Existing,
 }

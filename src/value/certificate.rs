@@ -20,7 +20,8 @@ pub const BACKDATED: SignedDuration = SignedDuration::from_hours(1);
 #[serde(rename_all = "snake_case")]
 pub enum Usage {
     /// Signs other certificates, and nothing else.
-    Authority,
+    #[serde(rename = "authority")]
+    Ca,
     /// For both server and client authentication. Members need both, because they connect to each other and etcd's
     /// gateway connects to its own port.
     ServerAndClient,
@@ -130,7 +131,7 @@ impl fmt::Debug for Credentials {
 
 /// One CA certificate from a CA bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Authority {
+pub struct Ca {
     /// The CA's subject, shortened to the common name if it has no other attributes.
     pub name: String,
     /// SHA-256 of the DER form, in hexadecimal.
@@ -143,7 +144,7 @@ pub struct Authority {
     pub not_after: Timestamp,
 }
 
-impl Authority {
+impl Ca {
     /// Returns true if `now` is within the CA's validity period.
     pub fn is_valid(&self, now: Timestamp) -> bool {
         self.not_before <= now && now < self.not_after
@@ -167,7 +168,8 @@ pub struct Handshake {
 #[serde(rename_all = "snake_case")]
 pub enum Refused {
     /// The member has not loaded the CA that signed the certificate.
-    Authority,
+    #[serde(rename = "authority")]
+    Ca,
     /// The certificate or its CA has expired or is not valid yet.
     Expired,
     /// Any other reason.

@@ -56,7 +56,7 @@ pub struct Habits {
     /// The weakest transport security with which this tool could connect.
     pub shows: Shows,
     /// The CAs in `ETCDCTL_CACERT`, by the SHA-256 of their keys.
-    pub authorities: BTreeSet<String>,
+    pub cas: BTreeSet<String>,
     /// Whether the source accepts larger requests than the stack does.
     pub takes_larger_requests: Option<bool>,
     /// Whether the source accepts more operations per transaction than the stack does.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::value::{
     access::SecretVersion,
     backup_trouble::BackupTrouble,
-    certificate::{Authority, Facts, Handshake, Side, Usage},
+    certificate::{Ca, Facts, Handshake, Side, Usage},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
     recipient::PrivateKeyFacts,
@@ -380,10 +380,10 @@ pub struct SecretFacts {
     pub certificate: Option<Result<Facts, String>>,
     /// The CAs under `ca.crt`, newest first.
     #[serde(default)]
-    pub trusts: Vec<Authority>,
+    pub trusts: Vec<Ca>,
     /// The CA under `next.crt`, which is about to replace the CA under `tls.crt`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub next: Option<Authority>,
+    pub next: Option<Ca>,
     /// In the client CA's Secret, the record of its client certificates, or why that record cannot be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clients: Option<Result<ClientRecord, String>>,
@@ -539,7 +539,7 @@ pub struct Observed {
 impl Observed {
     /// Returns the CAs whose client certificates a running member accepts, or `None` if no member requests a
     /// client certificate.
-    pub fn client_authorities(&self) -> Option<&[String]> {
+    pub fn client_cas(&self) -> Option<&[String]> {
         self.handshakes.values().find_map(|by_side| by_side.get(&Side::Client)?.accepts.as_deref())
     }
 }

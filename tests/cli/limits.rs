@@ -127,8 +127,8 @@ fn size_limits_apply_to_credentials_that_a_kubeconfig_loads_from_files_or_plugin
         plugin("exec yes"),
         plugin("exec yes >&2"),
     ];
-    for (authority, user, limit) in table {
-        let cluster = json!({ "server": "https://127.0.0.1:1", "certificate-authority": authority });
+    for (ca_file, user, limit) in table {
+        let cluster = json!({ "server": "https://127.0.0.1:1", "certificate-authority": ca_file });
         write_kubeconfig(folder.path(), &cluster, &user);
         refused(folder.path(), "tool plan good.toml --kubeconfig kubeconfig", limit);
     }

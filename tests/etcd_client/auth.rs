@@ -212,7 +212,7 @@ async fn etcd_client_authenticates_with_the_root_password_without_tls() {
 
 /// A client whose certificate has this common name.
 fn named(world: &World, etcd: &Etcd, name: &str) -> Client {
-    let leaf = pki::leaf(&request(name, Usage::Client), &world.authority, now()).expect("a leaf");
+    let leaf = pki::leaf(&request(name, Usage::Client), &world.ca, now()).expect("a leaf");
     let credentials =
         Credentials { certificate_pem: leaf.certificate_pem, key_pem: leaf.key_pem, ..world.credentials() };
     Client::new(SERVER_NAME, etcd.dial(etcd.client_port), &credentials).expect("a client")
@@ -220,7 +220,7 @@ fn named(world: &World, etcd: &Etcd, name: &str) -> Client {
 
 /// Runs `etcdctl` from the server's directory; returns its output, or its errors.
 fn etcdctl(world: &World, etcd: &Etcd, user: &str, arguments: &[&str]) -> Result<String, String> {
-    let leaf = pki::leaf(&request("legacy", Usage::Client), &world.authority, now()).expect("a leaf");
+    let leaf = pki::leaf(&request("legacy", Usage::Client), &world.ca, now()).expect("a leaf");
     world.write("client.crt", &leaf.certificate_pem);
     world.write("client.key", &leaf.key_pem);
     let server = std::env::var_os("ETCD_BIN").expect("ETCD_BIN, which started the server");

@@ -39,7 +39,7 @@ async fn tls_handshake_reveals_which_cas_a_member_has_loaded() {
     let log = || fs::read_to_string(world.directory.path().join("m0.log")).expect("a log");
     let has_failed = || log().contains("invalid signature by the client certificate").then_some(());
     eventually(async || has_failed().ok_or_else(|| Error::Ambiguous(log()))).await;
-    assert_eq!(to(&World::new()).await.refused, Some(Refused::Authority));
+    assert_eq!(to(&World::new()).await.refused, Some(Refused::Ca));
 
     let plain = hello(&etcd.dial(etcd.metrics_port), None).await.expect("reachable");
     assert_eq!((plain.presents, plain.accepts), (None, None));

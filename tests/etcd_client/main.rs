@@ -34,7 +34,7 @@ use tokio::net::TcpStream;
 use crate::process::Process;
 
 mod auth;
-mod authority;
+mod ca;
 mod hello;
 mod lagging;
 mod metrics;
@@ -252,7 +252,7 @@ async fn eventually<T>(mut ask: impl AsyncFnMut() -> Result<T, Error>) -> T {
 /// A directory, an authority, and certificates of it.
 struct World {
     directory: tempfile::TempDir,
-    authority: Pair,
+    ca: Pair,
     operator: Pair,
 }
 
@@ -260,16 +260,16 @@ impl World {
     fn new() -> World {
         let directory = tempfile::tempdir().expect("a temporary directory");
         let now = now();
-        let authority = pki::authority(&request("ca", Usage::Authority), now).expect("an authority");
-        let issue = |request: &Request| pki::leaf(request, &authority, now).expect("a leaf");
+        let ca = pki::self_signed_ca(&request("ca", Usage::Ca), now).expect("an authority");
+        let issue = |request: &Request| pki::leaf(request, &ca, now).expect("a leaf");
         let server = issue(&Request {
             dns_names: [SERVER_NAME.to_owned(), "localhost".to_owned()].into(),
             ip_addresses: [[127, 0, 0, 1].into()].into(),
             ..request("etcd-server", Usage::ServerAndClient)
         });
         let operator = issue(&request("root", Usage::Client));
-        let world = World { directory, authority, operator };
-        world.write("ca.crt", &world.authority.certificate_pem);
+        let world = World { directory, ca, operator };
+        world.write("ca.crt", &world.ca.certificate_pem);
         world.write("server.crt", &server.certificate_pem);
         world.write("server.key", &server.key_pem);
         world
@@ -282,7 +282,7 @@ impl World {
 
     fn credentials(&self) -> Credentials {
         Credentials {
-            ca_pem: self.authority.certificate_pem.clone(),
+            ca_pem: self.ca.certificate_pem.clone(),
             certificate_pem: self.operator.certificate_pem.clone(),
             key_pem: self.operator.key_pem.clone(),
             next: None,

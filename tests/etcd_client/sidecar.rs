@@ -18,7 +18,7 @@ async fn answers(rest: &str, own: &str, from: &str) -> bool {
     };
 
     let world = World::new();
-    let peer = pki::leaf(&request, &world.authority, now()).expect("a leaf");
+    let peer = pki::leaf(&request, &world.ca, now()).expect("a leaf");
     world.write("peer.crt", &peer.certificate_pem);
     world.write("peer.key", &peer.key_pem);
     let [ca, certificate, key] = ["ca.crt", "peer.crt", "peer.key"]

@@ -532,7 +532,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
         (vec![Incident::Damaged(1, Damage::Database)], 1),
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
-        (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
+        (vec![Incident::Deleted(vec![Part::Ca(etcdctl_stack::value::certificate::Side::Client)])], 1),
         (vec![Incident::Scaled(1), Incident::Deleted(vec![Part::Pvcs])], 3),
         (vec![Incident::Repelled(2)], 0),
         (vec![Incident::Unmounted], 1),

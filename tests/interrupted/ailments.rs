@@ -202,7 +202,7 @@ impl State {
             self.secrets.get(&self.names.presented(side)).and_then(|one| one.certificate.as_ref());
         let signer = presented.and_then(|leaf| leaf.as_ref().ok()?.signed_by.as_ref());
         let is_unknown = |(key, loaded): (&String, &Vec<_>)| {
-            loaded.iter().all(|one: &etcdctl_stack::value::certificate::Authority| one.key_sha256 != *key)
+            loaded.iter().all(|one: &etcdctl_stack::value::certificate::Ca| one.key_sha256 != *key)
         };
         self.ailments.pruned && signer.zip(pod.loaded.get(&side)).is_some_and(is_unknown)
     }

@@ -25,7 +25,7 @@ pub enum Part {
     PeerService,
     ClientService,
     Budget,
-    Authority(Side),
+    Ca(Side),
     Mounted(Side),
     Operator,
 }
@@ -38,8 +38,8 @@ const PARTS: [Part; 12] = [
     Part::PeerService,
     Part::ClientService,
     Part::Budget,
-    Part::Authority(Side::Client),
-    Part::Authority(Side::Peer),
+    Part::Ca(Side::Client),
+    Part::Ca(Side::Peer),
     Part::Mounted(Side::Client),
     Part::Mounted(Side::Peer),
     Part::Operator,
@@ -293,7 +293,7 @@ fn delete(world: &Simulator, part: Part) {
         Part::PeerService => world.desired.peer_service.key.clone(),
         Part::ClientService => names.client_service(),
         Part::Budget => names.budget(),
-        Part::Authority(side) => names.authority(side),
+        Part::Ca(side) => names.ca(side),
         Part::Mounted(side) => names.mounted(side),
         Part::Operator => names.operator_secret(),
     };

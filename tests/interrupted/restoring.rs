@@ -193,7 +193,7 @@ fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable(
 #[test]
 fn lost_cas_are_replaced_and_all_members_restart_together() {
     let world = founded(3);
-    Incident::Deleted(Side::BOTH.map(Part::Authority).into()).befalls(&world);
+    Incident::Deleted(Side::BOTH.map(Part::Ca).into()).befalls(&world);
     let intent = Intent { allow_new_certificates: true, ..Intent::default() };
     all("new certificates", &world, &Goal { members: 3, intent, downtime: true, ..Goal::default() });
 }

@@ -26,7 +26,7 @@ const SECOND: &str = "[[tls.users]]\nname = \"second\"\n";
 
 impl State {
     pub fn has_recorded_clients(&self) -> bool {
-        self.secrets.get(&self.names.client_authority()).is_some_and(|authority| authority.clients.is_some())
+        self.secrets.get(&self.names.client_ca()).is_some_and(|ca| ca.clients.is_some())
     }
 
     /// Records the certificate that was just written to an application's Secret.
@@ -41,9 +41,9 @@ impl State {
     }
 
     pub fn record_certificates(&mut self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
-        let authority = self.secrets.get_mut(&self.names.client_authority());
-        let authority = authority.ok_or_else(|| Failure::Refused("there is no client CA".into()))?;
-        let record = authority.clients.get_or_insert(Ok(ClientRecord::default()));
+        let ca = self.secrets.get_mut(&self.names.client_ca());
+        let ca = ca.ok_or_else(|| Failure::Refused("there is no client CA".into()))?;
+        let record = ca.clients.get_or_insert(Ok(ClientRecord::default()));
         record.as_mut().expect("a readable record").add(certificates, self.now);
         Ok(())
     }
@@ -181,8 +181,8 @@ fn client_that_returns_after_a_killed_revocation_has_a_certificate_that_works() 
 fn certificates_of_an_earlier_release_are_recorded_before_a_destroy_deletes_them() {
     let (world, _) = renewed_once(3, "");
     let current = world.read().serial_in("orders-user-first").unwrap();
-    let authority = world.desired.names.client_authority();
-    world.state.borrow_mut().secrets.get_mut(&authority).unwrap().clients = None;
+    let ca = world.desired.names.client_ca();
+    world.state.borrow_mut().secrets.get_mut(&ca).unwrap().clients = None;
     world.state.borrow_mut().rules.ends = true;
     world.state.borrow_mut().rules.downtime = true;
     world.run(&world.plan_with(&Intent { end: Some(Ending::Destroy), ..Intent::default() }));

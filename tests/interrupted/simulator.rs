@@ -14,7 +14,7 @@ use etcdctl_stack::{
     report::{Event, Report},
     value::{
         access::Auth,
-        certificate::{Authority, Side},
+        certificate::{Ca, Side},
         member::{Alarm, Id, Role},
         object::{Object, ObjectKey},
         quantity::Quantity,
@@ -176,7 +176,7 @@ pub struct Pod {
     /// Whether its data is in the pod, and gone with it.
     pub without_volume: bool,
     /// The authorities that its process has loaded.
-    pub loaded: BTreeMap<Side, Vec<Authority>>,
+    pub loaded: BTreeMap<Side, Vec<Ca>>,
     /// Who signed the certificates that it presents.
     pub presents: BTreeMap<Side, String>,
 }

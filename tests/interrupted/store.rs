@@ -10,7 +10,7 @@ use etcdctl_stack::{
     desired::{CLUSTER_ID, FOLDER, MANAGED_BY, ORDINALS, STACK_LABEL},
     engine::execute::Failure,
     value::{
-        certificate::{Authority, BACKDATED, Facts, Request, Serial, Side, Writes},
+        certificate::{BACKDATED, Ca, Facts, Request, Serial, Side, Writes},
         field::{self, takeover},
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
@@ -33,8 +33,8 @@ const PROJECTION: SignedDuration = SignedDuration::from_secs(20);
 
 const PATCHED_ANNOTATIONS: [&str; 2] = ["etcdctl-stack/missing-keys", "etcdctl-stack/template-change"];
 
-fn as_authority(facts: &Facts) -> Authority {
-    Authority {
+fn as_ca(facts: &Facts) -> Ca {
+    Ca {
         name: facts.subject.clone(),
         sha256: facts.sha256.clone(),
         key_sha256: facts.key_sha256.clone(),
@@ -389,12 +389,12 @@ impl State {
         &mut self,
         object: &Object,
         request: &Request,
-        authority_key: Option<&ObjectKey>,
+        ca_key: Option<&ObjectKey>,
         uid: Option<&str>,
         writes: Writes,
     ) -> Result<(), Failure> {
         let held = self.secrets.get(&object.key).cloned().unwrap_or_default();
-        let before = held.certificate.clone().and_then(Result::ok).filter(|_| authority_key.is_none());
+        let before = held.certificate.clone().and_then(Result::ok).filter(|_| ca_key.is_none());
         let not_after = self.now + SignedDuration::from_hours(24 * i64::from(request.days));
         let is_new = |old: &Facts| {
             old.not_before <= self.now && old.not_after + SignedDuration::from_hours(12) > not_after
@@ -407,10 +407,10 @@ impl State {
         if is_done {
             return Ok(());
         }
-        let signer = match authority_key.map(|key| self.secrets.get(key).cloned().unwrap_or_default()) {
+        let signer = match ca_key.map(|key| self.secrets.get(key).cloned().unwrap_or_default()) {
             None => None,
             Some(facts) => {
-                let present = facts.certificate.clone().and_then(Result::ok).as_ref().map(as_authority);
+                let present = facts.certificate.clone().and_then(Result::ok).as_ref().map(as_ca);
                 let next = facts.next.clone().filter(|_| writes == Writes::ByNext);
                 let signer = next.or(present).ok_or_else(|| Failure::Refused("no authority".into()))?;
                 Some((signer, facts.trusts))
@@ -449,12 +449,12 @@ impl State {
                 SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next: None, clients: None }
             }
             (None, Writes::Next, _) => {
-                let next = as_authority(&issued);
+                let next = as_ca(&issued);
                 let trusts = held.trusts.iter().chain([&next]).cloned().collect();
                 SecretFacts { trusts, next: Some(next), ..held }
             }
             (None, Writes::TakesOver, Some(next)) => {
-                let Authority { name, sha256, key_sha256, not_before, not_after } = next.clone();
+                let Ca { name, sha256, key_sha256, not_before, not_after } = next.clone();
                 let (issuer, signed_by) = (name.clone(), Some(key_sha256.clone()));
                 let own = Facts {
                     subject: name,
@@ -475,8 +475,8 @@ impl State {
                 }
             }
             (None, _, next) => {
-                let old = before.iter().map(as_authority).filter(|_| is_renewed);
-                let trusts = [as_authority(&issued)].into_iter().chain(old).chain(next.clone()).collect();
+                let old = before.iter().map(as_ca).filter(|_| is_renewed);
+                let trusts = [as_ca(&issued)].into_iter().chain(old).chain(next.clone()).collect();
                 SecretFacts { keys, trusts, certificate: Some(Ok(issued)), next, clients: held.clients }
             }
         };
@@ -516,7 +516,7 @@ impl State {
     }
 
     /// What a member that starts now loads.
-    pub fn loads(&self) -> BTreeMap<Side, Vec<Authority>> {
+    pub fn loads(&self) -> BTreeMap<Side, Vec<Ca>> {
         let trusts = |side: Side| Some((side, self.secrets.get(&self.names.mounted(side))?.trusts.clone()));
         Side::BOTH.into_iter().filter_map(trusts).collect()
     }

@@ -69,9 +69,9 @@ fn resumed_bootstrap_completes_if_its_cas_are_not_yet_valid() {
         let Some(Ok(certificate)) = &mut facts.certificate else { panic!("all are issued") };
         certificate.not_before += DAY * 30;
         certificate.not_after += DAY * 30;
-        for authority in &mut facts.trusts {
-            authority.not_before += DAY * 30;
-            authority.not_after += DAY * 30;
+        for ca in &mut facts.trusts {
+            ca.not_before += DAY * 30;
+            ca.not_after += DAY * 30;
         }
     }
     // The first member restarts while it is alone.

@@ -249,7 +249,7 @@ impl State {
         let said = |pod: &crate::simulator::Pod, side: Side| {
             let loaded = pod.loaded.get(&side)?;
             let accepts = Some(loaded.iter().map(|one| one.name.clone()).collect());
-            let refused = self.refuses(pod, side).map(|_| Refused::Authority);
+            let refused = self.refuses(pod, side).map(|_| Refused::Ca);
             Some((side, Handshake { issuer: pod.presents.get(&side).cloned(), accepts, refused }))
         };
         let running = self.pods.iter().filter(|(ordinal, _)| self.runs(**ordinal));

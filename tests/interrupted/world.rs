@@ -342,7 +342,7 @@ impl World for Simulator {
         &self,
         object: &Object,
         request: &Request,
-        authority: Option<&ObjectKey>,
+        ca: Option<&ObjectKey>,
         uid: Option<&str>,
         writes: Writes,
         _take: &[Conflict],
@@ -362,7 +362,7 @@ impl World for Simulator {
         }
         let name = format!("issue {}", object.key);
         self.call(&name, |state| {
-            state.certify(object, request, authority, claimed.as_deref(), writes)?;
+            state.certify(object, request, ca, claimed.as_deref(), writes)?;
             state.record_issued(&object.key)
         })
         .await

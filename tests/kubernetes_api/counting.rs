@@ -18,7 +18,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    authority::{refusal, reply},
+    ca::{refusal, reply},
     loopback::{Asked, Loopback},
 };
 

@@ -17,7 +17,7 @@ use http_body_util::Full;
 use serde_json::{Value, json};
 
 use crate::{
-    authority::{refusal, reply},
+    ca::{refusal, reply},
     loopback::{Asked, Loopback},
 };
 

@@ -12,7 +12,7 @@ use http::{Method, Response, header};
 use http_body_util::{BodyExt as _, Full};
 use serde_json::{Value, json};
 
-use crate::{authority::Authority, space::Space};
+use crate::{ca::TestCa, space::Space};
 
 /// A request as it came.
 #[derive(Clone, Debug)]
@@ -27,7 +27,7 @@ pub struct Asked {
 
 pub struct Loopback {
     pub space: Space,
-    pub authority: Authority,
+    pub ca: TestCa,
     pub url: String,
     asked: Arc<Mutex<Vec<Asked>>>,
 }
@@ -36,10 +36,10 @@ impl Loopback {
     pub async fn start<F: Future<Output = Response<Full<Bytes>>> + Send + 'static>(
         answer: impl Fn(Asked) -> F + Send + Sync + 'static,
     ) -> Self {
-        let (authority, answer) = (Authority::new(), Arc::new(answer));
+        let (ca, answer) = (TestCa::new(), Arc::new(answer));
         let asked = Arc::new(Mutex::new(Vec::new()));
         let log = asked.clone();
-        let serving = authority.serve(move |request, name| {
+        let serving = ca.serve(move |request, name| {
             let (answer, log) = (answer.clone(), log.clone());
             async move {
                 let (head, body) = request.into_parts();
@@ -56,7 +56,7 @@ impl Loopback {
             }
         });
         let url = serving.await;
-        Loopback { space: Space::without_cluster("loopback"), authority, url, asked }
+        Loopback { space: Space::without_cluster("loopback"), ca, url, asked }
     }
 
     /// Every request so far.
@@ -66,11 +66,11 @@ impl Loopback {
 
     /// Writes a kubeconfig with this user.
     pub fn kubeconfig(&self, user: &Value) -> Connect {
-        let authority = self.space.file("ca.crt", &self.authority.pem());
+        let ca_file = self.space.file("ca.crt", &self.ca.pem());
         let text = format!(
             "# Edited by hand.\ncurrent-context: a\ncontexts: [{{ name: a, context: {{ cluster: a, user: a }} }}]\n\
              clusters: [{{ name: a, cluster: {} }}]\nusers: [{{ name: a, user: {user} }}]\n",
-            json!({ "server": self.url, "certificate-authority": authority }),
+            json!({ "server": self.url, "certificate-authority": ca_file }),
         );
         Connect { kubeconfig: Some(self.space.file("kubeconfig", &text)), ..Connect::default() }
     }

@@ -7,7 +7,7 @@
 mod admission;
 mod adopting;
 mod asking;
-mod authority;
+mod ca;
 mod checking;
 #[path = "../real/harness/cleaning.rs"]
 mod cleaning;

@@ -22,7 +22,7 @@ use http_body_util::Full;
 use serde_json::{Value, json};
 
 use crate::{
-    authority::{refusal, reply},
+    ca::{refusal, reply},
     loopback::{Asked, Loopback, form},
     space::says,
 };
@@ -83,7 +83,7 @@ async fn expired(provider: Provider, change: impl Fn(&mut Value)) -> (Loopback, 
     provider.url.get_or_init(|| server.url.clone());
     let mut config = json!({
         "idp-issuer-url": format!("{}/realm/", server.url),
-        "idp-certificate-authority-data": STANDARD.encode(server.authority.pem()),
+        "idp-certificate-authority-data": STANDARD.encode(server.ca.pem()),
         "client-id": "kubernetes",
         "client-secret": "a&b",
         "id-token": id_token(0, 1),

@@ -17,7 +17,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    authority::{refusal, reply},
+    ca::{refusal, reply},
     loopback::Loopback,
     space::says,
 };
@@ -56,7 +56,7 @@ impl World {
 
     /// From now on, the plugin prints a certificate for this name, and only that is accepted.
     fn rotate(&self, name: &str) {
-        self.print(&self.server.authority.issue(name, LATER));
+        self.print(&self.server.ca.issue(name, LATER));
         self.accept(name);
     }
 
@@ -89,7 +89,7 @@ fn in_seconds(seconds: i64) -> Value {
 #[tokio::test]
 async fn expired_plugin_certificate_is_renewed_before_the_first_request() {
     let world = World::new().await;
-    let mut status = world.server.authority.issue("first", LATER);
+    let mut status = world.server.ca.issue("first", LATER);
     status["expirationTimestamp"] = in_seconds(-1);
     world.print(&status);
     let reader = world.connect().await.reader();
@@ -139,7 +139,7 @@ async fn plugin_token_is_reused_across_requests_and_renewed_when_rejected() {
 #[tokio::test]
 async fn client_waits_for_a_cached_certificate_to_expire_if_the_server_clock_is_ahead() {
     let world = World::new().await;
-    let [mut first, second] = ["first", "second"].map(|name| world.server.authority.issue(name, LATER));
+    let [mut first, second] = ["first", "second"].map(|name| world.server.ca.issue(name, LATER));
     first["expirationTimestamp"] = in_seconds(2);
     let until: Timestamp = serde_json::from_value(first["expirationTimestamp"].clone()).unwrap();
     let script = r#"if [ "$(date +%s)" -lt "$0" ]; then printf %s "$1"; else printf %s "$2"; fi"#;
@@ -169,7 +169,7 @@ async fn request_fails_if_renewed_credentials_are_rejected_or_the_plugin_fails()
 async fn certificate_files_that_another_program_replaces_are_read_again() {
     let world = World::new().await;
     let replace = |name: &str| {
-        let status = world.server.authority.issue(name, LATER);
+        let status = world.server.ca.issue(name, LATER);
         let file = |key: &str| world.server.space.file(key, status[key].as_str().unwrap());
         world.accept(name);
         json!({ "client-certificate": file("clientCertificateData"), "client-key": file("clientKeyData") })

@@ -127,7 +127,7 @@ fn as_tls_error(error: &io::Error) -> Option<&rustls::Error> {
 fn rejection_reason(error: &io::Error) -> Option<Refused> {
     match as_tls_error(error)? {
         rustls::Error::AlertReceived(alert) => match alert {
-            AlertDescription::UnknownCA => Some(Refused::Authority),
+            AlertDescription::UnknownCA => Some(Refused::Ca),
             AlertDescription::CertificateExpired => Some(Refused::Expired),
             AlertDescription::BadCertificate | AlertDescription::CertificateUnknown => Some(Refused::Other),
             _ => None,

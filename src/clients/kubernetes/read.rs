@@ -481,9 +481,9 @@ fn revocation_list_to_read(
     names: &Names,
     objects: &[(ObjectKey, Result<Option<Value>, Error>)],
 ) -> Option<ObjectKey> {
-    let (key, found) = objects.iter().find(|(key, _)| *key == names.client_authority())?;
-    let (_, authority) = secret_facts(key, found)?;
-    authority.client_record()?.revoked().next().map(|_| names.revocation_list())
+    let (key, found) = objects.iter().find(|(key, _)| *key == names.client_ca())?;
+    let (_, ca) = secret_facts(key, found)?;
+    ca.client_record()?.revoked().next().map(|_| names.revocation_list())
 }
 
 /// Converts the result of a read into a [`Lookup`]. Returns an error only if every other request would fail too.

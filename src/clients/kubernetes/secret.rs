@@ -10,7 +10,7 @@ use crate::{
     desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, MISSING_KEYS, PROTECTION, STACK_LABEL},
     value::{
         access::SecretVersion,
-        certificate::{Authority, Credentials, Pair, Usage},
+        certificate::{Ca, Credentials, Pair, Usage},
         field::{self, OURS},
         git_ops::{KEPT_FROM_FLUX, TRACKING_ID},
         hook,
@@ -43,7 +43,7 @@ pub fn to_standard_layout(
     trust: Option<&Value>,
 ) -> Value {
     let mut their_values = decode_data(body);
-    let authorities = match trust {
+    let ca_pem = match trust {
         None => their_values.remove(ca),
         // The values of a ConfigMap are plain text.
         Some(trust) if trust["kind"] == "ConfigMap" => {
@@ -52,7 +52,7 @@ pub fn to_standard_layout(
         Some(trust) => decode_data(trust).remove("ca.crt"),
     };
     let [certificate, key] = [certificate, key].map(|name| their_values.remove(name));
-    let all = [("ca.crt", authorities), ("tls.crt", certificate), ("tls.key", key)];
+    let all = [("ca.crt", ca_pem), ("tls.crt", certificate), ("tls.key", key)];
     let all = all.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
     json!({ "data": encode_data(all.collect()) })
 }
@@ -60,17 +60,17 @@ pub fn to_standard_layout(
 /// Describes a Secret's keys and certificates, without any secret values.
 pub fn facts(body: &Value) -> SecretFacts {
     let values = decode_data(body);
-    let authority = values.get("ca.crt").map(Vec::as_slice);
-    let trusts = authority.map(pki::authorities).unwrap_or_default();
+    let ca_pem = values.get("ca.crt").map(Vec::as_slice);
+    let trusts = ca_pem.map(pki::parse_cas).unwrap_or_default();
     let key = values.get("tls.key").map(Vec::as_slice);
     let certificate = values
         .get("tls.crt")
-        .map(|certificate| pki::facts(certificate, key, authority).map_err(|error| error.to_string()));
+        .map(|certificate| pki::facts(certificate, key, ca_pem).map_err(|error| error.to_string()));
     SecretFacts {
         keys: values.keys().cloned().collect(),
         // An imported CA need not include its own certificate in `ca.crt`.
         trusts: match &certificate {
-            Some(Ok(facts)) if facts.usage == Usage::Authority => trusted_cas(&values, trusts),
+            Some(Ok(facts)) if facts.usage == Usage::Ca => trusted_cas(&values, trusts),
             _ => trusts,
         },
         certificate,
@@ -80,17 +80,17 @@ pub fn facts(body: &Value) -> SecretFacts {
 }
 
 /// Returns the CAs that a CA's Secret trusts, starting with that CA itself.
-fn trusted_cas(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
-    let own = values.get("tls.crt").and_then(|pem| pki::authorities(pem).into_iter().next());
+fn trusted_cas(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Ca>) -> Vec<Ca> {
+    let own = values.get("tls.crt").and_then(|pem| pki::parse_cas(pem).into_iter().next());
     let others = trusts.into_iter().filter(|ca| own.as_ref() != Some(ca)).collect::<Vec<_>>();
     own.into_iter().chain(others).collect()
 }
 
 /// Returns the CA in `next.crt`, which is about to replace the current CA, if `next.key` matches it.
-fn next_ca(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
+fn next_ca(values: &BTreeMap<String, Vec<u8>>) -> Option<Ca> {
     let [certificate, key] = ["next.crt", "next.key"].map(|key| values.get(key).map(Vec::as_slice));
     let facts = pki::facts(certificate?, key, None).ok()?;
-    if facts.key_matches { pki::authorities(certificate?).into_iter().next() } else { None }
+    if facts.key_matches { pki::parse_cas(certificate?).into_iter().next() } else { None }
 }
 
 /// The credentials in an operator's or user's Secret.
@@ -106,7 +106,7 @@ pub fn credentials(body: &Value) -> Option<Credentials> {
 }
 
 /// Returns the certificate and key in a CA's Secret, where `ca.crt` is optional.
-pub fn authority(body: &Value) -> Option<Credentials> {
+pub fn ca_credentials(body: &Value) -> Option<Credentials> {
     let mut values = decode_data(body);
     let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
     let ca_pem = text("ca.crt").unwrap_or_default();

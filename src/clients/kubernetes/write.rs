@@ -303,7 +303,7 @@ impl Writer {
     /// Reads the certificate and key from a CA's Secret.
     pub async fn pair(&self, key: &ObjectKey) -> Lookup<Credentials> {
         match self.http.get(&path::object(key)).await {
-            Ok(answer) => match secret::authority(&answer.body) {
+            Ok(answer) => match secret::ca_credentials(&answer.body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!("`{key}` does not contain a certificate and its key")),
             },

@@ -19,18 +19,14 @@ use x509_parser::{
 use super::{Error, Facts, Usage, key};
 use crate::value::{
     canonical::hex,
-    certificate::{Authority, Handshake, Refused, Serial},
+    certificate::{Ca, Handshake, Refused, Serial},
 };
 
 /// Parses the first certificate in `certificate_pem`, and checks it against a private key and a CA.
 ///
-/// Without `key_pem`, `key_matches` is false. `authority_pem` can be a bundle, in which case any of its CAs may
-/// be the signer. Without `authority_pem`, `signed_by` is set only for a self-signed CA.
-pub fn facts(
-    certificate_pem: &[u8],
-    key_pem: Option<&[u8]>,
-    authority_pem: Option<&[u8]>,
-) -> Result<Facts, Error> {
+/// Without `key_pem`, `key_matches` is false. `ca_pem` can be a bundle, in which case any of its CAs may
+/// be the signer. Without `ca_pem`, `signed_by` is set only for a self-signed CA.
+pub fn facts(certificate_pem: &[u8], key_pem: Option<&[u8]>, ca_pem: Option<&[u8]>) -> Result<Facts, Error> {
     let der = &first_certificate(certificate_pem)?;
     // Any further certificates may be intermediate CAs.
     let chain: Vec<_> =
@@ -52,20 +48,20 @@ pub fn facts(
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
         key_matches,
-        signed_by: find_trusted_signer(&certificate, &chain, authority_pem)?,
+        signed_by: find_trusted_signer(&certificate, &chain, ca_pem)?,
         serial: Some(Serial(certificate.raw_serial().to_vec())),
     })
 }
 
 /// Parses the certificates in a CA bundle, stopping at the first invalid certificate.
-pub fn authorities(bundle_pem: &[u8]) -> Vec<Authority> {
+pub fn parse_cas(bundle_pem: &[u8]) -> Vec<Ca> {
     let blocks = CertificateDer::pem_slice_iter(bundle_pem);
     blocks.map_while(|der| parse_ca(&der.ok()?).ok()).collect()
 }
 
-pub(crate) fn parse_ca(der: &CertificateDer<'_>) -> Result<Authority, Error> {
+pub(crate) fn parse_ca(der: &CertificateDer<'_>) -> Result<Ca, Error> {
     let certificate = parse(der)?;
-    Ok(Authority {
+    Ok(Ca {
         name: format_distinguished_name(certificate.subject()),
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
@@ -158,7 +154,7 @@ fn parse_ip_address(bytes: &[u8]) -> Result<IpAddr, Error> {
 /// Classifies a certificate by its usage. Without an extended key usage, any use is allowed (RFC 5280, 4.2.1.12).
 fn classify_usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
     if certificate.is_ca() {
-        return Ok(Usage::Authority);
+        return Ok(Usage::Ca);
     }
     let Some(extension) = certificate.extended_key_usage().map_err(invalid_certificate_error)? else {
         return Ok(Usage::ServerAndClient);
@@ -176,9 +172,9 @@ fn classify_usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
 fn find_trusted_signer(
     certificate: &X509Certificate<'_>,
     chain: &[CertificateDer<'_>],
-    authority_pem: Option<&[u8]>,
+    ca_pem: Option<&[u8]>,
 ) -> Result<Option<String>, Error> {
-    let Some(pem) = authority_pem else {
+    let Some(pem) = ca_pem else {
         return Ok(key_hash_if_signed_by(certificate, certificate));
     };
     let bundle: Vec<CertificateDer<'_>> =
@@ -195,20 +191,17 @@ fn find_trusted_signer(
     for (index, der) in chain.iter().enumerate() {
         let intermediate = parse(der)?;
         if key_hash_if_signed_by(certificate, &intermediate).is_some() {
-            return find_trusted_signer(&intermediate, &chain[index + 1..], authority_pem);
+            return find_trusted_signer(&intermediate, &chain[index + 1..], ca_pem);
         }
     }
     Ok(None)
 }
 
-fn key_hash_if_signed_by(
-    certificate: &X509Certificate<'_>,
-    authority: &X509Certificate<'_>,
-) -> Option<String> {
-    let signed = authority.is_ca()
-        && certificate.issuer() == authority.subject()
-        && certificate.verify_signature(Some(authority.public_key())).is_ok();
-    signed.then(|| sha256(authority.public_key().raw))
+fn key_hash_if_signed_by(certificate: &X509Certificate<'_>, ca: &X509Certificate<'_>) -> Option<String> {
+    let signed = ca.is_ca()
+        && certificate.issuer() == ca.subject()
+        && certificate.verify_signature(Some(ca.public_key())).is_ok();
+    signed.then(|| sha256(ca.public_key().raw))
 }
 
 fn certificate_pem_error(error: pem::Error) -> Error {

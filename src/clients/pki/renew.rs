@@ -24,18 +24,18 @@ const MIN_EXTENSION: SignedDuration = SignedDuration::from_hours(12);
 /// The name must be copied byte for byte, because Go treats the same text in a different ASN.1 string type as a
 /// different name. `rcgen` cannot copy a name exactly, so we only use `rcgen` for the validity period, serial number
 /// and signature algorithm. Everything else is copied from the old certificate.
-pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair, Error> {
-    let old = facts::first_certificate(authority.certificate_pem.as_bytes())?;
+pub fn renew(ca: &Pair, request: &Request, now: Timestamp) -> Result<Pair, Error> {
+    let old = facts::first_certificate(ca.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&old)?;
-    if !is_self_signed(&authority.certificate_pem)? {
+    if !is_self_signed(&ca.certificate_pem)? {
         return Err(Error::OfAnother);
     }
-    let key = ca_signing_key(authority, &certificate)?;
+    let key = ca_signing_key(ca, &certificate)?;
     let requested_expiry = requested_expiry(request, now)?;
     let [not_before, not_after] =
         [certificate.validity().not_before, certificate.validity().not_after].map(facts::to_timestamp);
     if not_before? <= now && not_after? > requested_expiry - MIN_EXTENSION {
-        return Ok(authority.clone());
+        return Ok(ca.clone());
     }
     let fresh =
         certificate_params(request, &key, now, requested_expiry)?.self_signed(&key).map_err(issue_error)?;
@@ -51,15 +51,15 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
     let signature = key.sign(&body).map_err(issue_error)?;
     let signature = der_element(0x03, &[&[0], signature.as_slice()].concat());
     let der = der_element(0x30, &[&body, *algorithm, &signature].concat());
-    Ok(Pair { certificate_pem: to_pem(&der), key_pem: authority.key_pem.clone() })
+    Ok(Pair { certificate_pem: to_pem(&der), key_pem: ca.key_pem.clone() })
 }
 
 /// Returns a CA's private key. Fails if `certificate` is not a CA certificate or the key does not match it.
-pub(super) fn ca_signing_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
+pub(super) fn ca_signing_key(ca: &Pair, certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
     if !certificate.is_ca() {
-        return Err(Error::NotAuthority);
+        return Err(Error::NotCa);
     }
-    let key = key::parse_private_key(authority.key_pem.as_bytes(), certificate)?;
+    let key = key::parse_private_key(ca.key_pem.as_bytes(), certificate)?;
     if !key::matches_certificate(&key, certificate) {
         return Err(Error::KeyMismatch);
     }
@@ -70,11 +70,10 @@ pub(super) fn ca_signing_key(authority: &Pair, certificate: &X509Certificate<'_>
 /// key and are still valid. During a rotation, the new CA's certificates follow.
 ///
 /// Parent CAs are left out. If members trusted the root, they would accept every client certificate under it.
-pub(super) fn trust_bundle(authority: &Credentials, now: Timestamp) -> Result<String, Error> {
-    let bundle_for =
-        |certificate_pem: &str| certificates_with_same_key(certificate_pem, &authority.ca_pem, now);
-    let mut all = bundle_for(&authority.certificate_pem)?;
-    if let Some(next) = &authority.next {
+pub(super) fn trust_bundle(ca: &Credentials, now: Timestamp) -> Result<String, Error> {
+    let bundle_for = |certificate_pem: &str| certificates_with_same_key(certificate_pem, &ca.ca_pem, now);
+    let mut all = bundle_for(&ca.certificate_pem)?;
+    if let Some(next) = &ca.next {
         all.push_str(&bundle_for(&next.certificate_pem)?);
     }
     Ok(all)
@@ -87,7 +86,7 @@ pub(super) fn is_self_signed(certificate_pem: &str) -> Result<bool, Error> {
 
 /// Returns true if both certificates have the same public key.
 pub(super) fn have_same_key(certificate: &str, other: &str) -> bool {
-    let key = |pem: &str| facts::authorities(pem.as_bytes()).into_iter().next().map(|first| first.key_sha256);
+    let key = |pem: &str| facts::parse_cas(pem.as_bytes()).into_iter().next().map(|first| first.key_sha256);
     key(certificate) == key(other)
 }
 
@@ -96,18 +95,18 @@ pub(super) fn first_certificate_pem(pem: &str) -> Result<String, Error> {
 }
 
 /// Returns the parent CAs of a CA as PEM. During a rotation, the new CA's parents are included. Only certificates
-/// stored in `authority` are searched.
-pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
-    let next = authority.next.iter().map(|next| &next.certificate_pem);
+/// stored in `ca` are searched.
+pub(super) fn parent_cas(ca: &Credentials) -> Result<String, Error> {
+    let next = ca.next.iter().map(|next| &next.certificate_pem);
     let mut keys = Vec::new();
     let mut issuers = Vec::new();
-    for pem in next.chain([&authority.certificate_pem]) {
+    for pem in next.chain([&ca.certificate_pem]) {
         let der = facts::first_certificate(pem.as_bytes())?;
         let certificate = facts::parse(&der)?;
         keys.push(certificate.public_key().raw.to_vec());
         issuers.extend(parent_ca_name(&certificate));
     }
-    let stored = [authority.certificate_pem.as_str(), &authority.ca_pem].join("\n");
+    let stored = [ca.certificate_pem.as_str(), &ca.ca_pem].join("\n");
     let mut all = String::new();
     while let Some(name) = issuers.pop() {
         for der in CertificateDer::pem_slice_iter(stored.as_bytes()).filter_map(Result::ok) {

@@ -15,8 +15,8 @@ fn request(subject: &str, usage: Usage, days: u32) -> Request {
     }
 }
 
-fn new_authority(subject: &str) -> Pair {
-    authority(&request(subject, Usage::Authority, 3650), NOW).unwrap()
+fn new_ca(subject: &str) -> Pair {
+    self_signed_ca(&request(subject, Usage::Ca, 3650), NOW).unwrap()
 }
 
 /// Creates an intermediate CA signed by `root`.
@@ -36,11 +36,11 @@ fn server_request() -> Request {
     }
 }
 
-fn facts_of(pair: &Pair, authority: Option<&Pair>) -> Result<Facts, Error> {
+fn facts_of(pair: &Pair, ca: Option<&Pair>) -> Result<Facts, Error> {
     facts(
         pair.certificate_pem.as_bytes(),
         Some(pair.key_pem.as_bytes()),
-        authority.map(|pair| pair.certificate_pem.as_bytes()),
+        ca.map(|pair| pair.certificate_pem.as_bytes()),
     )
 }
 
@@ -51,9 +51,9 @@ fn serial_of(pair: &Pair) -> Vec<u8> {
 
 #[test]
 fn an_issued_leaf_matches_its_request() {
-    let authority = new_authority("orders-client-ca");
+    let ca = new_ca("orders-client-ca");
     let request = server_request();
-    let got = facts_of(&leaf(&request, &authority, NOW).unwrap(), Some(&authority)).unwrap();
+    let got = facts_of(&leaf(&request, &ca, NOW).unwrap(), Some(&ca)).unwrap();
     let whole_second = Timestamp::from_second(NOW.as_second()).unwrap();
     let wanted = Facts {
         subject: request.subject,
@@ -67,7 +67,7 @@ fn an_issued_leaf_matches_its_request() {
         key_sha256: got.key_sha256.clone(),
         key_matches: true,
         serial: got.serial.clone(),
-        signed_by: Some(facts_of(&authority, None).unwrap().key_sha256),
+        signed_by: Some(facts_of(&ca, None).unwrap().key_sha256),
     };
     assert_eq!(got, wanted);
     assert_eq!(got.sha256.len(), 64);
@@ -75,9 +75,9 @@ fn an_issued_leaf_matches_its_request() {
 
 #[test]
 fn a_new_ca_is_self_signed_and_can_only_sign_leaves() {
-    let pair = new_authority("orders-peer-ca");
+    let pair = new_ca("orders-peer-ca");
     let got = facts_of(&pair, None).unwrap();
-    assert_eq!((got.usage, got.signed_by, got.key_matches), (Usage::Authority, Some(got.key_sha256), true));
+    assert_eq!((got.usage, got.signed_by, got.key_matches), (Usage::Ca, Some(got.key_sha256), true));
 
     let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
     let certificate = facts::parse(&der).unwrap();
@@ -89,15 +89,15 @@ fn a_new_ca_is_self_signed_and_can_only_sign_leaves() {
 
 #[test]
 fn a_client_leaf_is_for_clients_only() {
-    let authority = new_authority("ca");
-    let leaf = leaf(&request("root", Usage::Client, 30), &authority, NOW).unwrap();
-    assert_eq!(facts_of(&leaf, Some(&authority)).unwrap().usage, Usage::Client);
+    let ca = new_ca("ca");
+    let leaf = leaf(&request("root", Usage::Client, 30), &ca, NOW).unwrap();
+    assert_eq!(facts_of(&leaf, Some(&ca)).unwrap().usage, Usage::Client);
 }
 
 #[test]
 fn authority_key_identifiers_point_to_the_ca_key() {
-    let authority = new_authority("ca");
-    let leaf = leaf(&server_request(), &authority, NOW).unwrap();
+    let ca = new_ca("ca");
+    let leaf = leaf(&server_request(), &ca, NOW).unwrap();
     let identifiers = |pair: &Pair| {
         use x509_parser::extensions::ParsedExtension as E;
         let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
@@ -113,17 +113,17 @@ fn authority_key_identifiers_point_to_the_ca_key() {
         }
         (own, issuer)
     };
-    let (authority_own, authority_issuer) = identifiers(&authority);
+    let (ca_own, ca_issuer) = identifiers(&ca);
     let (leaf_own, leaf_issuer) = identifiers(&leaf);
-    assert!(authority_own.is_some() && leaf_own.is_some());
-    assert_eq!(authority_issuer, authority_own);
-    assert_eq!(leaf_issuer, authority_own);
+    assert!(ca_own.is_some() && leaf_own.is_some());
+    assert_eq!(ca_issuer, ca_own);
+    assert_eq!(leaf_issuer, ca_own);
 }
 
 #[test]
 fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
-    let ours = new_authority("ca");
-    let theirs = new_authority("ca");
+    let ours = new_ca("ca");
+    let theirs = new_ca("ca");
     let leaf = leaf(&server_request(), &ours, NOW).unwrap();
     assert!(facts_of(&leaf, Some(&ours)).unwrap().signed_by.is_some());
     assert_eq!(facts_of(&leaf, Some(&theirs)).unwrap().signed_by, None);
@@ -132,8 +132,8 @@ fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
 
 #[test]
 fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
-    let old = new_authority("old");
-    let new = new_authority("new");
+    let old = new_ca("old");
+    let new = new_ca("new");
     let leaf = leaf(&server_request(), &new, NOW).unwrap();
     let bundle = Pair { certificate_pem: old.certificate_pem + &new.certificate_pem, ..new };
     assert!(facts_of(&leaf, Some(&bundle)).unwrap().signed_by.is_some());
@@ -141,26 +141,26 @@ fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
 
 #[test]
 fn a_leaf_cannot_sign_another() {
-    let authority = new_authority("ca");
-    let leaf = leaf(&server_request(), &authority, NOW).unwrap();
+    let ca = new_ca("ca");
+    let leaf = leaf(&server_request(), &ca, NOW).unwrap();
     assert_eq!(facts_of(&leaf, Some(&leaf)).unwrap().signed_by, None);
-    assert_eq!(super::leaf(&server_request(), &leaf, NOW), Err(Error::NotAuthority));
+    assert_eq!(super::leaf(&server_request(), &leaf, NOW), Err(Error::NotCa));
 }
 
 #[test]
 fn a_mismatched_private_key_is_detected() {
-    let authority = new_authority("ca");
-    let other = new_authority("other");
-    let mixed = Pair { key_pem: other.key_pem, ..authority };
+    let ca = new_ca("ca");
+    let other = new_ca("other");
+    let mixed = Pair { key_pem: other.key_pem, ..ca };
     assert!(!facts_of(&mixed, None).unwrap().key_matches);
     assert_eq!(leaf(&server_request(), &mixed, NOW), Err(Error::KeyMismatch));
 }
 
 #[test]
 fn the_serial_changes_on_renewal_and_is_positive() {
-    let authority = new_authority("ca");
+    let ca = new_ca("ca");
     let serials: Vec<Vec<u8>> =
-        (0..40).map(|_| serial_of(&leaf(&server_request(), &authority, NOW).unwrap())).collect();
+        (0..40).map(|_| serial_of(&leaf(&server_request(), &ca, NOW).unwrap())).collect();
     let distinct: std::collections::BTreeSet<_> = serials.iter().collect();
     assert_eq!(distinct.len(), 40);
     assert!(serials.iter().all(|serial| serial[0] & 0x80 == 0));
@@ -168,25 +168,25 @@ fn the_serial_changes_on_renewal_and_is_positive() {
 
 #[test]
 fn a_leaf_never_outlives_its_ca() {
-    let short = authority(&request("ca", Usage::Authority, 10), NOW).unwrap();
+    let short = self_signed_ca(&request("ca", Usage::Ca, 10), NOW).unwrap();
     let leaf_of = |now| leaf(&server_request(), &short, now);
     let ends = facts_of(&short, None).unwrap().not_after;
     assert_eq!(facts_of(&leaf_of(NOW).unwrap(), None).unwrap().not_after, ends);
-    assert_eq!(leaf_of(ends), Err(Error::AuthorityEnded(ends)));
+    assert_eq!(leaf_of(ends), Err(Error::CaExpired(ends)));
 }
 
 #[test]
 fn an_expiry_after_the_year_9999_is_rejected() {
-    let request = request("ca", Usage::Authority, u32::MAX);
-    assert_eq!(authority(&request, NOW), Err(Error::TooLong(u32::MAX)));
+    let request = request("ca", Usage::Ca, u32::MAX);
+    assert_eq!(self_signed_ca(&request, NOW), Err(Error::TooLong(u32::MAX)));
 }
 
 #[test]
 fn issuing_a_ca_or_leaf_with_the_wrong_usage_fails() {
-    let pair = new_authority("ca");
-    assert_eq!(authority(&server_request(), NOW), Err(Error::WrongUsage(Usage::ServerAndClient)));
-    let wanted = Err(Error::WrongUsage(Usage::Authority));
-    assert_eq!(leaf(&request("x", Usage::Authority, 1), &pair, NOW), wanted);
+    let pair = new_ca("ca");
+    assert_eq!(self_signed_ca(&server_request(), NOW), Err(Error::WrongUsage(Usage::ServerAndClient)));
+    let wanted = Err(Error::WrongUsage(Usage::Ca));
+    assert_eq!(leaf(&request("x", Usage::Ca, 1), &pair, NOW), wanted);
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn imported_cas_can_sign_with_rsa_ecdsa_and_ed25519_keys() {
 
 #[test]
 fn each_unreadable_input_has_its_own_error() {
-    let pair = new_authority("ca");
+    let pair = new_ca("ca");
     let certificate = pair.certificate_pem.as_bytes();
     let with_key = |key: &str| facts(certificate, Some(key.as_bytes()), None);
     assert_eq!(facts(b"hello", None, None), Err(Error::NoCertificate));
@@ -221,7 +221,7 @@ fn each_unreadable_input_has_its_own_error() {
 
 #[test]
 fn a_key_never_reaches_debug_output() {
-    let pair = new_authority("ca");
+    let pair = new_ca("ca");
     let body = pair.key_pem.lines().nth(1).unwrap();
     let shown = format!("{pair:?}");
     assert!(shown.contains("BEGIN CERTIFICATE") && !shown.contains("PRIVATE") && !shown.contains(body));
@@ -243,13 +243,13 @@ fn a_renewed_ca_keeps_its_key_subject_and_usage() {
     };
     let later = NOW + SignedDuration::from_hours(24 * 3300);
     for old in [
-        new_authority("orders-peer-ca"),
+        new_ca("orders-peer-ca"),
         imported(include_str!("fixtures/rsa.crt"), include_str!("fixtures/rsa-pkcs1.key")),
         imported(include_str!("fixtures/p256.crt"), include_str!("fixtures/p256-sec1.key")),
         imported(include_str!("fixtures/p384.crt"), include_str!("fixtures/p384-sec1.key")),
         imported(include_str!("fixtures/printable.crt"), include_str!("fixtures/p256-sec1.key")),
     ] {
-        let days = request("another name", Usage::Authority, 7000);
+        let days = request("another name", Usage::Ca, 7000);
         let new = renew(&old, &days, later).unwrap();
         assert_eq!((identity_of(&new), &new.key_pem), (identity_of(&old), &old.key_pem));
         assert_ne!(serial_of(&new), serial_of(&old));
@@ -277,8 +277,8 @@ fn a_renewed_ca_keeps_its_key_subject_and_usage() {
 
 #[test]
 fn an_expired_or_not_yet_valid_ca_can_be_renewed() {
-    let days = request("ca", Usage::Authority, 3650);
-    let old = new_authority("ca");
+    let days = request("ca", Usage::Ca, 3650);
+    let old = new_ca("ca");
     for now in [NOW - SignedDuration::from_hours(24 * 30), NOW + SignedDuration::from_hours(24 * 4000)] {
         let new = facts_of(&renew(&old, &days, now).unwrap(), None).unwrap();
         assert!(new.not_before < now && now < new.not_after, "{new:?}");
@@ -287,11 +287,8 @@ fn an_expired_or_not_yet_valid_ca_can_be_renewed() {
 
 #[test]
 fn renewing_an_intermediate_ca_fails() {
-    let request = request("below", Usage::Authority, 30);
-    assert_eq!(
-        renew(&intermediate_ca(&new_authority("root"), &request), &request, NOW),
-        Err(Error::OfAnother)
-    );
+    let request = request("below", Usage::Ca, 30);
+    assert_eq!(renew(&intermediate_ca(&new_ca("root"), &request), &request, NOW), Err(Error::OfAnother));
 }
 
 fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
@@ -301,10 +298,10 @@ fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
 
 #[test]
 fn trust_bundle_excludes_other_cas_and_expired_certificates() {
-    let old = new_authority("ca");
-    let root = new_authority("root");
+    let old = new_ca("ca");
+    let root = new_ca("root");
     let day = SignedDuration::from_hours(24);
-    let new = renew(&old, &request("ca", Usage::Authority, 3650), NOW + day * 3300).unwrap();
+    let new = renew(&old, &request("ca", Usage::Ca, 3650), NOW + day * 3300).unwrap();
     let bundle = [&root, &new, &old].map(|pair| pair.certificate_pem.as_str()).concat();
     let trust_bundle = |now| trust_bundle(&credentials(&new, bundle.clone()), now).unwrap();
     assert_eq!(trust_bundle(NOW + day * 3301), [new.certificate_pem.as_str(), &old.certificate_pem].concat());
@@ -313,7 +310,7 @@ fn trust_bundle_excludes_other_cas_and_expired_certificates() {
 
 #[test]
 fn bundles_hold_the_old_and_new_ca_certificates_after_renewal() {
-    let ca = request("ca", Usage::Authority, 3650);
+    let ca = request("ca", Usage::Ca, 3650);
     let later = NOW + SignedDuration::from_hours(24 * 3300);
     let issue = |request: &Request, signer| certify(request, signer, later).unwrap();
 
@@ -326,22 +323,22 @@ fn bundles_hold_the_old_and_new_ca_certificates_after_renewal() {
     // Retrying the renewal, as after a lost response, changes nothing.
     assert!(issue(&ca, Signer::Again(new.clone(), None)).is_none());
 
-    let leaf = issue(&server_request(), Signer::Authority(new.clone())).unwrap();
+    let leaf = issue(&server_request(), Signer::Ca(new.clone())).unwrap();
     assert_eq!(leaf.ca_pem, new.ca_pem);
-    let [certificate, key, authority] =
+    let [certificate, key, ca_pem] =
         [&leaf.certificate_pem, &leaf.key_pem, &old.certificate_pem].map(|pem| pem.as_bytes());
-    let facts = facts(certificate, Some(key), Some(authority)).unwrap();
+    let facts = facts(certificate, Some(key), Some(ca_pem)).unwrap();
     assert!(facts.key_matches && facts.signed_by.is_some());
 }
 
 #[test]
 fn both_cas_are_trusted_until_the_rotation_finishes() {
-    let ca = request("ca", Usage::Authority, 3650);
-    let next = request("ca 2", Usage::Authority, 3650);
+    let ca = request("ca", Usage::Ca, 3650);
+    let next = request("ca 2", Usage::Ca, 3650);
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();
     let signer = |leaf: &Credentials| {
-        let [certificate, authority] = [&leaf.certificate_pem, &leaf.ca_pem].map(|pem| pem.as_bytes());
-        facts(certificate, None, Some(authority)).unwrap().issuer
+        let [certificate, ca_pem] = [&leaf.certificate_pem, &leaf.ca_pem].map(|pem| pem.as_bytes());
+        facts(certificate, None, Some(ca_pem)).unwrap().issuer
     };
     let old = issue(&ca, Signer::Itself(None)).unwrap();
     let both = issue(&next, Signer::Next(old.clone(), None)).unwrap();
@@ -351,7 +348,7 @@ fn both_cas_are_trusted_until_the_rotation_finishes() {
     // Retrying the rotation, as after a lost response, changes nothing.
     assert!(issue(&next, Signer::Next(both.clone(), None)).is_none());
 
-    let [before, after] = [Signer::Authority(both.clone()), Signer::ByNext(both.clone())]
+    let [before, after] = [Signer::Ca(both.clone()), Signer::ByNext(both.clone())]
         .map(|signer| issue(&server_request(), signer).unwrap());
     assert_eq!([signer(&before), signer(&after)], ["ca", "ca 2"]);
     assert_eq!([&before.ca_pem, &after.ca_pem], [&both.ca_pem; 2]);
@@ -366,10 +363,10 @@ fn both_cas_are_trusted_until_the_rotation_finishes() {
 /// Uses a typical corporate chain: a root CA, an issuing CA and a leaf.
 #[test]
 fn only_clients_trust_the_root_of_an_imported_ca() {
-    let root = new_authority("root");
-    let issuing = intermediate_ca(&root, &request("issuing", Usage::Authority, 300));
+    let root = new_ca("root");
+    let issuing = intermediate_ca(&root, &request("issuing", Usage::Ca, 300));
     let copied = credentials(&issuing, root.certificate_pem.clone());
-    let ca = request("ca", Usage::Authority, 3650);
+    let ca = request("ca", Usage::Ca, 3650);
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();
     let whole = [issuing.certificate_pem.as_str(), &root.certificate_pem].concat();
 
@@ -380,7 +377,7 @@ fn only_clients_trust_the_root_of_an_imported_ca() {
     let rootless = issue(&ca, Signer::Itself(Some(credentials(&issuing, String::new())))).unwrap();
     assert_eq!(issue(&ca, Signer::Again(rootless, Some(copied.clone()))).unwrap().ca_pem, whole);
     let [client, member] = [request("app", Usage::Client, 30), server_request()]
-        .map(|request| issue(&request, Signer::Authority(ours.clone())).unwrap().ca_pem);
+        .map(|request| issue(&request, Signer::Ca(ours.clone())).unwrap().ca_pem);
     assert_eq!([client, member], [whole.clone(), issuing.certificate_pem.clone()]);
 
     // Rotate from a generated CA to the imported CA, and then back to a generated CA.
@@ -399,7 +396,7 @@ fn only_clients_trust_the_root_of_an_imported_ca() {
 
 #[test]
 fn leaf_that_ends_with_its_ca_ignores_the_requested_days() {
-    let ca = authority(&request("ca", Usage::Authority, 3650), NOW).unwrap();
+    let ca = self_signed_ca(&request("ca", Usage::Ca, 3650), NOW).unwrap();
     let wanted = Request { ends_with_ca: true, ..request("root", Usage::Client, 365) };
     let issued = leaf(&wanted, &ca, NOW + SignedDuration::from_hours(100 * 24)).unwrap();
     let expiry = |pair: &Pair| {

@@ -104,10 +104,10 @@ pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repa
             delete.extend(members().map(|ordinal| names.pvc(ordinal)));
         }
         if repair == Repair::Certificates {
-            let leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
+            let leaves = desired.secrets.iter().filter(|secret| secret.ca.is_some());
             patch.extend(leaves.map(|secret| secret.object.key.clone()));
             // The serial numbers of client certificates are recorded in the CA's Secret.
-            patch.extend((!stack.tls.users.is_empty()).then(|| names.client_authority()));
+            patch.extend((!stack.tls.users.is_empty()).then(|| names.client_ca()));
         }
         patch.extend(repair.scales().then(|| names.stateful_set()));
         if repair == Repair::Sizes {

@@ -29,14 +29,14 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn perform_action(&mut self, action: &Action) -> Result<(), Halt> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
-            Action::Issue { object, request, authority, writes, reason: _, expects, take } => {
+            Action::Issue { object, request, ca, writes, reason: _, expects, take } => {
                 if request.usage == Usage::Client && *writes != Writes::First {
                     self.record_certificate_in(&object.key).await?;
                 }
                 self.retry_transient_failures(SOON, async |run| {
                     let live = run.read_expected_object(object, expects).await?;
                     let uid = live.as_ref().and_then(Object::uid);
-                    Ok(run.world.issue(object, request, authority.as_ref(), uid, *writes, take).await)
+                    Ok(run.world.issue(object, request, ca.as_ref(), uid, *writes, take).await)
                 })
                 .await
             }

@@ -46,8 +46,8 @@ impl<W: World> Run<'_, W> {
             }
             Wait::Back { ordinals } => return self.first_unready_voter(ordinals).await,
             Wait::Adopted { replicas } => return self.why_pods_not_adopted(*replicas).await,
-            Wait::Presents { side, authority } => {
-                return self.first_member_with_other_issuer(*side, authority).await;
+            Wait::Presents { side, ca } => {
+                return self.first_member_with_other_issuer(*side, ca).await;
             }
             Wait::DataOf { minor, settled } => {
                 return self.first_with_other_storage_version(minor, *settled).await;

@@ -95,7 +95,7 @@ impl<'a, W: World> Held<'a, W> {
         fn annotate(key: &ObjectKey, uid: &str, annotations: &BTreeMap<String, String>) -> ();
         fn patch_metadata(key: &ObjectKey, uid: &str, patch: &serde_json::Value) -> ();
         fn issue(
-            object: &Object, request: &Request, authority: Option<&ObjectKey>, uid: Option<&str>,
+            object: &Object, request: &Request, ca: Option<&ObjectKey>, uid: Option<&str>,
             writes: Writes, take: &[Conflict]
         ) -> ();
         fn record_certificates(certificates: &[ClientCertificate]) -> ();

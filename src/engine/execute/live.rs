@@ -434,7 +434,7 @@ impl World for LiveWorld {
         &self,
         object: &Object,
         request: &Request,
-        authority: Option<&ObjectKey>,
+        ca: Option<&ObjectKey>,
         uid: Option<&str>,
         writes: Writes,
         take: &[Conflict],
@@ -446,15 +446,13 @@ impl World for LiveWorld {
             return Ok(());
         }
         // Normally this CA signs the certificate. If the request is for a CA, this CA is copied instead.
-        let named_authority = match authority {
+        let named_ca = match ca {
             Some(key) => Some(self.read_ca_secret(key).await?),
             None => None,
         };
-        let signer = match (writes, named_authority) {
-            (Writes::ByNext, Some(authority)) if request.usage != Usage::Authority => {
-                Signer::ByNext(authority)
-            }
-            (_, Some(authority)) if request.usage != Usage::Authority => Signer::Authority(authority),
+        let signer = match (writes, named_ca) {
+            (Writes::ByNext, Some(ca)) if request.usage != Usage::Ca => Signer::ByNext(ca),
+            (_, Some(ca)) if request.usage != Usage::Ca => Signer::Ca(ca),
             (Writes::First, copied) => Signer::Itself(copied),
             (Writes::Next, copied) => Signer::Next(self.read_ca_secret(&object.key).await?, copied),
             (Writes::TakesOver, _) => Signer::TakesOver(self.read_ca_secret(&object.key).await?),
@@ -483,8 +481,8 @@ impl World for LiveWorld {
     }
 
     async fn record_certificates(&self, certificates: &[ClientCertificate]) -> Result<(), Failure> {
-        let authority = self.names.client_authority();
-        Ok(self.writer.record_client_certificates(&authority, certificates, self.now()).await?)
+        let ca = self.names.client_ca();
+        Ok(self.writer.record_client_certificates(&ca, certificates, self.now()).await?)
     }
 
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {

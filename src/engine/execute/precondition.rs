@@ -41,7 +41,7 @@ impl<W: World> Run<'_, W> {
             | Precondition::MayPause { .. }
             | Precondition::MayRestart { .. } => self.wait_until_healthy_enough(precondition).await,
             Precondition::PeersSpeak { tls } => self.require_peer_tls_setting(*tls).await,
-            Precondition::Accepts { side, authority } => self.require_ca_loaded(*side, authority).await,
+            Precondition::Accepts { side, ca } => self.require_ca_loaded(*side, ca).await,
             Precondition::NotListed { peer_url } => match self.wait_for_member_list().await?.at(peer_url) {
                 None => Ok(()),
                 Some(member) => {

@@ -16,8 +16,8 @@ impl<W: World> Run<'_, W> {
         let Some(Ok(facts)) = self.read_secret_facts(key).await?.and_then(|secret| secret.certificate) else {
             return Ok(());
         };
-        let authority = self.read_secret_facts(&self.names.client_authority()).await?;
-        match authority.and_then(|authority| authority.unrecorded_client(&key.name, &facts)) {
+        let ca = self.read_secret_facts(&self.names.client_ca()).await?;
+        match ca.and_then(|ca| ca.unrecorded_client(&key.name, &facts)) {
             Some(certificate) => self.record_certificates(&[certificate]).await,
             None => Ok(()),
         }

@@ -54,14 +54,13 @@ impl<W: World> Run<'_, W> {
                 self.wait_for_observed_template().await?;
                 None
             }
-            RestartReason::Volume
-            | RestartReason::Authority
-            | RestartReason::NoVolume
-            | RestartReason::Refusing => None,
+            RestartReason::Volume | RestartReason::Ca | RestartReason::NoVolume | RestartReason::Refusing => {
+                None
+            }
         };
         // A pod created by an earlier step still has the old CAs or the old version. So restart the current pod, even
         // if its UID differs from the plan.
-        if matches!(why, RestartReason::Authority | RestartReason::NextVersion)
+        if matches!(why, RestartReason::Ca | RestartReason::NextVersion)
             && let Some(pod) = self.pod(ordinal).await?
         {
             self.replaced.insert(pod_uid.to_owned(), pod.uid);

@@ -150,7 +150,7 @@ pub trait World {
         &self,
         object: &Object,
         request: &Request,
-        authority: Option<&ObjectKey>,
+        ca: Option<&ObjectKey>,
         uid: Option<&str>,
         writes: Writes,
         take: &[Conflict],

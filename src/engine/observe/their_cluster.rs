@@ -67,7 +67,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         HostNames::Qualified => observe_draft(host_names).await?.1,
         HostNames::Short => observed,
     };
-    let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
+    let theirs = Theirs { asks_for_certificates: observed.client_cas().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
             Some(oldest) => {

@@ -19,7 +19,7 @@ use crate::{
             adopt, adopt_cluster,
             foreign::{self, Foreign},
         },
-        trust::{lost_authority, rotation},
+        trust::{lost_ca, rotation},
     },
     value::{
         command::Command,
@@ -82,7 +82,7 @@ pub fn resolve(
     unresolved.extend(resolve_fields_to_take(desired, observed, intent, foreign, &mut intended.take));
     unresolved.extend(adopt::resolve(desired, live, intent, &mut intended.adopt));
     unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
-    lost_authority::resolve(desired, live, intent, &mut intended, now);
+    lost_ca::resolve(desired, live, intent, &mut intended, now);
     unresolved.extend(keys::resolve(desired, observed, intent, &mut intended));
     let restore = if keys::is_key_restore_requested(desired, intent) { None } else { intent.restore.clone() };
     let intent = &Intent { restore, ..intent.clone() };

@@ -38,7 +38,7 @@ impl Comparison {
         // handshakes.
         let theirs =
             adopt_cluster::stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt);
-        if let Some(loaded) = theirs.and(given.observed.client_authorities()) {
+        if let Some(loaded) = theirs.and(given.observed.client_cas()) {
             before.remove(&Shows::Tls);
             before.insert(Shows::Certificate);
             self.blocked.extend(dropped_ca_reason(given, loaded));

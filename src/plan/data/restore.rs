@@ -28,7 +28,7 @@ use crate::{
             given::Given,
         },
         ownership::adopt_cluster,
-        trust::lost_authority,
+        trust::lost_ca,
     },
     value::{
         member::{Contents, Id},
@@ -424,7 +424,7 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
     if roster.has_quorum() || !recovers && roster.has_answers() {
         blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(given)));
     }
-    if roster.has_quorum() && lost_authority::is_pending(given) {
+    if roster.has_quorum() && lost_ca::is_pending(given) {
         let reason = "cannot take a snapshot before the restore, because the running members would reject \
             this tool's new certificates";
         blocked

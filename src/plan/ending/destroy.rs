@@ -198,7 +198,7 @@ pub fn pvc_key(desired: &Desired, pvc: &Pvc) -> ObjectKey {
 
 fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key);
-    secret.is_some_and(|secret| secret.request.usage == Usage::Authority)
+    secret.is_some_and(|secret| secret.request.usage == Usage::Ca)
 }
 
 /// Selects the objects to delete, apart from PVCs and the namespace. An object is kept unless we are sure

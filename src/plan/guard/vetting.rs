@@ -89,7 +89,7 @@ fn repair_allows(
     let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
     match action {
         Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {
-            let mut leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
+            let mut leaves = desired.secrets.iter().filter(|secret| secret.ca.is_some());
             repair == Repair::Certificates && leaves.any(|leaf| leaf.object.key == object.key)
         }
         // A missing ID means that the member had already left etcd's member list at planning time.

@@ -32,7 +32,7 @@ use crate::{
         model::{facts::recorded_cluster, given::Given},
         new_defaults,
         order::StepsAround,
-        trust::{access, arriving_users, lost_authority},
+        trust::{access, arriving_users, lost_ca},
     },
     value::message::message,
     world::observed::{
@@ -94,8 +94,8 @@ fn plan_membership(
     // When reporting that the data is gone, also explain why the remaining members are unreachable.
     let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
     let draft = DraftMoves::new(given, state, inputs, comparison, is_data_gone);
-    let has_new_authority = lost_authority::creates_client_ca(given.desired, &comparison.issues)
-        || lost_authority::locks_clients_out(given.intended, &comparison.issues);
+    let has_new_ca = lost_ca::creates_client_ca(given.desired, &comparison.issues)
+        || lost_ca::locks_clients_out(given.intended, &comparison.issues);
     let saves_snapshot = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
@@ -103,8 +103,8 @@ fn plan_membership(
     let recreate = inputs.recreated.contains_key(&given.desired.names.stateful_set());
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
-        (has_new_authority && given.desired.uses_tls() && given.intended.move_source_id().is_none())
-            .then(|| lost_authority::new_client_ca_warning(given.desired)),
+        (has_new_ca && given.desired.uses_tls() && given.intended.move_source_id().is_none())
+            .then(|| lost_ca::new_client_ca_warning(given.desired)),
         if state.known().is_some() { restore::required_space_warning(given, intent) } else { None },
         draft.revert_advice(),
         restore::warning(given, saves_snapshot, !restore::ordinals_to_enlarge(given, recreate).is_empty()),

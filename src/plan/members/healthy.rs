@@ -10,7 +10,7 @@ use jiff::Timestamp;
 
 use crate::{
     desired::Desired,
-    plan::trust::loaded_authorities::outlived,
+    plan::trust::loaded_cas::outlived,
     value::member::{Member, Role},
     world::{
         observed::Observed,

@@ -25,8 +25,8 @@ use crate::{
         },
         ownership::adopt_cluster,
         trust::{
-            loaded_authorities::{self, Outlived},
-            lost_authority, rotation,
+            loaded_cas::{self, Outlived},
+            lost_ca, rotation,
         },
     },
     value::{
@@ -79,7 +79,7 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
     if let Some(reason) = nothing_to_start::check_startable_data(given) {
         return MemberState::Blocked(vec![reason]);
     }
-    let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
+    let mut outlived = loaded_cas::outlived(desired, observed, &intended.rotate, now);
     outlived.refusing.extend(members_with_lost_ca(given));
     let mut base = State { snapshot, ..objects(given) };
     base.recreate.is_due = comparison.recreated.contains_key(&desired.names.stateful_set());
@@ -130,7 +130,7 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
 /// Returns the members that will reject the new certificates when this plan replaces a lost CA. Members that keep
 /// their data in their pods are handled by the next plan.
 fn members_with_lost_ca(given: Given<'_>) -> BTreeSet<usize> {
-    if given.desired.names.data_in_pods || !lost_authority::is_pending(given) {
+    if given.desired.names.data_in_pods || !lost_ca::is_pending(given) {
         return BTreeSet::new();
     }
     let may_run = |known: &Known<'_>| {

@@ -17,7 +17,7 @@ use crate::{
         model::{facts, given::Given},
         objects::between_moves::with_data_directory,
         ownership::{adopt_cluster, field_owner},
-        trust::{lost_authority, revocation, rotation},
+        trust::{lost_ca, revocation, rotation},
     },
     value::{certificate::Side, data_directory, field::Path, object::Object},
     world::observed::Unread,
@@ -66,10 +66,10 @@ pub fn plan_member_changes(
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
     let draft = DraftMoves::new(given, state, inputs, found, must_answer);
-    let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
+    let is_locked_out = lost_ca::locks_clients_out(given.intended, &found.issues);
     let warnings = [
         cluster_health::first_member_down_warning(given),
-        is_locked_out.then(|| lost_authority::new_client_ca_warning(given.desired)),
+        is_locked_out.then(|| lost_ca::new_client_ca_warning(given.desired)),
         draft.revert_advice(),
     ];
     let unhealthy = cluster_health::health_blockers(given, &draft.moves);

@@ -70,7 +70,7 @@ fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Optio
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key)?;
     steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
         Action::Issue { object, .. } if object.key != *key => None,
-        Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.authority.is_none() => {
+        Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.ca.is_none() => {
             Some(format!("trust only `{name}`"))
         }
         Action::Issue { reason, .. } => Some(certificates::describe_issuance(secret, reason)),

@@ -83,7 +83,7 @@ fn to_field_change(one: &Unchangeable) -> FieldChange {
 /// the plan, because its private key exists nowhere else.
 pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Verdict {
     let what = immutable::summary(unchangeable);
-    if secret.authority.is_some() {
+    if secret.ca.is_some() {
         return Verdict::Issue(IssueReason::Broken(format!("its Secret cannot be changed in place: {what}")));
     }
     Verdict::Stop(Blocked::because(

@@ -104,14 +104,14 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     let rest = deletions.objects.iter().filter(|target| !already_deleted.contains(&target.key));
     let (secrets, others): (Vec<&Target>, Vec<&Target>) =
         rest.partition(|target| target.key.kind == Kind::Secret);
-    let authorities = [names.client_authority(), names.peer_authority()];
-    let (authorities, leaves): (Vec<&Target>, Vec<&Target>) =
-        secrets.into_iter().partition(|target| authorities.contains(&target.key));
+    let cas = [names.client_ca(), names.peer_ca()];
+    let (cas, leaves): (Vec<&Target>, Vec<&Target>) =
+        secrets.into_iter().partition(|target| cas.contains(&target.key));
     steps.extend(delete_objects_step(&others, ""));
     steps.extend(delete_objects_step(&leaves, ": `apply` can issue their certificates again"));
     steps.extend(deletions.unique.iter().filter_map(|(target, why)| delete_permanently_step(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
-    steps.extend(authorities.into_iter().filter_map(|target| delete_permanently_step(target, trust)));
+    steps.extend(cas.into_iter().filter_map(|target| delete_permanently_step(target, trust)));
     steps.extend(deletions.pvcs.iter().filter_map(|(target, why)| delete_pvc_step(target, why)));
     steps.extend(deletions.namespace.as_ref().map(delete_namespace_step));
     if deletions.records {

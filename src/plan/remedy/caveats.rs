@@ -91,7 +91,7 @@ pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> Message {
 }
 
 /// If the intent allows a new CA, lists the alternatives that let clients keep their certificates.
-pub fn authority(intent: &Intent) -> &'static str {
+pub fn new_ca(intent: &Intent) -> &'static str {
     if !intent.allow_new_certificates {
         return "";
     }

@@ -27,7 +27,7 @@ pub fn fix_trust_mismatch(
         let what = message!("{misfit}, so this tool cannot connect: {help}", misfit, help = Misfit::HELP);
         return Some(Remedy::ByHand { what }.into());
     }
-    let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced))?;
+    let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::CaReplaced))?;
     Some(blocker_help(reason).into())
 }
 

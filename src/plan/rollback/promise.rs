@@ -104,7 +104,7 @@ fn obstacle(action: &Action) -> Option<NoRollback> {
         Action::RevokeCertificates { .. } => Some(NoRollback::Revocation),
         Action::ChangeAuth { .. }
         | Action::Issue { .. }
-        | Action::Restart { why: RestartReason::Authority | RestartReason::Refusing, .. }
+        | Action::Restart { why: RestartReason::Ca | RestartReason::Refusing, .. }
         | Action::RestartTogether { .. }
         | Action::SetPeerUrls { .. } => Some(NoRollback::Trust),
         Action::Downgrade { .. } | Action::Restart { why: RestartReason::NextVersion, .. } => {

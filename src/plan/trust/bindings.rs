@@ -341,7 +341,7 @@ fn premature_ca_retirement(
     binding: &Binding,
 ) -> Option<Blocked> {
     let key = &binding.object.key;
-    let next = rotation::incoming_ca(live, &desired.names.client_authority())?;
+    let next = rotation::incoming_ca(live, &desired.names.client_ca())?;
     let has_new_ca =
         live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
     (rotation::is_retiring_client_ca(desired, live, &plan.intended) && !has_new_ca).then(|| {

@@ -21,7 +21,7 @@ use crate::{
     plan::{Blocked, Code, IssueReason, model::facts::certificate_in},
     value::{
         binding,
-        certificate::{Authority, Facts, Request, Side, Usage},
+        certificate::{Ca, Facts, Request, Side, Usage},
         object::ObjectKey,
     },
     world::observed::{Live, Lookup},
@@ -60,10 +60,9 @@ impl Judge<'_> {
         if let Some(source) = &secret.copy_of {
             return self.judge_imported_ca(secret, source);
         }
-        let authority = secret.authority.as_ref();
-        let authority =
-            authority.and_then(|key| desired.secrets.iter().find(|request| request.object.key == *key));
-        match (live.objects.get(&secret.object.key), authority) {
+        let ca = secret.ca.as_ref();
+        let ca = ca.and_then(|key| desired.secrets.iter().find(|request| request.object.key == *key));
+        match (live.objects.get(&secret.object.key), ca) {
             (Some(Lookup::Absent) | None, None) if bootstrapped => Verdict::Stop(lost_ca_reason(secret)),
             (Some(Lookup::Absent) | None, _) => Verdict::Issue(IssueReason::Missing),
             (Some(Lookup::Failed(_)), _) => Verdict::Good,
@@ -77,7 +76,7 @@ impl Judge<'_> {
                 Ok(certificate) => self.judge_generated_ca(secret, certificate),
                 Err(why) => Verdict::Stop(broken_ca_reason(secret, &why)),
             },
-            (Some(Lookup::Found(_)), Some(authority)) => self.judge_leaf(secret, authority),
+            (Some(Lookup::Found(_)), Some(ca)) => self.judge_leaf(secret, ca),
         }
     }
 
@@ -88,7 +87,7 @@ impl Judge<'_> {
         let refused = |why: &str| {
             Verdict::Stop(
                 Blocked::because(
-                    Code::ImportedAuthority,
+                    Code::ImportedCa,
                     format!("`{source}` cannot be the CA for clients: {why}"),
                     "`tls.crt` must hold a valid CA certificate, and `tls.key` must hold its unencrypted \
                      private key",
@@ -108,7 +107,7 @@ impl Judge<'_> {
         let name = theirs.trusts.first().map_or(&facts.subject, |own| &own.name);
         let next = rotation::incoming_ca(live, &secret.object.key);
         match ours {
-            _ if facts.usage != Usage::Authority => refused("it is not a CA certificate"),
+            _ if facts.usage != Usage::Ca => refused("it is not a CA certificate"),
             _ if !facts.key_matches => refused("the private key does not match the certificate"),
             _ if facts.not_after <= self.now => refused("the certificate has expired"),
             None => Verdict::Issue(IssueReason::Missing),
@@ -122,7 +121,7 @@ impl Judge<'_> {
             Some(ours) if ours.not_after < self.now => {
                 Verdict::Issue(IssueReason::Expiring(days_left(ours, self.now)))
             }
-            Some(ours) if ours.key_sha256 == facts.key_sha256 => Verdict::Issue(IssueReason::Authority),
+            Some(ours) if ours.key_sha256 == facts.key_sha256 => Verdict::Issue(IssueReason::Ca),
             Some(_) if next.is_some_and(|next| next.key_sha256 == facts.key_sha256) => Verdict::Good,
             Some(_) if next.is_some() => refused("the current CA is already being replaced"),
             Some(ours) if ours.subject == facts.subject => refused(
@@ -152,22 +151,22 @@ impl Judge<'_> {
         }
     }
 
-    fn judge_leaf(self, secret: &SecretRequest, authority: &SecretRequest) -> Verdict {
+    fn judge_leaf(self, secret: &SecretRequest, ca: &SecretRequest) -> Verdict {
         let Judge { desired, live, bootstrapped, now, .. } = self;
-        let ca_verdict = self.judge(authority);
+        let ca_verdict = self.judge(ca);
         // A leaf signed by the previous CA would not match the leaves that the new CA signs.
         if ca_verdict == Verdict::Issue(IssueReason::Missing) {
             return Verdict::Issue(IssueReason::Broken("its CA is recreated".to_owned()));
         }
         let trusts = live.secrets.get(&secret.object.key).map_or(&[][..], |facts| &facts.trusts);
-        let current_ca = usable_certificate(authority, live).ok();
+        let current_ca = usable_certificate(ca, live).ok();
         let bundle_differs = current_ca
             .zip(trusts.first())
             .is_some_and(|(current_ca, first)| first.sha256 != current_ca.sha256);
         let trusts_current_key = current_ca
             .is_some_and(|current_ca| trusts.iter().any(|ca| ca.key_sha256 == current_ca.key_sha256));
         let replaces_expired_ca =
-            authority.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
+            ca.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
         // If the leaf names the current CA as its issuer but does not verify against `ca.crt`, then someone
         // replaced only `ca.crt`.
         let has_wrong_bundle = certificate_in(live, &secret.object.key)
@@ -175,7 +174,7 @@ impl Judge<'_> {
             .is_some_and(|(leaf, current_ca)| leaf.signed_by.is_none() && leaf.issuer == current_ca.subject);
         if bundle_differs && !trusts_current_key && bootstrapped && !replaces_expired_ca && !has_wrong_bundle
         {
-            return Verdict::Stop(replaced_ca_reason(secret, authority));
+            return Verdict::Stop(replaced_ca_reason(secret, ca));
         }
         let certificate = match usable_certificate(secret, live) {
             Ok(certificate) => certificate,
@@ -183,20 +182,20 @@ impl Judge<'_> {
         };
         let left = days_left(certificate, now);
         let names = describe_name_changes(&secret.request, certificate);
-        let is_signer = |ca: &&Authority| certificate.signed_by.as_ref() == Some(&ca.key_sha256);
+        let is_signer = |ca: &&Ca| certificate.signed_by.as_ref() == Some(&ca.key_sha256);
         let signer_expiry = trusts.iter().filter(is_signer).map(|ca| ca.not_after).max();
         // Only client Secrets include the root CA. The root might have been imported after their certificates were
         // issued.
         let root = current_ca
             .filter(|current_ca| current_ca.issuer != current_ca.subject)
             .and_then(|current_ca| current_ca.signed_by.as_ref());
-        let lacks_root = authority.copy_of.is_some()
+        let lacks_root = ca.copy_of.is_some()
             && secret.request.usage == Usage::Client
             && root.is_some_and(|root| trusts.iter().all(|ca| ca.key_sha256 != *root));
         let is_renewed = bundle_differs || lacks_root || matches!(ca_verdict, Verdict::Issue(_));
         let changed = self
-            .rotation_reason(authority, &ca_verdict, current_ca, trusts)
-            .or_else(|| is_renewed.then_some(IssueReason::Authority));
+            .rotation_reason(ca, &ca_verdict, current_ca, trusts)
+            .or_else(|| is_renewed.then_some(IssueReason::Ca));
         let reason = match (names, changed) {
             _ if bundle_differs && !trusts_current_key => {
                 IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned())
@@ -222,13 +221,13 @@ impl Judge<'_> {
     /// Returns a reason to reissue a leaf if a pending or just finished CA rotation changes the CAs it must trust.
     fn rotation_reason(
         self,
-        authority: &SecretRequest,
+        ca: &SecretRequest,
         ca_verdict: &Verdict,
         current_ca: Option<&Facts>,
-        trusts: &[Authority],
+        trusts: &[Ca],
     ) -> Option<IssueReason> {
         let has = |key: &String| trusts.iter().any(|ca| ca.key_sha256 == *key);
-        match (ca_verdict, rotation::incoming_ca(self.live, &authority.object.key), current_ca) {
+        match (ca_verdict, rotation::incoming_ca(self.live, &ca.object.key), current_ca) {
             (Verdict::Issue(reason @ IssueReason::Rotation(_)), _, _) => Some(reason.clone()),
             (_, Some(next), _) if !has(&next.key_sha256) => Some(IssueReason::Rotation(next.name.clone())),
             (_, None, Some(current_ca)) if trusts.first()?.key_sha256 != current_ca.key_sha256 => {
@@ -261,7 +260,7 @@ fn usable_certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a 
         }
         Some(Ok(facts)) if facts.usage == Usage::Server => Err("it is for servers only".to_owned()),
         // An intermediate CA can sign even if its root CA is not in the Secret.
-        Some(Ok(facts)) if secret.authority.is_none() && facts.issuer != facts.subject => Ok(facts),
+        Some(Ok(facts)) if secret.ca.is_none() && facts.issuer != facts.subject => Ok(facts),
         Some(Ok(facts)) if facts.signed_by.is_none() => Err("the CA in `ca.crt` did not sign it".to_owned()),
         Some(Ok(facts)) => Ok(facts),
     }
@@ -328,7 +327,7 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
 
 fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
     Blocked::because(
-        Code::AuthorityLost,
+        Code::CaLost,
         format!("`{}` is gone. It held a CA that this cluster's certificates depend on", secret.object.key),
         "restore the Secret from a backup. If you have no backup, `--allow-new-certificates` creates a new \
          CA: running members restart together, and clients need new certificates. If another program \
@@ -336,14 +335,14 @@ fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
     )
 }
 
-fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocked {
+fn replaced_ca_reason(leaf: &SecretRequest, ca: &SecretRequest) -> Blocked {
     let leaf = &leaf.object.key;
-    let authority = &authority.object.key;
+    let ca = &ca.object.key;
     Blocked::because(
-        Code::AuthorityReplaced,
-        format!("`{authority}` holds a different CA from the one that issued `{leaf}`"),
+        Code::CaReplaced,
+        format!("`{ca}` holds a different CA from the one that issued `{leaf}`"),
         format!(
-            "restore the previous CA in `{authority}`: running members would reject certificates signed \
+            "restore the previous CA in `{ca}`: running members would reject certificates signed \
              by any other CA. If you are sure that the CA is correct and the certificate in `{leaf}` is \
              wrong, delete `{leaf}` and plan again. If the previous CA is lost, use \
              `--allow-new-certificates`"
@@ -353,7 +352,7 @@ fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
 
 fn broken_ca_reason(secret: &SecretRequest, why: &str) -> Blocked {
     Blocked::because(
-        Code::AuthorityBroken,
+        Code::CaBroken,
         format!("`{}` cannot sign certificates: {why}", secret.object.key),
         "restore the Secret from a backup. If you have no backup, delete the Secret and use \
          `--allow-new-certificates`",
@@ -376,7 +375,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
     let request = &secret.request;
     let names = request.dns_names.len() + request.ip_addresses.len();
     let names = match (request.usage, names) {
-        (Usage::Authority, _) => "CA".to_owned(),
+        (Usage::Ca, _) => "CA".to_owned(),
         (_, 0) => "client".to_owned(),
         (_, 1) => "1 name".to_owned(),
         (_, names) => format!("{names} names"),
@@ -388,7 +387,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
             format!(", because it is not valid before {}", begins.strftime("%Y-%m-%d %H:%M UTC"))
         }
         IssueReason::Names(text) => format!(", because its names change: {text}"),
-        IssueReason::Authority => ", because its CA is renewed".to_owned(),
+        IssueReason::Ca => ", because its CA is renewed".to_owned(),
         IssueReason::Rotation(name) => format!(", because `{name}` replaces its CA"),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
@@ -401,7 +400,7 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
     if let Some(source) = &secret.copy_of {
         let why = match reason {
             IssueReason::Expiring(left) => format!(", because the current one {}", end(*left)),
-            IssueReason::Authority => ", because it has changed".to_owned(),
+            IssueReason::Ca => ", because it has changed".to_owned(),
             IssueReason::Rotation(name) => {
                 format!(", so that `{name}` can replace the current one")
             }
@@ -410,10 +409,10 @@ pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String
         return format!("copy the CA from `{source}`{why}");
     }
     match (request.usage, reason) {
-        (Usage::Authority, IssueReason::Expiring(_) | IssueReason::NotYet(_)) => {
+        (Usage::Ca, IssueReason::Expiring(_) | IssueReason::NotYet(_)) => {
             format!("renew CA `{subject}` {lifetime}, with the same key{why}")
         }
-        (Usage::Authority, IssueReason::Rotation(name)) => {
+        (Usage::Ca, IssueReason::Rotation(name)) => {
             format!("create CA `{name}` {lifetime}, to replace the current one")
         }
         _ if subject.is_empty() => {

@@ -35,8 +35,8 @@ pub fn leaves_to_renew<'a>(
 ) -> BTreeMap<&'a ObjectKey, &'a Facts> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let would_extend_validity = |secret: &SecretRequest, leaf: &Facts| {
-        let authority = secret.authority.as_ref().and_then(|key| certificate_in(live, key));
-        authority.is_some_and(|authority| authority.not_after > leaf.not_after.max(now))
+        let ca = secret.ca.as_ref().and_then(|key| certificate_in(live, key));
+        ca.is_some_and(|ca| ca.not_after > leaf.not_after.max(now))
             && matches!(judge.judge(secret), Verdict::Issue(_))
     };
     let is_due = |(key, leaf): &(&ObjectKey, &Facts)| {

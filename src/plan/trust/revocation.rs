@@ -76,12 +76,12 @@ fn is_list_missing(desired: &Desired, live: &Live) -> bool {
 
 /// Returns the certificates that this plan revokes: every known certificate of a client that is not in the stack file.
 fn due(desired: &Desired, live: &Live) -> Vec<ClientCertificate> {
-    let Some(authority) = client_ca(desired, live) else { return Vec::new() };
+    let Some(ca) = client_ca(desired, live) else { return Vec::new() };
     let revoked = revoked_serials(desired, live);
     // Someone may have copied this tool's own certificate into another Secret.
     let own = certificate_in(live, &desired.names.operator_secret()).and_then(|facts| facts.serial.as_ref());
     let is_due = |certificate: &ClientCertificate| {
-        authority.holds_ca(&certificate.signed_by)
+        ca.holds_ca(&certificate.signed_by)
             && !revoked.contains(&certificate.serial)
             && own != Some(&certificate.serial)
             && !desired.stack.tls.users.iter().any(|user| belongs_to(certificate, user))
@@ -97,12 +97,12 @@ fn known_certificates<'a>(
     desired: &'a Desired,
     live: &'a Live,
 ) -> impl Iterator<Item = ClientCertificate> + 'a {
-    let authority = client_ca(desired, live);
+    let ca = client_ca(desired, live);
     let recorded =
-        authority.and_then(SecretFacts::client_record).into_iter().flat_map(|record| &record.certificates);
+        ca.and_then(SecretFacts::client_record).into_iter().flat_map(|record| &record.certificates);
     let secrets = live.objects.keys().filter(|key| desired.names.is_application_secret(key));
     let unrecorded =
-        secrets.filter_map(move |key| authority?.unrecorded_client(&key.name, certificate_in(live, key)?));
+        secrets.filter_map(move |key| ca?.unrecorded_client(&key.name, certificate_in(live, key)?));
     recorded.cloned().chain(unrecorded)
 }
 
@@ -141,11 +141,11 @@ fn recorded_revocations<'a>(
 }
 
 fn is_record_immutable(desired: &Desired, live: &Live) -> bool {
-    live.object(&desired.names.client_authority()).is_some_and(|secret| secret.body["immutable"] == true)
+    live.object(&desired.names.client_ca()).is_some_and(|secret| secret.body["immutable"] == true)
 }
 
 fn client_ca<'a>(desired: &Desired, live: &'a Live) -> Option<&'a SecretFacts> {
-    live.secrets.get(&desired.names.client_authority())
+    live.secrets.get(&desired.names.client_ca())
 }
 
 fn live_list<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {

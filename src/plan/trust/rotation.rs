@@ -24,7 +24,7 @@ use crate::{
         model::{facts::certificate_in, given::Given},
     },
     value::{
-        certificate::{Authority, Facts, Request, Side},
+        certificate::{Ca, Facts, Request, Side},
         message::message,
         object::ObjectKey,
     },
@@ -54,10 +54,10 @@ fn rotation_stage(
     side: Side,
 ) -> Option<Rotation> {
     let Given { desired, observed, .. } = given;
-    let authority = desired.names.authority(side);
+    let ca = desired.names.ca(side);
     let live = &observed.live;
-    let Some(next) = incoming_ca(live, &authority) else {
-        return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
+    let Some(next) = incoming_ca(live, &ca) else {
+        return matches!(issues.get(&ca), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
     };
     let has_new_certificate = |secret: &SecretRequest| is_signed_by(live, &secret.object.key, next);
     let (members, mut clients) = leaves(desired, side);
@@ -79,23 +79,23 @@ pub fn leaves(
     desired: &Desired,
     side: Side,
 ) -> (Option<&SecretRequest>, impl Iterator<Item = &SecretRequest>) {
-    let authority = desired.names.authority(side);
+    let ca = desired.names.ca(side);
     let mounted = desired.names.mounted(side);
     let clients = desired
         .secrets
         .iter()
-        .filter(move |secret| secret.authority.as_ref() == Some(&authority) && secret.object.key != mounted);
+        .filter(move |secret| secret.ca.as_ref() == Some(&ca) && secret.object.key != mounted);
     (desired.secrets.iter().find(|secret| secret.object.key == desired.names.mounted(side)), clients)
 }
 
 /// Returns the new CA that is stored in a CA's Secret during a rotation.
-pub fn incoming_ca<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> {
-    live.secrets.get(authority)?.next.as_ref()
+pub fn incoming_ca<'a>(live: &'a Live, ca: &ObjectKey) -> Option<&'a Ca> {
+    live.secrets.get(ca)?.next.as_ref()
 }
 
 /// Returns true if the given CA signed the certificate in the Secret `key`.
-pub fn is_signed_by(live: &Live, key: &ObjectKey, authority: &Authority) -> bool {
-    certificate_in(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&authority.key_sha256))
+pub fn is_signed_by(live: &Live, key: &ObjectKey, ca: &Ca) -> bool {
+    certificate_in(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&ca.key_sha256))
 }
 
 /// Chooses the name of the new CA, for example "ca 2" after "ca". The names must differ, because a TLS
@@ -109,14 +109,14 @@ pub fn next_ca_name(wanted: &Request, current: &Facts) -> String {
 }
 
 /// Returns true if a rotation of this CA was requested and the new CA has not been created yet.
-pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKey) -> bool {
+pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, ca: &ObjectKey) -> bool {
     let asked = |facts: &Facts| rotate.values().any(|key| *key == facts.key_sha256);
-    certificate_in(live, authority).is_some_and(asked) && incoming_ca(live, authority).is_none()
+    certificate_in(live, ca).is_some_and(asked) && incoming_ca(live, ca).is_none()
 }
 
 /// Returns true if `--retire-ca` was requested for the client CA that is still in use.
 pub fn is_retiring_client_ca(desired: &Desired, live: &Live, intended: &Intended) -> bool {
-    certificate_in(live, &desired.names.authority(Side::Client))
+    certificate_in(live, &desired.names.ca(Side::Client))
         .is_some_and(|current| intended.retire.as_ref() == Some(&current.key_sha256))
 }
 
@@ -126,10 +126,10 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     let names = &desired.names;
     let mut blocked = Vec::new();
     for side in &intent.rotate {
-        let key = names.authority(*side);
+        let key = names.ca(*side);
         match certificate_in(live, &key) {
             Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::because(
-                Code::NoAuthority,
+                Code::NoCa,
                 format!("`{key}` is a copy of the CA that `[tls.ca]` names"),
                 "replace the CA in the source Secret, and apply without `--rotate-ca client`",
             )),
@@ -137,7 +137,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
                 intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone());
             }
             None => blocked.push(Blocked::because(
-                Code::NoAuthority,
+                Code::NoCa,
                 format!("`{key}` holds no CA that could be replaced"),
                 "leave out `--rotate-ca`. A new stack has no CA until its first apply. If the stack uses \
                  `[tls.existing]`, rotate the CA with the tool that manages it",
@@ -145,10 +145,10 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
         }
     }
     if intent.retire && intended.retire.is_none() {
-        let key = names.client_authority();
+        let key = names.client_ca();
         let current = certificate_in(live, &key);
         let next = incoming_ca(live, &key);
-        let signed_all_clients = |next: &&Authority| {
+        let signed_all_clients = |next: &&Ca| {
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };
         match (current, next.filter(signed_all_clients)) {
@@ -172,7 +172,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 /// Warns that repeating `--rotate-ca client` during a rotation does not create a third CA. Certificates from
 /// the new CA therefore stay valid.
 pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
-    let next = incoming_ca(live, &desired.names.client_authority())?;
+    let next = incoming_ca(live, &desired.names.client_ca())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
         WarningCode::CaRotationInProgress.warning(format!(
             "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
@@ -184,7 +184,7 @@ pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &I
 
 /// Tells the user which clients to restart before retiring the old client CA.
 pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<Warning> {
-    let key = desired.names.client_authority();
+    let key = desired.names.client_ca();
     let old = certificate_in(live, &key)?;
     Some(WarningCode::OldCaStillTrusted.warning(message!(
         "clients may still need the CA `{ca}`: restart {clients}, and then run {retire}",

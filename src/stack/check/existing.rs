@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use crate::{
     stack::{
         Existing, Provided,
-        file::{AuthoritySection, ExistingSection, KeysSection},
+        file::{CaSection, ExistingSection, KeysSection},
         finding::Finder,
         syntax,
     },
     value::object::{Kind, Named},
 };
 
-pub(super) fn validate_ca_section(f: &mut Finder, stack: &str, section: AuthoritySection) -> Option<String> {
+pub(super) fn validate_ca_section(f: &mut Finder, stack: &str, section: CaSection) -> Option<String> {
     let secret = section.secret?;
     check_secret_name(f, stack, "tls.ca.secret", &secret);
     Some(secret)

@@ -41,7 +41,7 @@ pub(super) fn check_tls_section(stack: &str, namespace: &str, section: TlsSectio
         has_default_leaf_days: leaf_days.is_none(),
         renew_before_days: renew_before_days.unwrap_or(120),
         users: parse_users(f, stack, namespace, users.unwrap_or_default()),
-        authority: existing::validate_ca_section(f, stack, ca.unwrap_or_default()),
+        ca: existing::validate_ca_section(f, stack, ca.unwrap_or_default()),
         existing: existing::validate_existing_section(f, stack, existing.unwrap_or_default()),
     };
     let validity_key = |name: &'static str| -> String { format!("tls.validity.{name}") };

@@ -24,7 +24,7 @@ pub struct TlsSection {
     /// The CA for clients and servers. By default, one is generated. If you
     /// remove this table, the CA stays in use until `--rotate-ca client`
     /// replaces it.
-    pub ca: Option<AuthoritySection>,
+    pub ca: Option<CaSection>,
     /// Certificates that another program issues and renews, such as cert-manager.
     /// They are read, and never written.
     pub existing: Option<ExistingSection>,
@@ -33,7 +33,7 @@ pub struct TlsSection {
 /// The CA for clients and servers.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct AuthoritySection {
+pub struct CaSection {
     /// Secret with the certificate of the CA under `tls.crt` and its private
     /// key under `tls.key`. If it changes, clients and members get new certificates.
     #[schemars(required)]

@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::value::certificate::{Authority, Facts};
+use crate::value::certificate::{Ca, Facts};
 
 /// Converts the `secrets` of a recording. Entries already in the current layout are unchanged.
 pub fn upgrade_secrets_layout(recording: &mut Value) {
@@ -37,9 +37,9 @@ pub fn upgrade_secrets_layout(recording: &mut Value) {
 }
 
 /// Builds the CA with this certificate hash. If no Secret holds the certificate, the CA is assumed not to expire.
-fn ca_with_certificate(sha256: &str, certificates: &[Facts]) -> Authority {
+fn ca_with_certificate(sha256: &str, certificates: &[Facts]) -> Ca {
     let known = certificates.iter().find(|facts| facts.sha256 == sha256);
-    Authority {
+    Ca {
         name: known.map_or("an unknown authority", |facts| &facts.subject).to_owned(),
         sha256: sha256.to_owned(),
         key_sha256: sha256.to_owned(),

@@ -38,7 +38,8 @@ pub enum Action {
         request: Request,
         /// The Secret of the signing CA. When issuing a CA, this is the Secret to copy it from, or null if it is
         /// self-signed.
-        authority: Option<ObjectKey>,
+        #[serde(rename = "authority")]
+        ca: Option<ObjectKey>,
         /// Which parts of the Secret to write.
         writes: Writes,
         /// Why the certificate is issued.
@@ -542,7 +543,8 @@ pub enum RestartReason {
     /// finished when the step runs.
     Volume,
     /// The trusted CAs are changing, and etcd only loads them at startup.
-    Authority,
+    #[serde(rename = "authority")]
+    Ca,
     /// Another tool created the pod without a volume. The restart deletes its data, and the member rejoins.
     NoVolume,
     /// The members have loaded an invalid CA and reject each other. They all restart at once, regardless of their
@@ -566,7 +568,8 @@ pub enum IssueReason {
     /// The certificate is not valid until this time, because a clock was wrong when it was issued.
     NotYet(#[schemars(with = "String")] Timestamp),
     /// The CA's certificate has been or is about to be renewed with the same key.
-    Authority,
+    #[serde(rename = "authority")]
+    Ca,
     /// The CA is being rotated. The value is the name of the new CA.
     Rotation(String),
     /// Some of the names in the certificate are missing or wrong.

@@ -43,7 +43,8 @@ pub enum Precondition {
         /// Whether this is the client CA or the peer CA.
         side: Side,
         /// The CA's name.
-        authority: String,
+        #[serde(rename = "authority")]
+        ca: String,
     },
     /// A linearizable member list does not contain this peer URL.
     NotListed {
@@ -228,7 +229,8 @@ pub enum Wait {
         /// Whether this is the client CA or the peer CA.
         side: Side,
         /// The CA's name.
-        authority: String,
+        #[serde(rename = "authority")]
+        ca: String,
     },
     /// Every member reports this storage version.
     DataOf {

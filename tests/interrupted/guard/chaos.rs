@@ -352,10 +352,9 @@ fn guard_renews_expiring_and_expired_leaf_certificates_without_restarts() {
         Guard { blind, ..Guard::default() }.watches(&world, 2);
         assert_eq!((world.pods(), proofs(&world, Repair::Certificates).len()), (pods, 1));
         for (key, before) in secrets {
-            let is_authority = etcdctl_stack::value::certificate::Side::BOTH
-                .iter()
-                .any(|side| names.authority(*side) == key);
-            assert_eq!(world.read().secrets[&key] == before, is_authority, "{key}");
+            let is_ca =
+                etcdctl_stack::value::certificate::Side::BOTH.iter().any(|side| names.ca(*side) == key);
+            assert_eq!(world.read().secrets[&key] == before, is_ca, "{key}");
         }
     }
 }

@@ -37,7 +37,7 @@ pub fn moving(rest: &str) -> World {
         client_urls: members().map(|member| (member.id, url(&member.name))).collect(),
         habits: Some(Habits {
             shows: Shows::Certificate,
-            authorities: Default::default(),
+            cas: Default::default(),
             takes_larger_requests: Some(false),
             takes_more_operations: Some(false),
             quota: Some(2 << 30),
@@ -166,14 +166,14 @@ fn move_warns_tls_clients_unless_the_source_already_uses_the_new_ca() {
     assert!(!says(&moving("[tls.client]\nmode = 'off'")));
     let mut world = moving("");
     assert!(says(&world));
-    let authority = world.desired.names.client_authority();
+    let ca = world.desired.names.client_ca();
     for secret in world.desired.secrets.clone() {
         world.live.secrets.insert(secret.object.key.clone(), good(&secret));
         world.store(secret.object);
     }
     assert!(says(&world));
-    let key = world.certificate(&authority).key_sha256.clone();
-    habits(&mut world).authorities.insert(key);
+    let key = world.certificate(&ca).key_sha256.clone();
+    habits(&mut world).cas.insert(key);
     assert!(!says(&world));
 }
 

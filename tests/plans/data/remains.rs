@@ -95,7 +95,7 @@ fn replacing_a_lost_ca_requires_allow_new_certificates() {
     world.intent.allow_new_certificates = true;
     assert!(world.plan().is_empty(), "it means nothing while the CAs are there");
 
-    let key = world.desired.names.client_authority();
+    let key = world.desired.names.client_ca();
     world.delete(&key);
     world.intent.allow_new_certificates = false;
     assert_eq!(codes(&world.plan()), ["plan::authority_lost"]);

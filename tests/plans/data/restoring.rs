@@ -415,7 +415,7 @@ fn ca_rotation_is_deferred_to_the_plan_after_a_restore() {
 fn restore_does_not_replace_the_lost_ca_of_an_adopted_cluster() {
     let mut world = World::founded();
     world.journal().founding = None;
-    world.delete(&world.desired.names.client_authority());
+    world.delete(&world.desired.names.client_ca());
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::authority_lost"));
 }

@@ -10,7 +10,7 @@ use etcdctl_stack::{
     report::status::{self, ClusterStatus},
     stack::parse_and_check,
     value::{
-        certificate::{Authority, Facts, Handshake, Side, Usage},
+        certificate::{Ca, Facts, Handshake, Side, Usage},
         field::{OURS, owners},
         member::{Id, Member, Membership, Role, Status},
         object::{Kind, Object, ObjectKey},
@@ -221,7 +221,7 @@ impl World {
     }
 
     /// The authorities that a Secret trusts.
-    pub fn trusts(&mut self, key: &ObjectKey) -> &mut Vec<Authority> {
+    pub fn trusts(&mut self, key: &ObjectKey) -> &mut Vec<Ca> {
         &mut self.live.secrets.get_mut(key).expect("read").trusts
     }
 
@@ -349,11 +349,11 @@ pub fn node(number: usize) -> Node {
 
 /// A Secret with a certificate that was issued a hundred days ago.
 pub fn good(secret: &SecretRequest) -> SecretFacts {
-    let SecretRequest { object, request, authority, copy_of: _ } = secret;
-    let signer = authority.as_ref().unwrap_or(&object.key);
+    let SecretRequest { object, request, ca, copy_of: _ } = secret;
+    let signer = ca.as_ref().unwrap_or(&object.key);
     let facts = Facts {
         subject: request.subject.clone(),
-        issuer: if authority.is_some() { signer.to_string() } else { request.subject.clone() },
+        issuer: if ca.is_some() { signer.to_string() } else { request.subject.clone() },
         usage: request.usage,
         dns_names: request.dns_names.clone(),
         ip_addresses: request.ip_addresses.clone(),
@@ -365,9 +365,9 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
         serial: None,
         signed_by: Some(format!("key of {signer}")),
     };
-    let trusts = authority.as_ref().map(|signer| self::authority(&signer.to_string()));
+    let trusts = ca.as_ref().map(|signer| self::ca(&signer.to_string()));
     let keys = match request.usage {
-        Usage::Authority => vec!["tls.crt", "tls.key"],
+        Usage::Ca => vec!["tls.crt", "tls.key"],
         Usage::ServerAndClient | Usage::Client | Usage::Server => vec!["ca.crt", "tls.crt", "tls.key"],
     };
     SecretFacts {
@@ -379,8 +379,8 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
 }
 
 /// An authority that was created a hundred days ago, for ten years.
-pub fn authority(name: &str) -> Authority {
-    Authority {
+pub fn ca(name: &str) -> Ca {
+    Ca {
         name: name.to_owned(),
         sha256: format!("sha256 of {name}"),
         key_sha256: format!("key of {name}"),
@@ -392,9 +392,9 @@ pub fn authority(name: &str) -> Authority {
 /// Members that have loaded the authorities of a cluster as it is bootstrapped.
 pub fn handshakes(desired: &Desired, members: usize) -> Handshakes {
     let said = |side: Side| {
-        let authority = desired.names.authority(side).to_string();
-        let accepts = Some(vec![authority.clone()]);
-        (side, Handshake { issuer: Some(authority), accepts, refused: None })
+        let ca = desired.names.ca(side).to_string();
+        let accepts = Some(vec![ca.clone()]);
+        (side, Handshake { issuer: Some(ca), accepts, refused: None })
     };
     (0..members).map(|ordinal| (desired.names.member(ordinal), Side::BOTH.map(said).into())).collect()
 }

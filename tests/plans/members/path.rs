@@ -392,22 +392,22 @@ fn certificate_without_member_names_is_reissued_even_if_no_member_responds() {
 }
 
 /// The members have restarted with a CA for clients that has signed nothing of this stack.
-fn trusting_another_authority() -> World {
+fn trusting_another_ca() -> World {
     let mut world = routed();
     none_answers(&mut world);
     let other = &mut world.trusts(&world.desired.names.server_secret())[0];
     (other.name, other.sha256, other.key_sha256) = ("other".into(), "other".into(), "other key".into());
     for said in world.handshakes.values_mut().filter_map(|said| said.get_mut(&Side::Client)) {
-        (said.accepts, said.refused) = (Some(vec!["other".into()]), Some(Refused::Authority));
+        (said.accepts, said.refused) = (Some(vec!["other".into()]), Some(Refused::Ca));
     }
     world
 }
 
 #[test]
 fn members_that_trust_the_wrong_ca_fail_the_tls_check_and_apply_repairs_them() {
-    let mut world = trusting_another_authority();
+    let mut world = trusting_another_ca();
     let names = world.desired.names.clone();
-    let issuer = world.certificate(&names.client_authority()).subject.clone();
+    let issuer = world.certificate(&names.client_ca()).subject.clone();
     let leaf = world.certificate(&names.server_secret());
     (leaf.issuer, leaf.signed_by) = (issuer, None);
     let words =
@@ -421,7 +421,7 @@ fn members_that_trust_the_wrong_ca_fail_the_tls_check_and_apply_repairs_them() {
 
 #[test]
 fn server_secret_issued_by_another_ca_requires_a_manual_fix() {
-    let mut world = trusting_another_authority();
+    let mut world = trusting_another_ca();
     world.certificate(&world.desired.names.server_secret()).signed_by = Some("other key".into());
     says(&world, State::Unhealthy, &["Next: `Secret/etcd-orders/orders-client-ca` holds a different CA"]);
 }

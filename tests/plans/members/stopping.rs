@@ -271,7 +271,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
     let mut world = with_renewed_operator();
     world.members = Members::Failed("bad certificate".into());
     for said in world.handshakes.values_mut() {
-        said.get_mut(&Side::Client).expect("a handshake").refused = Some(Refused::Authority);
+        said.get_mut(&Side::Client).expect("a handshake").refused = Some(Refused::Ca);
     }
     let (plan, told) = (planned(&world), status(&world));
     let reason = format!("this tool cannot connect to the members: {misfit}");
@@ -352,7 +352,7 @@ fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
 fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
     let mut world = World::founded();
     let said = world.handshakes.get_mut("orders-1").and_then(|said| said.get_mut(&Side::Client));
-    said.expect("a handshake").refused = Some(Refused::Authority);
+    said.expect("a handshake").refused = Some(Refused::Ca);
     assert_eq!(planned(&world).into_draft().etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);
     assert_eq!(status(&world).voters_up, Some(2));
 }

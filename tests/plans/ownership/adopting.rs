@@ -309,13 +309,13 @@ fn adoption_reissues_a_broken_leaf_certificate_but_blocks_on_a_broken_ca() {
     assert_eq!(titles(&renewed)[0], format!("adopt {server} from helm"));
     assert!(titles(&renewed)[1].starts_with("renew 1 certificate"), "{:?}", titles(&renewed));
 
-    let (mut world, authority) = by_helm(|world| {
-        let authorities = world.desired.secrets.iter().find(|one| one.request.usage == Usage::Authority);
-        authorities.expect("an authority").object.key.clone()
+    let (mut world, ca) = by_helm(|world| {
+        let cas = world.desired.secrets.iter().find(|one| one.request.usage == Usage::Ca);
+        cas.expect("an authority").object.key.clone()
     });
-    world.intent.adopt = [format!("Secret/{}", authority.name).parse().expect("an object")].into();
-    world.certificate(&authority).key_matches = false;
-    world.certificate(&authority).not_after = days(1000);
+    world.intent.adopt = [format!("Secret/{}", ca.name).parse().expect("an object")].into();
+    world.certificate(&ca).key_matches = false;
+    world.certificate(&ca).not_after = days(1000);
     assert_eq!(codes(&world.plan()), ["plan::authority_broken"]);
 }
 

@@ -99,12 +99,12 @@ fn plaintext_is_no_stage_if_the_stack_file_turns_peer_tls_off() {
 
 #[test]
 fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
-    let with = |more: &str, authority: Option<&str>| {
+    let with = |more: &str, ca: Option<&str>| {
         let mut world = theirs();
         let ours = World::applied(INHERITED);
         world.live.secrets = ours.live.secrets;
         world.handshakes = ours.handshakes;
-        if let Some(name) = authority {
+        if let Some(name) = ca {
             let all = world.handshakes.values_mut().flat_map(|said| said.values_mut());
             all.for_each(|said| said.accepts = Some(vec![name.to_owned()]));
         }

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     desired::{Names, SecretRequest},
     plan::{Action, IssueReason, Plan},
     value::{
-        certificate::{Authority, Refused, Side},
+        certificate::{Ca, Refused, Side},
         object::ObjectKey,
     },
     world::observed::{
@@ -63,7 +63,7 @@ fn expiring_or_invalid_leaf_certificate_is_renewed_with_no_other_steps() {
         }),
         (IssueReason::NotYet(days(1)), &|world| world.certificate(&server).not_before = days(1)),
         // Of the same key.
-        (IssueReason::Authority, &|world| {
+        (IssueReason::Ca, &|world| {
             world.trusts(&server)[0].sha256 = "older".into();
         }),
         (broken("the CA in `ca.crt` did not sign it"), &|world| {
@@ -135,7 +135,7 @@ fn a_new_user_gets_a_certificate() {
 /// The client authority, which expires in this many days. So do its leaves, or earlier.
 pub fn ending(world: &mut World, left: i64) {
     let names = world.desired.names.clone();
-    world.certificate(&names.client_authority()).not_after = days(left);
+    world.certificate(&names.client_ca()).not_after = days(left);
     for key in [names.server_secret(), names.operator_secret()] {
         let leaf = world.certificate(&key);
         leaf.not_after = leaf.not_after.min(days(left));
@@ -154,8 +154,8 @@ fn ca_is_renewed_with_the_same_key_before_it_limits_leaf_validity() {
         issues(&plan),
         [
             ("orders-client-ca", IssueReason::Expiring(484)),
-            ("orders-server", IssueReason::Authority),
-            ("orders-operator", IssueReason::Authority),
+            ("orders-server", IssueReason::Ca),
+            ("orders-operator", IssueReason::Ca),
         ]
     );
     let why = "because it expires in 484 days";
@@ -180,8 +180,8 @@ fn short_lived_ca_is_not_renewed_on_every_apply() {
 fn leaf_certificates_are_reissued_after_an_interrupted_ca_renewal() {
     let mut world = World::founded();
     let names = world.desired.names.clone();
-    world.certificate(&names.peer_authority()).sha256 = "newer".into();
-    assert_eq!(issues(&world.plan()), [("orders-peer-tls", IssueReason::Authority)]);
+    world.certificate(&names.peer_ca()).sha256 = "newer".into();
+    assert_eq!(issues(&world.plan()), [("orders-peer-tls", IssueReason::Ca)]);
 }
 
 #[test]
@@ -189,7 +189,7 @@ fn expiring_intermediate_ca_gets_a_warning_instead_of_a_renewal() {
     let mut world = World::founded();
     let names = world.desired.names.clone();
     ending(&mut world, 5);
-    world.certificate(&names.client_authority()).issuer = "Example Root".into();
+    world.certificate(&names.client_ca()).issuer = "Example Root".into();
     let plan = world.plan();
     assert!(plan.is_empty());
     assert_eq!(plan.warning_texts(), ["the CA in `Secret/etcd-orders/orders-client-ca` expires in 5 days"]);
@@ -205,7 +205,7 @@ fn renewed(world: &mut World, left: i64) {
     let names = world.desired.names.clone();
     for key in [names.server_secret(), names.operator_secret()] {
         let trusts = world.trusts(&key);
-        let former = Authority { sha256: "former".into(), not_after: days(left), ..trusts[0].clone() };
+        let former = Ca { sha256: "former".into(), not_after: days(left), ..trusts[0].clone() };
         trusts.push(former);
     }
 }
@@ -249,7 +249,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
 fn members_that_reject_current_certificates_are_unhealthy_and_restart_together() {
     let mut world = World::founded();
     for said in world.handshakes.values_mut() {
-        said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Authority);
+        said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Ca);
     }
     let told = world.report();
     let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
@@ -296,14 +296,12 @@ fn expired_ca_is_renewed_and_members_restart_together() {
 #[test]
 fn ca_that_did_not_issue_the_leaf_certificates_blocks_the_plan() {
     let names = World::founded().desired.names;
-    for (authority, leaf) in
-        [(names.peer_authority(), names.peer_secret()), (names.client_authority(), names.server_secret())]
-    {
+    for (ca, leaf) in [(names.peer_ca(), names.peer_secret()), (names.client_ca(), names.server_secret())] {
         let mut world = World::founded();
-        let other = world.certificate(&authority);
+        let other = world.certificate(&ca);
         (other.sha256, other.key_sha256) = ("other".into(), "other key".into());
         let plan = world.plan();
-        let reason = format!("`{authority}` holds a different CA from the one that issued `{leaf}`");
+        let reason = format!("`{ca}` holds a different CA from the one that issued `{leaf}`");
         assert_eq!(reasons(&plan)[0], ("plan::authority_replaced", reason.as_str()));
         assert!(codes(&plan).iter().all(|code| *code == "plan::authority_replaced"));
         assert_eq!(issues(&plan), []);
@@ -344,7 +342,7 @@ fn certificate_set_by_another_manager_is_reissued_only_with_take() {
 #[test]
 fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
     let names = World::founded().desired.names;
-    for key in [names.client_authority(), names.peer_authority()] {
+    for key in [names.client_ca(), names.peer_ca()] {
         let mut world = World::founded();
         world.delete(&key);
         let lost = format!("`{key}` is gone. It held a CA that this cluster's certificates depend on");
@@ -358,7 +356,7 @@ fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
 
 #[test]
 fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
-    let key = World::founded().desired.names.client_authority();
+    let key = World::founded().desired.names.client_ca();
     let table: [(&str, Change<'_>); 4] = [
         ("the Secret holds no `tls.crt`", &|world| {
             world.live.secrets.insert(key.clone(), SecretFacts::default());
@@ -385,10 +383,10 @@ fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
 
 #[test]
 fn ca_with_a_different_subject_is_not_reissued() {
-    let key = World::founded().desired.names.peer_authority();
+    let key = World::founded().desired.names.peer_ca();
     let mut world = World::founded();
-    let authority = world.certificate(&key);
-    (authority.subject, authority.issuer) = ("old authority".into(), "old authority".into());
+    let ca = world.certificate(&key);
+    (ca.subject, ca.issuer) = ("old authority".into(), "old authority".into());
     assert!(world.plan().is_empty());
 }
 
@@ -406,8 +404,8 @@ fn interrupted(filled: impl Fn(&Names, &SecretRequest) -> bool) -> World {
 
 #[test]
 fn empty_ca_secret_is_filled_before_bootstrap() {
-    let mut world = interrupted(|_, secret| secret.authority.is_none());
-    let key = world.desired.names.peer_authority();
+    let mut world = interrupted(|_, secret| secret.ca.is_none());
+    let key = world.desired.names.peer_ca();
     let leaves = ["orders-server", "orders-peer-tls", "orders-operator"];
     let names = |plan: &Plan| issues(plan).into_iter().map(|(name, _)| name.to_owned()).collect::<Vec<_>>();
     assert_eq!(names(&world.plan()), leaves);
@@ -420,7 +418,7 @@ fn empty_ca_secret_is_filled_before_bootstrap() {
 #[test]
 fn broken_ca_is_not_overwritten_even_before_bootstrap() {
     let mut world = interrupted(|_, _| true);
-    let key = world.desired.names.peer_authority();
+    let key = world.desired.names.peer_ca();
     world.certificate(&key).key_matches = false;
     let reason = "`Secret/etcd-orders/orders-peer-ca` cannot sign certificates: the private key does not match the \
          certificate";
@@ -436,7 +434,7 @@ fn recreating_a_ca_reissues_its_leaf_certificates() {
         ("orders-operator", broken(why)),
     ];
     let mut world = interrupted(|_, _| true);
-    let key = world.desired.names.client_authority();
+    let key = world.desired.names.client_ca();
     world.live.secrets.insert(key.clone(), SecretFacts::default());
     assert_eq!(issues(&world.plan()), expected);
     world.delete(&key);
@@ -532,7 +530,7 @@ fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
     let mut world = interrupted(|_, _| true);
     for secret in world.desired.secrets.clone() {
         world.certificate(&secret.object.key).not_before = days(30);
-        world.trusts(&secret.object.key).iter_mut().for_each(|authority| authority.not_before = days(30));
+        world.trusts(&secret.object.key).iter_mut().for_each(|ca| ca.not_before = days(30));
     }
     let plan = world.plan();
     let early = || IssueReason::NotYet(days(30));

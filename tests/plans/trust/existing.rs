@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use etcdctl_stack::{
     report::status,
     value::{
-        certificate::{Authority, Facts, Refused, Side, Usage},
+        certificate::{Ca, Facts, Refused, Side, Usage},
         object::{Kind, ObjectKey},
     },
     world::observed::{Members, SecretFacts},
@@ -25,15 +25,15 @@ fn key(name: &str) -> ObjectKey {
     ObjectKey::new(Kind::Secret, "etcd-orders", name)
 }
 
-fn authority(name: &str) -> Authority {
-    Authority { not_after: days(1000), ..worlds::authority(name) }
+fn ca(name: &str) -> Ca {
+    Ca { not_after: days(1000), ..worlds::ca(name) }
 }
 
-fn provided(world: &World, authorities: &[&str]) -> SecretFacts {
+fn provided(world: &World, cas: &[&str]) -> SecretFacts {
     let hosts = (0..3).map(|ordinal| world.desired.names.host(ordinal));
     let facts = Facts {
         subject: String::new(),
-        issuer: authorities[0].to_owned(),
+        issuer: cas[0].to_owned(),
         usage: Usage::ServerAndClient,
         dns_names: hosts.collect(),
         ip_addresses: BTreeSet::new(),
@@ -41,11 +41,11 @@ fn provided(world: &World, authorities: &[&str]) -> SecretFacts {
         not_after: days(80),
         sha256: "of the leaf".to_owned(),
         key_sha256: "of its key".to_owned(),
-        signed_by: Some(format!("key of {}", authorities[0])),
+        signed_by: Some(format!("key of {}", cas[0])),
         key_matches: true,
         serial: None,
     };
-    let trusts = authorities.iter().map(|name| authority(name)).collect();
+    let trusts = cas.iter().map(|name| ca(name)).collect();
     SecretFacts { certificate: Some(Ok(facts)), trusts, ..SecretFacts::default() }
 }
 
@@ -190,10 +190,10 @@ fn changed_ca_bundle_causes_a_rolling_restart() {
 
 #[test]
 fn ca_reissued_under_the_same_name_causes_a_rolling_restart() {
-    let another_key = Authority { name: "root".into(), ..authority("next") };
-    let renewed = Authority { not_before: days(-1), ..authority("root") };
+    let another_key = Ca { name: "root".into(), ..ca("next") };
+    let renewed = Ca { not_before: days(-1), ..ca("root") };
     for (bundle, restarts) in
-        [(vec![authority("root"), another_key], 3), (vec![renewed], 3), (vec![authority("root"); 2], 0)]
+        [(vec![ca("root"), another_key], 3), (vec![renewed], 3), (vec![ca("root"); 2], 0)]
     {
         let mut world = running();
         *world.trusts(&key("peer-cert")) = bundle;
@@ -217,7 +217,7 @@ fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
             world.live.secrets.insert(key(name), facts);
         }
         for said in world.handshakes.values_mut().filter_map(|said| said.get_mut(&Side::Peer)) {
-            said.refused = Some(Refused::Authority);
+            said.refused = Some(Refused::Ca);
         }
         let plan = world.plan();
         assert!(titles(&plan).contains(&together), "{:?} {:?}", titles(&plan), plan.blocked);
@@ -232,7 +232,7 @@ fn importing(change: &Change) -> World {
     let mut world = World::wanting(CA);
     let mut facts = provided(&world, &["Company Issuing"]);
     let certificate = facts.certificate.as_mut().expect("one").as_mut().expect("good");
-    certificate.usage = Usage::Authority;
+    certificate.usage = Usage::Ca;
     certificate.subject = "Company Issuing".into();
     change(certificate);
     world.live.secrets.insert(key("company-ca"), facts);
@@ -280,7 +280,7 @@ fn plan_digest_depends_on_the_key_of_the_imported_ca() {
 #[test]
 fn imported_intermediate_ca_works_without_its_root() {
     for mut world in [World::wanting(CA), World::founded()] {
-        let copy = world.desired.names.client_authority();
+        let copy = world.desired.names.client_ca();
         let facts = world.certificate(&copy);
         (facts.issuer, facts.signed_by) = ("Company Root".into(), None);
         world.live.secrets.insert(key("company-ca"), world.live.secrets[&copy].clone());
@@ -304,7 +304,7 @@ fn imported_ca_replaces_an_expired_ca_immediately() {
     assert_eq!(plan.needs().downtime.len(), 3);
 
     // The run was interrupted after copying it.
-    let copy = world.desired.names.client_authority();
+    let copy = world.desired.names.client_ca();
     *world.certificate(&copy) = world.certificate(&key("company-ca")).clone();
     let plan = world.plan();
     assert!(plan.is_applicable() && titles(&plan)[0].starts_with("renew 2 "), "{:?}", plan.blocked);

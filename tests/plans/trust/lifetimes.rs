@@ -22,7 +22,7 @@ fn leaves_end_with_their_ca_unless_something_else_sets_their_lifetime() {
     ];
     for (settings, expected) in table {
         let secrets = stack(&format!("{settings}{USER}")).secrets;
-        let leaves = secrets.iter().filter(|secret| secret.authority.is_some());
+        let leaves = secrets.iter().filter(|secret| secret.ca.is_some());
         assert_eq!(Vec::from_iter(leaves.map(|leaf| leaf.request.ends_with_ca)), [expected; 4], "{settings}");
     }
 }
@@ -56,7 +56,7 @@ fn certificate_that_ends_with_its_ca_is_only_renewed_with_that_ca() {
         assert_eq!(world.plan().is_empty(), !is_due, "{left} days left");
     }
     // This tool cannot renew an intermediate CA, so new certificates would gain nothing.
-    world.certificate(&names.client_authority()).issuer = "Example Root".into();
+    world.certificate(&names.client_ca()).issuer = "Example Root".into();
     ending(&mut world, 5);
     assert!(world.plan().is_empty());
 }

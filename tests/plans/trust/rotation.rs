@@ -5,25 +5,25 @@ use std::collections::BTreeSet;
 use etcdctl_stack::{
     plan::{Action, Intent, Plan},
     value::{
-        certificate::{Authority, Side},
+        certificate::{Ca, Side},
         object::ObjectKey,
     },
 };
 
 use crate::harness::{
     warnings::{WarningTexts, warns_of},
-    worlds::{World, authority, codes, days, stack, titles},
+    worlds::{World, ca, codes, days, stack, titles},
 };
 
 /// The authorities of a side: the old one and the next one.
-fn old(world: &World, side: Side) -> Authority {
-    let key = world.desired.names.authority(side);
-    authority(&key.to_string())
+fn old(world: &World, side: Side) -> Ca {
+    let key = world.desired.names.ca(side);
+    ca(&key.to_string())
 }
 
 fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
-    let authority = world.desired.names.authority(side);
-    let of_it = world.desired.secrets.iter().filter(|secret| secret.authority.as_ref() == Some(&authority));
+    let ca = world.desired.names.ca(side);
+    let of_it = world.desired.secrets.iter().filter(|secret| secret.ca.as_ref() == Some(&ca));
     of_it.map(|secret| secret.object.key.clone()).collect()
 }
 
@@ -31,8 +31,8 @@ fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
 /// have loaded these authorities.
 fn begun(side: Side, by_next: &[ObjectKey], loaded: &[&str]) -> World {
     let mut world = World::founded();
-    let (next, old) = (authority("next"), old(&world, side));
-    let key = world.desired.names.authority(side);
+    let (next, old) = (ca("next"), old(&world, side));
+    let key = world.desired.names.ca(side);
     world.live.secrets.get_mut(&key).expect("read").next = Some(next.clone());
     for leaf in leaves(&world, side) {
         *world.trusts(&leaf) = vec![old.clone(), next.clone()];
@@ -153,8 +153,8 @@ fn peer_ca_rotation_resumes_in_a_safe_order_from_each_stage() {
 #[test]
 fn members_restart_to_stop_trusting_a_ca_that_an_interrupted_run_removed() {
     let mut world = begun(Side::Peer, &[], &["old", "next"]);
-    let (names, next) = (world.desired.names.clone(), authority("next"));
-    let key = names.peer_authority();
+    let (names, next) = (world.desired.names.clone(), ca("next"));
+    let key = names.peer_ca();
     world.live.secrets.get_mut(&key).expect("read").next = None;
     let certificate = world.certificate(&key);
     (certificate.subject, certificate.issuer) = (next.name.clone(), next.name.clone());
@@ -183,7 +183,7 @@ fn each_ca_rotation_gives_the_new_ca_a_different_name() {
         ("Example Intermediate", "orders peer authority"),
     ] {
         let mut world = World::founded();
-        let key = world.desired.names.peer_authority();
+        let key = world.desired.names.peer_ca();
         world.certificate(&key).subject = present.into();
         world.intent = asked(&[Side::Peer]);
         let plan = world.plan();

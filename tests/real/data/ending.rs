@@ -196,11 +196,11 @@ fn apply_after_destroy_reuses_the_pvcs_and_ca_and_keeps_the_data() {
         let list = place.kubectl(&["get", "pvc", "-o", "jsonpath={.items[*].metadata.uid}"]);
         list.expect(0).stdout
     };
-    let authority = |place: &Place| place.get("secret", "back-client-ca")["data"]["tls.crt"].clone();
-    let before = (pvcs(&place), authority(&place));
+    let ca = |place: &Place| place.get("secret", "back-client-ca")["data"]["tls.crt"].clone();
+    let before = (pvcs(&place), ca(&place));
     place.tool("destroy", &["--auto-approve"]).expect(0);
     place.tool("apply", &["--auto-approve"]).expect(0);
-    assert_eq!((pvcs(&place), authority(&place)), before);
+    assert_eq!((pvcs(&place), ca(&place)), before);
     let read = place.etcdctl(&["get", "greeting", "--print-value-only"]).expect(0);
     assert_eq!(read.stdout.trim(), "hello");
     let status = place.tool("status", &["--json"]).expect(0).json();

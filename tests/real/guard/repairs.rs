@@ -123,11 +123,10 @@ fn expire_leaves(place: &Place) -> impl Fn() -> Vec<String> {
         String::from_utf8(bytes.0).expect("PEM")
     };
     for secret in &wanted.secrets {
-        let Some(authority) = secret.authority.as_ref().map(|key| key.name.as_str()) else { continue };
-        let authority =
-            Pair { certificate_pem: read(authority, "tls.crt"), key_pem: read(authority, "tls.key") };
+        let Some(ca) = secret.ca.as_ref().map(|key| key.name.as_str()) else { continue };
+        let ca = Pair { certificate_pem: read(ca, "tls.crt"), key_pem: read(ca, "tls.key") };
         let issued = healed::now() - SignedDuration::from_hours(24 * (i64::from(secret.request.days) + 1));
-        let leaf = pki::leaf(&secret.request, &authority, issued).expect("a leaf");
+        let leaf = pki::leaf(&secret.request, &ca, issued).expect("a leaf");
         let mut live = place.get("secret", &secret.object.key.name);
         live["data"]["tls.crt"] = json!(ByteString(leaf.certificate_pem.into_bytes()));
         live["data"]["tls.key"] = json!(ByteString(leaf.key_pem.into_bytes()));
@@ -166,8 +165,8 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     ])
     .expect(0);
     let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
-    let (pods, authorities) = (members(), expire_leaves(&place));
-    let before = authorities();
+    let (pods, cas) = (members(), expire_leaves(&place));
+    let before = cas();
     place.expect_repair("certificates", 3, || place.restart_guard());
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
     place.until("members answer", 180, || place.health() == true);
@@ -179,7 +178,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     says(&place.tool("status", &[]), &["/open is current", "/shut is stale"]);
     place.apply(&[]);
     place.ends_well(3);
-    assert_eq!((members(), authorities()), (pods, before));
+    assert_eq!((members(), cas()), (pods, before));
 }
 
 #[test]

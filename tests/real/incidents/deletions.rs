@@ -37,8 +37,8 @@ fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
     let saved = place.kubectl(&["get", "secret", "kept-client-ca", "kept-peer-ca", "-o", "yaml"]).expect(0);
     let file = place.write_file("authorities.yaml", saved.stdout);
-    let authority = || place.get("secret", "kept-operator")["data"]["ca.crt"].clone();
-    let before = authority();
+    let ca = || place.get("secret", "kept-operator")["data"]["ca.crt"].clone();
+    let before = ca();
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
 
     place.create_namespace();
@@ -46,7 +46,7 @@ fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
     let restored = place.apply(&["--restore", snapshot.trim()]);
     assert!(!restored.stdout.contains("clients need new certificates"), "{}", restored.stdout);
     place.is_settled(1);
-    assert_eq!(authority(), before);
+    assert_eq!(ca(), before);
     says(&place.etcdctl(&["get", "order"]), &["first"]);
 }
 

@@ -162,7 +162,7 @@ fn expiring_leaf_certificates_are_renewed_and_served_without_a_restart() {
     place.tool("apply", &["--auto-approve"]).expect(0);
     let (pods, end) = (place.pods(), end_in_handshake(&place, "renew-0"));
     assert!(end.starts_with("notAfter="), "{end}");
-    let authority = certificate(&place, "renew-client-ca");
+    let ca = certificate(&place, "renew-client-ca");
 
     place.write("[cluster]\nmembers = 1\n[tls.validity]\nleaf_days = 200\nrenew_before_days = 100\n");
     let plan = place.tool("plan", &["--detailed-exitcode"]).expect(2);
@@ -174,7 +174,7 @@ fn expiring_leaf_certificates_are_renewed_and_served_without_a_restart() {
         now.starts_with("notAfter=") && now != end
     });
     assert_eq!(place.pods(), pods, "the renewal touched the pod");
-    assert_eq!(certificate(&place, "renew-client-ca"), authority, "the renewal touched the authority");
+    assert_eq!(certificate(&place, "renew-client-ca"), ca, "the renewal touched the authority");
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
     place.etcdctl(&["endpoint", "health"]).expect(0);
 }

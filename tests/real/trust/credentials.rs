@@ -21,10 +21,10 @@ use serde_json::json;
 
 use crate::harness::kubernetes::{Place, kubeconfig, run};
 
-#[path = "../../kubernetes_api/authority.rs"]
-mod authority;
+#[path = "../../kubernetes_api/ca.rs"]
+mod ca;
 
-use authority::{Authority, refusal, reply};
+use ca::{TestCa, refusal, reply};
 
 use super::healed::now;
 
@@ -32,7 +32,7 @@ use super::healed::now;
 const LIFETIME: SignedDuration = SignedDuration::from_secs(5);
 
 struct Proxy {
-    authority: Authority,
+    ca: TestCa,
     cluster: kube::Client,
     logins: AtomicU32,
 }
@@ -43,7 +43,7 @@ impl Proxy {
         if request.uri().path() == "/login" {
             self.logins.fetch_add(1, SeqCst);
             let until = Timestamp::from_second((now() + LIFETIME).as_second()).expect("a time");
-            let mut status = self.authority.issue(&until.to_string(), until);
+            let mut status = self.ca.issue(&until.to_string(), until);
             status["expirationTimestamp"] = json!(until);
             return reply(200, &json!({ "status": status }));
         }
@@ -82,17 +82,17 @@ fn soak_rolling_restart_refreshes_expiring_kubernetes_client_certificates() {
 
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let cluster = runtime.block_on(kube::Client::try_default()).unwrap();
-    let proxy = Arc::new(Proxy { authority: Authority::new(), cluster, logins: AtomicU32::new(0) });
+    let proxy = Arc::new(Proxy { ca: TestCa::new(), cluster, logins: AtomicU32::new(0) });
     let shared = proxy.clone();
-    let url = runtime.block_on(proxy.authority.serve(move |request, name| {
+    let url = runtime.block_on(proxy.ca.serve(move |request, name| {
         let proxy = shared.clone();
         async move { proxy.answer(request, name).await }
     }));
-    let authority = place.file.with_file_name("ca.crt");
-    fs::write(&authority, proxy.authority.pem()).unwrap();
+    let ca_file = place.file.with_file_name("ca.crt");
+    fs::write(&ca_file, proxy.ca.pem()).unwrap();
     let path = kubeconfig(&place, |config| {
-        let arguments = json!(["-fsS", "--noproxy", "*", "--cacert", authority, format!("{url}/login")]);
-        config["clusters"][0]["cluster"] = json!({ "server": url, "certificate-authority": authority });
+        let arguments = json!(["-fsS", "--noproxy", "*", "--cacert", ca_file, format!("{url}/login")]);
+        config["clusters"][0]["cluster"] = json!({ "server": url, "certificate-authority": ca_file });
         config["users"][0]["user"] = json!({ "exec": { "command": "curl", "args": arguments } });
     });
 

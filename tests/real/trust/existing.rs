@@ -31,7 +31,7 @@ done
 "#;
 
 /// An authority below a root, in a Secret; prints the root.
-const AUTHORITY: &str = r#"
+const CREATE_CA: &str = r#"
 set -e
 cd "$(mktemp -d)"
 request() { openssl req -newkey rsa:2048 -nodes -keyout "$1.key" -subj "$2" "${@:3}" 2> /dev/null; }
@@ -48,7 +48,7 @@ cat root.crt
 #[ignore = "needs a real Kubernetes: make soak"]
 fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
     let place = Place::applied("company", "[cluster]\nmembers = 1\n");
-    let root = script(&place, AUTHORITY);
+    let root = script(&place, CREATE_CA);
     place.write("[cluster]\nmembers = 1\n[tls.ca]\nsecret = \"company-ca\"\n");
     place.apply(&["--allow-downtime"]);
     place.apply(&["--allow-downtime", "--retire-ca", "client"]);

@@ -36,20 +36,20 @@ fn age(place: &Place, valid: SignedDuration) -> Timestamp {
     let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
     let now = now();
     let ends = now + valid;
-    let mut authorities: BTreeMap<ObjectKey, Pair> = BTreeMap::new();
+    let mut cas: BTreeMap<ObjectKey, Pair> = BTreeMap::new();
     for secret in &wanted.secrets {
         let key = &secret.object.key;
-        let (pair, ca_pem) = match secret.authority.as_ref().map(|authority| &authorities[authority]) {
-            Some(authority) => {
-                let leaf = pki::leaf(&secret.request, authority, now).expect("a leaf");
-                (leaf, authority.certificate_pem.clone())
+        let (pair, ca_pem) = match secret.ca.as_ref().map(|ca| &cas[ca]) {
+            Some(ca) => {
+                let leaf = pki::leaf(&secret.request, ca, now).expect("a leaf");
+                (leaf, ca.certificate_pem.clone())
             }
             None => {
                 let day = Request { days: 1, ..secret.request.clone() };
                 let issued = ends - SignedDuration::from_hours(24);
-                let authority = pki::authority(&day, issued).expect("an authority");
-                authorities.insert(key.clone(), authority.clone());
-                (authority.clone(), authority.certificate_pem)
+                let ca = pki::self_signed_ca(&day, issued).expect("an authority");
+                cas.insert(key.clone(), ca.clone());
+                (ca.clone(), ca.certificate_pem)
             }
         };
         let live = place.get("secret", &key.name);

@@ -30,10 +30,10 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
         client.fetch_metrics_text(),
         has_v2_keys(client),
     );
-    let authorities = pki::authorities(ca_pem.unwrap_or_default().as_bytes());
+    let cas = pki::parse_cas(ca_pem.unwrap_or_default().as_bytes());
     Habits {
         shows,
-        authorities: authorities.into_iter().map(|ca| ca.key_sha256).collect(),
+        cas: cas.into_iter().map(|ca| ca.key_sha256).collect(),
         takes_larger_requests,
         takes_more_operations,
         quota: metrics.ok().and_then(|page| vitals::parse_quota_bytes(&page)),

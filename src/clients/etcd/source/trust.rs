@@ -85,7 +85,7 @@ fn verify_directly_trusted(
     now: UnixTime,
 ) -> Result<ServerCertVerified, rustls::Error> {
     verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
-    let dates = pki::read_authority(certificate).map_err(|_| CertificateError::BadEncoding)?;
+    let dates = pki::parse_ca(certificate).map_err(|_| CertificateError::BadEncoding)?;
     if !(dates.not_before.as_second()..=dates.not_after.as_second()).contains(&now.as_secs().cast_signed()) {
         return Err(CertificateError::Expired.into());
     }

@@ -8,7 +8,7 @@
 
 use crate::{
     desired::{Desired, accepted_clients},
-    plan::{Warning, WarningCode, model::facts::certificate_in, trust::lost_authority},
+    plan::{Warning, WarningCode, model::facts::certificate_in, trust::lost_ca},
     value::{
         certificate::Shows,
         quantity::Quantity,
@@ -67,20 +67,20 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
 /// Returns `None` if the stack does not use TLS, or if the stack has a user-supplied CA that we cannot compare.
 fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<Warning> {
-    let authority = certificate_in(live, &desired.names.client_authority());
+    let ca = certificate_in(live, &desired.names.client_ca());
     let signer =
         certificate_in(live, &desired.names.server_secret()).and_then(|facts| facts.signed_by.as_ref());
-    let keys = Vec::from_iter(authority.map(|facts| &facts.key_sha256).into_iter().chain(signer));
-    if !desired.uses_tls() || keys.iter().any(|key| habits.authorities.contains(*key)) {
+    let keys = Vec::from_iter(ca.map(|facts| &facts.key_sha256).into_iter().chain(signer));
+    if !desired.uses_tls() || keys.iter().any(|key| habits.cas.contains(*key)) {
         None
-    } else if lost_authority::is_client_ca_generated(desired) {
+    } else if lost_ca::is_client_ca_generated(desired) {
         let fix =
             if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
-        let mut warning = lost_authority::new_client_ca_warning(desired);
+        let mut warning = lost_ca::new_client_ca_warning(desired);
         warning.message.push(fix);
         Some(warning)
     } else {
-        (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
+        (!keys.is_empty() && !habits.cas.is_empty()).then(|| {
             WarningCode::SourceClientsMayDistrustCa.warning(
                 "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
                  stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \

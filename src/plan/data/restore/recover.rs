@@ -20,7 +20,7 @@ use crate::{
         Blocked, Code, Command, Help,
         data::way_back,
         model::{facts::is_scaled_to_zero, given::Given},
-        trust::lost_authority,
+        trust::lost_ca,
     },
     value::{
         member::quorum,
@@ -81,7 +81,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
-    let answers = |member: &Known<'_>| member.answer().is_some() && !lost_authority::locks_us_out(intended);
+    let answers = |member: &Known<'_>| member.answer().is_some() && !lost_ca::locks_us_out(intended);
     let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|member| answers(member)).collect();
     let to_read = all_voters.iter().copied().filter(|member| stops_first || !answers(member));
     let may_have_data = |member: &&Known<'_>| {

@@ -18,7 +18,7 @@ use crate::{
     plan::{
         Blocked, Code,
         model::{facts::is_scaled_to_zero, given::Given},
-        trust::lost_authority,
+        trust::lost_ca,
     },
     value::member::Role,
     world::{
@@ -43,9 +43,7 @@ pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Resul
         Source::Survivors => unsaved_recovery_data(given),
         // A rebuild reads the volumes in the step that restores their data.
         Source::Rebuild => Ok(Remains::default()),
-        _ if !is_owed || roster.has_quorum() || lost_authority::locks_us_out(intended) => {
-            Ok(Remains::default())
-        }
+        _ if !is_owed || roster.has_quorum() || lost_ca::locks_us_out(intended) => Ok(Remains::default()),
         _ => {
             let answering = roster.members().filter(can_send).map(|member| member.ordinal).collect();
             Ok(Remains { answering, ..Remains::default() })

@@ -119,7 +119,7 @@ fn ca_needed_reason(
     let keys: Vec<String> = keys.map(|key| format!("`{key}`")).collect();
     (!pvcs.is_empty() && !keys.is_empty()).then(|| {
         Blocked::because(
-            Code::AuthorityNeeded,
+            Code::CaNeeded,
             format!("{} would be unusable without {}", pvcs.join(", "), keys.join(", ")),
             "name the PVCs with `--delete` as well, or leave the CA out of `--delete`",
         )

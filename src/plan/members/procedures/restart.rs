@@ -213,7 +213,7 @@ fn restart_action(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action
         _ if before.rollout.grows_first.contains(&ordinal) => RestartReason::Volume,
         (true, _) => RestartReason::Asked,
         (_, true) if !before.rollout.outdated.contains(&ordinal) => RestartReason::Volume,
-        _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Authority,
+        _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Ca,
         _ => RestartReason::Outdated,
     };
     restart_pod(inputs, ordinal, why, before.leader_candidates(ordinal))

@@ -56,7 +56,7 @@ impl Move for Rotate {
             Rotate::Clients => Side::Client,
             Rotate::Members(side) | Rotate::Retire(side) => *side,
         };
-        let key = inputs.desired.names.authority(side);
+        let key = inputs.desired.names.ca(side);
         let next = match (rotation::incoming_ca(inputs.live, &key), inputs.issues.get(&key)) {
             (Some(next), _) => next.name.clone(),
             (None, Some(IssueReason::Rotation(name))) => name.clone(),
@@ -66,7 +66,7 @@ impl Move for Rotate {
         let reason = IssueReason::Rotation(next.clone());
         let issued = |secret: &SecretRequest, writes| issue(inputs, secret, reason.clone(), writes);
         let by_next = |secret| issued(secret, Writes::ByNext);
-        let accepts = Precondition::Accepts { side, authority: next.clone() };
+        let accepts = Precondition::Accepts { side, ca: next.clone() };
         match self {
             Rotate::Clients => {
                 // Skip clients whose certificate is already signed by the new CA.
@@ -87,12 +87,12 @@ impl Move for Rotate {
                 );
                 Step::new(title, members.map(by_next).into_iter().collect())
                     .requires([Precondition::VotersHealthy, accepts])
-                    .waits_for([Wait::Presents { side, authority: next }])
+                    .waits_for([Wait::Presents { side, ca: next }])
             }
             Rotate::Retire(_) => {
-                let authority = inputs.desired.secrets.iter().find(|secret| secret.object.key == key);
+                let ca = inputs.desired.secrets.iter().find(|secret| secret.object.key == key);
                 let leaves = members.into_iter().chain(clients);
-                let taken = authority.map(|authority| issued(authority, Writes::TakesOver));
+                let taken = ca.map(|ca| issued(ca, Writes::TakesOver));
                 let leaves = leaves.map(|secret| issued(secret, Writes::Another));
                 Step::new(format!("trust only `{next}`"), taken.into_iter().chain(leaves).collect())
                     .requires([Precondition::VotersHealthy])

@@ -40,7 +40,7 @@ pub(super) fn describe_danger(
 }
 
 fn is_leaf_certificate(desired: &Desired, key: &ObjectKey) -> bool {
-    desired.secrets.iter().any(|secret| secret.object.key == *key && secret.authority.is_some())
+    desired.secrets.iter().any(|secret| secret.object.key == *key && secret.ca.is_some())
 }
 
 fn pod_field_danger(segments: &[&str]) -> Option<&'static str> {

@@ -82,11 +82,9 @@ fn describe_earlier_certificates(
     revoked: &[ClientCertificate],
     now: Timestamp,
 ) -> Option<Message> {
-    let authority = client_ca(desired, live)?;
+    let ca = client_ca(desired, live)?;
     let may_have_valid_predecessor = |certificate: &&ClientCertificate| {
-        certificate.was_unrecorded
-            && certificate.not_after > now
-            && authority.holds_ca(&certificate.signed_by)
+        certificate.was_unrecorded && certificate.not_after > now && ca.holds_ca(&certificate.signed_by)
     };
     let found: Vec<&ClientCertificate> = revoked.iter().filter(may_have_valid_predecessor).collect();
     let until = found.iter().map(|certificate| certificate.not_after).max()?;
@@ -176,7 +174,7 @@ fn describe_immutable_record(desired: &Desired, live: &Live, due: &[ClientCertif
         format!(
             "`{}` is immutable, so it cannot record serial numbers. Only the current certificate of {} is certain to be \
              revoked, and only until the stack is destroyed",
-            desired.names.client_authority(),
+            desired.names.client_ca(),
             describe_clients(due)
         )
     })
@@ -185,14 +183,14 @@ fn describe_immutable_record(desired: &Desired, live: &Live, due: &[ClientCertif
 /// Without the record, the plan could let revoked clients back in.
 fn unreadable_record_blocker(desired: &Desired, live: &Live) -> Option<Blocked> {
     let why = client_ca(desired, live)?.clients.as_ref()?.as_ref().err()?;
-    let key = desired.names.client_authority();
+    let key = desired.names.client_ca();
     let delete = Command::kubectl(["-n", &desired.names.namespace, "patch", "secret", &key.name]).args([
         "--type=merge",
         "-p",
         &format!(r#"{{"data":{{"{RECORD_KEY}":null}}}}"#),
     ]);
     Some(Blocked::because(
-        Code::AuthorityBroken,
+        Code::CaBroken,
         format!("`{RECORD_KEY}` in `{key}` records the revoked clients, but cannot be read: {why}"),
         Help::with_last_resort(
             "use the version of etcdctl-stack that wrote the record, or restore the Secret from a backup",

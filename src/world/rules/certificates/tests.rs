@@ -1,7 +1,7 @@
 //! Tests the detection of trust mismatches between two Secrets, and when such a mismatch is certain.
 
 use super::*;
-use crate::{quickstart, value::certificate::Authority};
+use crate::{quickstart, value::certificate::Ca};
 
 /// Builds a Secret that trusts the CAs in `trusts`. Its certificate is issued by `issuer`, and chains up to the first
 /// trusted CA.
@@ -9,14 +9,14 @@ fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
     let (key, mut held) = quickstart::observed().live.secrets.pop_last().unwrap();
     let facts = held.certificate.as_mut().unwrap().as_mut().unwrap();
     (facts.issuer, facts.signed_by) = (issuer.to_owned(), Some(trusts[0].to_owned()));
-    let authority = |name: &&str| Authority {
+    let ca = |name: &&str| Ca {
         name: (*name).to_owned(),
         key_sha256: (*name).to_owned(),
         sha256: String::new(),
         not_before: Timestamp::MIN,
         not_after: Timestamp::MAX,
     };
-    held.trusts = trusts.iter().map(authority).collect();
+    held.trusts = trusts.iter().map(ca).collect();
     (key, held)
 }
 

@@ -15,14 +15,14 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
-pub struct Authority(CertifiedIssuer<'static, KeyPair>);
+pub struct TestCa(CertifiedIssuer<'static, KeyPair>);
 
-impl Authority {
+impl TestCa {
     pub fn new() -> Self {
         let mut own = CertificateParams::default();
         own.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         own.distinguished_name.push(DnType::CommonName, "authority");
-        Authority(CertifiedIssuer::self_signed(own, KeyPair::generate().expect("a key")).expect("signed"))
+        TestCa(CertifiedIssuer::self_signed(own, KeyPair::generate().expect("a key")).expect("signed"))
     }
 
     pub fn pem(&self) -> String {

@@ -15,7 +15,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{IssueReason, model::facts::certificate_in},
-    value::certificate::{Authority, Handshake, Side},
+    value::certificate::{Ca, Handshake, Side},
     world::observed::Observed,
 };
 
@@ -64,8 +64,8 @@ pub fn outlived(
 
 /// The CAs that a member would load if it started after this plan was applied.
 struct MountedCas<'a> {
-    authorities: &'a [Authority],
-    /// Whether this plan renews the CA, which adds a certificate that is not yet in `authorities`.
+    cas: &'a [Ca],
+    /// Whether this plan renews the CA, which adds a certificate that is not yet in `cas`.
     is_renewed: bool,
     /// The names of all CAs that members should have loaded.
     names: BTreeSet<String>,
@@ -80,12 +80,12 @@ impl<'a> MountedCas<'a> {
         let live = &observed.live;
         let names = &judge.desired.names;
         let request = |key| judge.desired.secrets.iter().find(|secret| secret.object.key == key);
-        let Some(authority) = request(names.authority(side)) else {
+        let Some(ca) = request(names.ca(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
             let fits = side == Side::Peer || fit::find_trust_mismatch(judge.desired, observed).is_none();
             return Some(MountedCas {
-                authorities: &secret.trusts,
+                cas: &secret.trusts,
                 is_renewed: false,
                 names: secret.trusts.iter().map(|ca| ca.name.clone()).collect(),
                 presented_valid_certificate: presented.signed_by.is_some()
@@ -94,8 +94,8 @@ impl<'a> MountedCas<'a> {
                 is_provided: true,
             });
         };
-        let verdict = judge.judge(authority);
-        let key = &authority.object.key;
+        let verdict = judge.judge(ca);
+        let key = &ca.object.key;
         let leaf = live.secrets.get(&names.mounted(side))?;
         let own = live.secrets.get(key)?;
         let next = rotation::incoming_ca(live, key);
@@ -108,7 +108,7 @@ impl<'a> MountedCas<'a> {
             all.insert(name.clone());
         }
         Some(MountedCas {
-            authorities: &leaf.trusts,
+            cas: &leaf.trusts,
             is_renewed: matches!(verdict, Verdict::Issue(IssueReason::Expiring(_) | IssueReason::NotYet(_))),
             names: all,
             presented_valid_certificate: judge.judge(request(names.presented(side))?) == Verdict::Good,
@@ -129,16 +129,16 @@ impl<'a> MountedCas<'a> {
             return false;
         }
         let Some(loaded) = &handshake.accepts else { return false };
-        let distinct: BTreeSet<&String> = self.authorities.iter().map(|ca| &ca.sha256).collect();
+        let distinct: BTreeSet<&String> = self.cas.iter().map(|ca| &ca.sha256).collect();
         let is_newer_than_pod =
-            |ca: &Authority| ca.is_valid(now) && pod_created.is_some_and(|pod| pod < ca.not_before);
-        loaded.len() != distinct.len() || self.authorities.iter().any(is_newer_than_pod)
+            |ca: &Ca| ca.is_valid(now) && pod_created.is_some_and(|pod| pod < ca.not_before);
+        loaded.len() != distinct.len() || self.cas.iter().any(is_newer_than_pod)
     }
 
     /// If a member has missed a CA renewal, returns the newest certificate that the member has loaded for that CA.
-    fn outdated_loaded_ca(&self, handshake: &Handshake) -> Option<&'a Authority> {
-        let newest = self.authorities.first()?;
-        let with_same_key = || self.authorities.iter().filter(|ca| ca.key_sha256 == newest.key_sha256);
+    fn outdated_loaded_ca(&self, handshake: &Handshake) -> Option<&'a Ca> {
+        let newest = self.cas.first()?;
+        let with_same_key = || self.cas.iter().filter(|ca| ca.key_sha256 == newest.key_sha256);
         let loaded = handshake.accepts.iter().flatten().filter(|name| **name == newest.name).count();
         let missing = (with_same_key().count() + usize::from(self.is_renewed)).checked_sub(loaded)?;
         // The bundle is sorted newest first, so skip the certificates that the member has not loaded.

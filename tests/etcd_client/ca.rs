@@ -14,18 +14,18 @@ use jiff::SignedDuration;
 use super::{SERVER_NAME, World, eventually, now, request};
 
 /// A leaf of this authority for the member.
-fn server(authority: &Pair) -> Pair {
+fn server(ca: &Pair) -> Pair {
     let request = Request {
         dns_names: [SERVER_NAME.to_owned()].into(),
         ip_addresses: [[127, 0, 0, 1].into()].into(),
         ..request("etcd-server", Usage::ServerAndClient)
     };
-    pki::leaf(&request, authority, now()).expect("a leaf")
+    pki::leaf(&request, ca, now()).expect("a leaf")
 }
 
 /// The credentials of a client with a certificate from this authority.
-fn operator(authority: &Pair, ca_pem: &str) -> Credentials {
-    let leaf = pki::leaf(&request("root", Usage::Client), authority, now()).expect("a leaf");
+fn operator(ca: &Pair, ca_pem: &str) -> Credentials {
+    let leaf = pki::leaf(&request("root", Usage::Client), ca, now()).expect("a leaf");
     Credentials {
         ca_pem: ca_pem.to_owned(),
         certificate_pem: leaf.certificate_pem,
@@ -40,10 +40,10 @@ async fn member_needs_a_restart_after_ca_renewal_only_when_the_old_ca_expires() 
     let world = World::new();
     let left = SignedDuration::from_secs(15);
     let day = SignedDuration::from_hours(24);
-    let old = pki::authority(&request("ca", Usage::Authority), now() - day + left).expect("an authority");
+    let old = pki::self_signed_ca(&request("ca", Usage::Ca), now() - day + left).expect("an authority");
     let ends = now() + left;
-    let put = |authority: &Pair, ca_pem: &str| {
-        let leaf = server(authority);
+    let put = |ca: &Pair, ca_pem: &str| {
+        let leaf = server(ca);
         world.write("ca.crt", ca_pem);
         world.write("server.crt", &leaf.certificate_pem);
         world.write("server.key", &leaf.key_pem);
@@ -57,7 +57,7 @@ async fn member_needs_a_restart_after_ca_renewal_only_when_the_old_ca_expires() 
     };
     eventually(async || ask(&before).await).await;
 
-    let new = pki::renew(&old, &request("ca", Usage::Authority), now()).expect("the next certificate");
+    let new = pki::renew(&old, &request("ca", Usage::Ca), now()).expect("the next certificate");
     let both = [new.certificate_pem.as_str(), &old.certificate_pem].concat();
     let after = operator(&new, &both);
     // The member only has the old one at first, and later presents a leaf of the

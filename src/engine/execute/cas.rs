@@ -13,33 +13,33 @@ const HANDSHAKE_INTERVAL: Duration = Duration::from_secs(5);
 impl<W: World> Run<'_, W> {
     /// Fails unless every member has loaded this CA. A member that has not would reject certificates signed by the CA.
     /// Members that do not ask for a client certificate pass the check.
-    pub(super) async fn require_ca_loaded(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
+    pub(super) async fn require_ca_loaded(&mut self, side: Side, ca: &str) -> Result<(), Halt> {
         let has_loaded = |handshake: &Handshake| {
-            handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
+            handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == ca))
         };
         match self.first_failing_handshake(side, has_loaded).await? {
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
-                Err(Halt::because(format!("{name} has not loaded the CA `{authority}`")))
+                Err(Halt::because(format!("{name} has not loaded the CA `{ca}`")))
             }
             None => Ok(()),
         }
     }
 
-    /// Returns the first member that is unresponsive or presents a certificate signed by a CA other than `authority`.
+    /// Returns the first member that is unresponsive or presents a certificate signed by a CA other than `ca`.
     pub(super) async fn first_member_with_other_issuer(
         &mut self,
         side: Side,
-        authority: &str,
+        ca: &str,
     ) -> Result<Missing, Halt> {
         let has_expected_issuer =
-            |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
+            |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == ca);
         let Some(ordinal) = self.first_failing_handshake(side, has_expected_issuer).await? else {
             return Ok(None);
         };
         self.pause(HANDSHAKE_INTERVAL).await?;
         let name = self.names.member(ordinal);
-        Ok(Some((ordinal, format!("{name} to present a certificate that `{authority}` signed"))))
+        Ok(Some((ordinal, format!("{name} to present a certificate that `{ca}` signed"))))
     }
 
     /// Returns the ordinal of the first member that is unresponsive, or whose handshake does not satisfy the

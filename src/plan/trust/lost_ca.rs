@@ -23,7 +23,7 @@ use crate::{
 
 /// Returns true if `--allow-new-certificates` overrides this reason for blocking the plan.
 fn is_caused_by_lost_ca(reason: &Blocked) -> bool {
-    reason.is(Code::AuthorityLost) || reason.is(Code::AuthorityReplaced)
+    reason.is(Code::CaLost) || reason.is(Code::CaReplaced)
 }
 
 /// Returns the sides (client, peer) whose CA is missing, or is not the CA that issued their certificates.
@@ -34,8 +34,8 @@ fn sides_with_lost_ca(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSe
 }
 
 fn side_of_secret(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
-    let authority = secret.authority.as_ref().unwrap_or(&secret.object.key);
-    Side::BOTH.into_iter().find(|side| desired.names.authority(*side) == *authority)
+    let ca = secret.ca.as_ref().unwrap_or(&secret.object.key);
+    Side::BOTH.into_iter().find(|side| desired.names.ca(*side) == *ca)
 }
 
 /// Resolves `--allow-new-certificates` to the sides whose CA is lost. The flag has no effect if no CA is lost.
@@ -66,13 +66,12 @@ pub fn locks_us_out(intended: &Intended) -> bool {
 
 /// Returns true if the plan generates a missing client CA.
 pub fn creates_client_ca(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
-    is_client_ca_generated(desired)
-        && issues.get(&desired.names.client_authority()) == Some(&IssueReason::Missing)
+    is_client_ca_generated(desired) && issues.get(&desired.names.client_ca()) == Some(&IssueReason::Missing)
 }
 
 /// Returns true if this tool generates the client CA, as opposed to importing it or using external certificates.
 pub fn is_client_ca_generated(desired: &Desired) -> bool {
-    let key = desired.names.client_authority();
+    let key = desired.names.client_ca();
     desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none())
 }
 
@@ -86,7 +85,7 @@ pub fn new_client_ca_warning(desired: &Desired) -> Warning {
     WarningCode::NewClientCa.warning(format!(
         "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new `ca.crt` \
          and certificate to {}. Clients cannot connect until you restart them with the new files",
-        desired.names.client_authority(),
+        desired.names.client_ca(),
         rotation::describe_clients(desired)
     ))
 }
