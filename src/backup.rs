@@ -268,10 +268,10 @@ impl Source<'_> {
     /// # Errors
     ///
     /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
-    pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
+    pub async fn save(&self, observed: &Observed, dir: &Path, now: Timestamp) -> Result<Backup, Error> {
         let names = &self.desired.names;
         let (ordinal, member) = self.connect_to_follower(observed).await?;
-        let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
+        let place = Place { dir, namespace: &names.namespace, stack: &names.stack };
         let saved = Backup::save_from_member(&member, names.member(ordinal), Confirmed::ByQuorum, place, now);
         let backup = self.explain_oom_kill(saved.await, ordinal, now).await?;
         self.mark_local_snapshot(&backup.saved.path).await?;
@@ -283,12 +283,12 @@ impl Source<'_> {
     pub(crate) async fn measure_usage(
         &self,
         observed: &Observed,
-        folder: &Path,
+        dir: &Path,
         scope: Scope,
         now: Timestamp,
     ) -> Result<(String, Usage), Error> {
         let (ordinal, member) = self.connect_to_follower(observed).await?;
-        let measured = usage::measure(&member, folder, scope).await;
+        let measured = usage::measure(&member, dir, scope).await;
         let usage = self.explain_oom_kill(measured, ordinal, now).await?;
         Ok((self.desired.names.member(ordinal), usage))
     }

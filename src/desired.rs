@@ -40,8 +40,8 @@ mod streamer;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use bootstrap::{LOG_FOLDER, set_data_dir, wal_path_for, wal_path_in_config_map};
-pub use bootstrap::{Window, data_folder, token, window};
+pub(crate) use bootstrap::{WAL_DIR, set_data_dir, wal_path_for, wal_path_in_config_map};
+pub use bootstrap::{Window, bootstrap_data_dir, token, window};
 pub use disruption::must_stay_up;
 pub use editions::NewDefault;
 pub(crate) use editions::{remove_go_memory_limit, with_defaults_of};
@@ -59,7 +59,7 @@ pub(crate) use jobs::read::{volume_reader_key, volume_reader_pod};
 pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
 pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions, restore_pod_uid};
-pub use jobs::restore::{restore_pod, restored_folder, restorer};
+pub use jobs::restore::{restore_pod, restored_data_dir, restorer};
 pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job, pod_labels as job_pod_labels};
 pub use jobs::stage::holder;
 pub(crate) use jobs::stage::{Staging, holder_pvc, with_snapshot_from_holder, with_staging};
@@ -88,10 +88,10 @@ pub const FIELD_MANAGER: &str = crate::value::field::OURS;
 pub const CLUSTER_ID: &str = "etcdctl-stack/cluster-id";
 
 /// The PVC annotation that names the member's data directory after a restore.
-pub const FOLDER: &str = "etcdctl-stack/data-folder";
+pub const DATA_DIR: &str = "etcdctl-stack/data-folder";
 
 /// The PVC annotation that records `cluster.data_folder`, so that the setting survives a `destroy`.
-pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
+pub(crate) const DATA_DIR_PREFIX: &str = "etcdctl-stack/own-folder";
 
 /// The PVC annotation that records which data directory the members have served clients from.
 pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";

@@ -98,11 +98,11 @@ pub use approval::same_action::{action_hashes, is_left_of, not_ours, removed, re
 pub(crate) use check::guard::notices as guard_notices;
 pub(crate) use check::{applications, eviction};
 pub use compare::predict::predict;
-pub use data::folders::in_its_folder;
+pub use data::data_dirs::with_reconciled_journal;
 pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
 pub(crate) use data::restore::{rebuild, recovering_pod, snapshot_objects_to_dry_run};
-pub(crate) use data::{backup_test, folders, missing_keys, move_in, reconcile, served, vanished, way_back};
+pub(crate) use data::{backup_test, data_dirs, missing_keys, move_in, reconcile, served, vanished, way_back};
 pub use ending::destroy::takes_pvcs_along;
 pub use ending::end_of_stack::deletes;
 pub use finish::{Caller, PlanInputs, PlannedFile, plan};

@@ -12,9 +12,9 @@ use serde_json::Value;
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
 /// The binary in an empty environment: no kubeconfig, no home.
-fn run(folder: &Path, arguments: &[&str]) -> Output {
+fn run(dir: &Path, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    command.args(arguments).current_dir(folder).env_clear().stdin(Stdio::null());
+    command.args(arguments).current_dir(dir).env_clear().stdin(Stdio::null());
     command.output().expect("the tool starts")
 }
 
@@ -28,59 +28,59 @@ fn err(output: &Output) -> String {
 
 /// The example and its recording, whose certificates do not end while this test
 /// is about, in a folder of their own.
-fn folder(change: impl Fn(String) -> String) -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+fn dir_with_example(change: impl Fn(String) -> String) -> tempfile::TempDir {
+    let dir = tempfile::tempdir().expect("a folder");
     for name in ["stacks", "state"] {
-        fs::create_dir(folder.path().join(name)).expect("a folder");
+        fs::create_dir(dir.path().join(name)).expect("a folder");
     }
     let read = |file: &str| fs::read_to_string(Path::new(ROOT).join(file)).expect("it is checked in");
     let mut recording: Value = serde_json::from_str(&read("state/quickstart.json")).expect("JSON");
     for secret in recording["secrets"].as_object_mut().expect("Secrets").values_mut() {
         secret["certificate"]["Ok"]["not_after"] = "2999-01-01T00:00:00Z".into();
     }
-    let write = |file: &str, text: String| fs::write(folder.path().join(file), text).expect("written");
+    let write = |file: &str, text: String| fs::write(dir.path().join(file), text).expect("written");
     write("state/quickstart.json", recording.to_string());
     write("stacks/quickstart.toml", change(read("stacks/quickstart.toml")));
-    folder
+    dir
 }
 
 const PLAN: [&str; 4] = ["plan", "stacks/quickstart.toml", "--against", "state/quickstart.json"];
 
 #[test]
 fn unchanged_quickstart_plans_no_changes_against_its_recording() {
-    let folder = folder(|stack| stack);
-    let plan = run(folder.path(), &PLAN);
+    let dir = dir_with_example(|stack| stack);
+    let plan = run(dir.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
     let expected = include_str!("fixtures/recordings/unchanged.txt");
     assert_eq!(out(&plan), expected);
     let shown = expected.split("Offline: ").next().expect("a plan").trim_end();
     assert!(include_str!("../docs/trying.md").contains(shown), "not in the docs:\n{shown}");
-    let status = run(folder.path(), &["status", "stacks/quickstart.toml", "--against", "state"]);
+    let status = run(dir.path(), &["status", "stacks/quickstart.toml", "--against", "state"]);
     let text = out(&status);
     assert!(text.contains("offline, against state/quickstart.json") && text.contains("quorum 2"), "{text}");
 }
 
 #[test]
 fn quickstart_scale_up_is_planned_offline_against_its_recording() {
-    let folder = folder(|stack| stack.replace("members = 3", "members = 5"));
-    let plan = run(folder.path(), &PLAN);
+    let dir = dir_with_example(|stack| stack.replace("members = 3", "members = 5"));
+    let plan = run(dir.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
     assert_eq!(out(&plan), include_str!("fixtures/recordings/larger.txt"));
     // As JSON nothing looks as if it had been verified or could be expected.
-    let json = run(folder.path(), &[&PLAN[..], &["--json"]].concat());
+    let json = run(dir.path(), &[&PLAN[..], &["--json"]].concat());
     let json: Value = serde_json::from_str(&out(&json)).expect("JSON");
     assert_eq!((&json["digest"], &json["etcd"]["db_size"]), (&Value::Null, &Value::Null));
     assert_eq!(json["summary"]["verified"], 0);
     assert_eq!(json["against"]["file"], "state/quickstart.json");
     // Folders on both sides.
-    let all = run(folder.path(), &["plan", "stacks", "--against", "state"]);
+    let all = run(dir.path(), &["plan", "stacks", "--against", "state"]);
     assert!(out(&all).contains("add quickstart-4"), "{}{}", out(&all), err(&all));
 }
 
 #[test]
 fn recording_is_rejected_with_advice_if_it_is_missing_or_invalid_or_mismatched() {
-    let folder = folder(|stack| stack.replace("etcd-quickstart", "elsewhere"));
-    let other = run(folder.path(), &PLAN);
+    let dir = dir_with_example(|stack| stack.replace("etcd-quickstart", "elsewhere"));
+    let other = run(dir.path(), &PLAN);
     assert_eq!((other.status.code(), out(&other)), (Some(1), String::new()));
     let text = err(&other).split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(text.contains("in namespace `etcd-quickstart`"), "{text}");
@@ -88,27 +88,27 @@ fn recording_is_rejected_with_advice_if_it_is_missing_or_invalid_or_mismatched()
         ("state/none.json", ["there is no recording `state/none.json`", "`etcdctl-stack record"]),
         ("stacks/quickstart.toml", ["it is not a recording", "create one with"]),
     ] {
-        let refused = run(folder.path(), &["plan", "stacks/quickstart.toml", "--against", file]);
+        let refused = run(dir.path(), &["plan", "stacks/quickstart.toml", "--against", file]);
         assert_eq!(refused.status.code(), Some(1));
         let text = err(&refused).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(words.iter().all(|word| text.contains(word)), "{text}");
     }
-    let text = fs::read_to_string(folder.path().join("state/quickstart.json")).expect("written");
+    let text = fs::read_to_string(dir.path().join("state/quickstart.json")).expect("written");
     let newer = text.replacen("\"format_version\":\"1.", "\"format_version\":\"2.", 1);
-    fs::write(folder.path().join("state/quickstart.json"), newer).expect("written");
-    assert!(err(&run(folder.path(), &PLAN)).contains("format 2."));
+    fs::write(dir.path().join("state/quickstart.json"), newer).expect("written");
+    assert!(err(&run(dir.path(), &PLAN)).contains("format 2."));
 }
 
 #[test]
 fn against_flag_cannot_be_combined_with_apply_or_drift_or_watch() {
-    let folder = folder(|stack| stack);
-    let refused = run(folder.path(), &["apply", "stacks/quickstart.toml", "--against", "state"]);
+    let dir = dir_with_example(|stack| stack);
+    let refused = run(dir.path(), &["apply", "stacks/quickstart.toml", "--against", "state"]);
     assert_eq!(refused.status.code(), Some(1));
     assert!(err(&refused).contains("plans from the live cluster"), "{}", err(&refused));
     for rest in
         [&["plan", "stacks/quickstart.toml", "--drift"][..], &["status", "stacks/quickstart.toml", "--watch"]]
     {
-        let refused = run(folder.path(), &[rest, &["--against", "state"]].concat());
+        let refused = run(dir.path(), &[rest, &["--against", "state"]].concat());
         assert_eq!(refused.status.code(), Some(1));
         assert!(err(&refused).contains("cannot be used with"), "{}", err(&refused));
     }

@@ -116,8 +116,8 @@ mod tests {
 
     #[test]
     fn every_restore_argument_round_trips_through_display() {
-        let folder = tempfile::tempdir().unwrap();
-        let existing = folder.path().join("a.db@7");
+        let dir = tempfile::tempdir().unwrap();
+        let existing = dir.path().join("a.db@7");
         std::fs::write(&existing, "").unwrap();
         let file = |path: &str| Snapshot::File(path.into());
         let address = || Snapshot::Address("s3://backups/a.db.age".parse().unwrap());

@@ -354,7 +354,7 @@ impl Bucket {
         let prefix = (!below.path.is_empty()).then(|| format!("{}/", object_key(below)));
         let what = || format!("listing {below}");
         let name = |of: &Key| of.filename().map(str::to_owned);
-        let mut folders = Vec::new();
+        let mut prefixes = Vec::new();
         let mut objects = Vec::new();
         let mut page_token = None;
         // Empty pages count towards the limit too, or a server could send them forever.
@@ -369,11 +369,11 @@ impl Bucket {
                 None => self.store.list_with_delimiter(Some(&object_key(below))).await.map(|all| (all, None)),
             };
             let (page, next) = page.map_err(|error| request_error(what(), &error))?;
-            folders.extend(page.common_prefixes.iter().filter_map(name));
+            prefixes.extend(page.common_prefixes.iter().filter_map(name));
             objects.extend(
                 page.objects.iter().filter_map(|object| Some((name(&object.location)?, object.size))),
             );
-            let admitted = limit::BUCKET_LIST.admit((folders.len() + objects.len()).max(pages * 100) as u64);
+            let admitted = limit::BUCKET_LIST.admit((prefixes.len() + objects.len()).max(pages * 100) as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
             // Some servers end a listing with an empty token instead of none.
             page_token = next.filter(|token| !token.is_empty());
@@ -381,7 +381,7 @@ impl Bucket {
                 break;
             }
         }
-        Ok((folders, objects))
+        Ok((prefixes, objects))
     }
 }
 

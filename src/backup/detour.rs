@@ -51,7 +51,7 @@ impl Detour {
     /// Records that a pod ran but could not store the snapshot. If this is the first failure, it disables the fallback
     /// to the local directory: a run should stop if the bucket rejects backups.
     pub fn record_pod_upload_failure(&mut self, why: &str) {
-        if self.reasons.is_empty() && self.fallback == Fallback::Folder {
+        if self.reasons.is_empty() && self.fallback == Fallback::KeepLocal {
             self.fallback = Fallback::Stop;
         }
         self.record_failure(Carrier::Pod, why);
@@ -75,7 +75,7 @@ impl Detour {
     pub fn fatal_error(&self) -> Option<Message> {
         let caveat = match self.fallback {
             _ if self.next_carrier().is_some() => return None,
-            Fallback::Folder | Fallback::Upload => return None,
+            Fallback::KeepLocal | Fallback::Upload => return None,
             Fallback::Stop => "",
             Fallback::StopOnCiRunner => ". Choose a folder that is not deleted together with this CI runner",
             Fallback::StopAtRisk => {
@@ -129,17 +129,17 @@ mod tests {
 
     #[test]
     fn local_upload_is_tried_first_only_if_preferred_after_a_pod_download_failure() {
-        assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
+        assert_eq!(to_bucket(Fallback::KeepLocal).carriers, [Pod, Machine]);
         assert_eq!(
-            to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Pod).carriers,
+            to_bucket(Fallback::KeepLocal).after_download_failure("refused", Carrier::Pod).carriers,
             [Pod, Machine]
         );
         assert_eq!(
-            to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Machine).carriers,
+            to_bucket(Fallback::KeepLocal).after_download_failure("refused", Carrier::Machine).carriers,
             [Machine, Pod]
         );
         assert_eq!(
-            detour("claim = 'backups'", Fallback::Folder)
+            detour("claim = 'backups'", Fallback::KeepLocal)
                 .after_download_failure("refused", Carrier::Machine)
                 .carriers,
             [Pod]
@@ -150,7 +150,7 @@ mod tests {
     fn without_an_image_only_this_machine_uploads_and_its_failure_stops_a_run_on_a_ci_runner() {
         let text = "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://backups'";
         let stack = crate::stack::parse_and_check("a.toml", text).unwrap().stack;
-        for (fallback, stops) in [(Fallback::Folder, false), (Fallback::StopOnCiRunner, true)] {
+        for (fallback, stops) in [(Fallback::KeepLocal, false), (Fallback::StopOnCiRunner, true)] {
             let mut detour = Detour::new(&stack, fallback);
             assert_eq!(detour.carriers, [Machine]);
             detour.record_failure(Machine, "denied");
@@ -166,13 +166,13 @@ mod tests {
             detour.record_failure(Machine, "no keys");
             detour.fatal_error().is_some()
         };
-        assert!(stops(to_bucket(Fallback::Folder)));
-        assert!(!stops(to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Pod)));
+        assert!(stops(to_bucket(Fallback::KeepLocal)));
+        assert!(!stops(to_bucket(Fallback::KeepLocal).after_download_failure("refused", Carrier::Pod)));
     }
 
     #[test]
     fn strict_run_stops_with_all_reasons_once_both_pod_and_local_uploads_fail() {
-        let [mut lenient, mut strict] = [Fallback::Folder, Fallback::Stop]
+        let [mut lenient, mut strict] = [Fallback::KeepLocal, Fallback::Stop]
             .map(|fallback| to_bucket(fallback).after_download_failure("refused", Carrier::Pod));
         for carrier in [Pod, Machine] {
             assert_eq!(strict.fatal_error(), None);

@@ -50,7 +50,7 @@ pub enum Failure {
     #[error("{0}{1}")]
     PvcFull(bucket::Error, KeptForever),
     #[error("{0}")]
-    NoTemporaryFolder(io::Error),
+    NoTempDir(io::Error),
     #[error("cannot record the drill result next to `{}`: {reason}", .file.display())]
     ProofNotWritten { file: PathBuf, reason: io::Error },
     #[error("cannot write to `{SHARED}`: {0}")]

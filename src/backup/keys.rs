@@ -32,7 +32,7 @@ pub struct Sources<'a> {
     pub member: Option<&'a Client>,
     pub stack: &'a Stack,
     /// The directory to download a snapshot to. The file is not deleted afterwards.
-    pub folder: Option<&'a Path>,
+    pub dir: Option<&'a Path>,
 }
 
 /// What a comparison is for.
@@ -232,9 +232,9 @@ async fn read_old_keys(
             format!("from {}", path.rsplit('/').next().unwrap_or_default()).into(),
         ),
     };
-    let folder = sources.folder.or(matches!(location, Location::Local(_)).then_some(Path::new("")));
+    let dir = sources.dir.or(matches!(location, Location::Local(_)).then_some(Path::new("")));
     let (file, sha256) =
-        location.fetch_as_planned(sources.stack, folder.ok_or(store::Error::NoFolder)?, &sha256).await?;
+        location.fetch_as_planned(sources.stack, dir.ok_or(store::Error::NoSnapshotDir)?, &sha256).await?;
     let read = tokio::task::spawn_blocking(move || {
         if snapshot::sha256(&file)? != sha256 {
             return Err(snapshot::Error::Another(file).into());

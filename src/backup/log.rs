@@ -45,7 +45,7 @@ use super::{
 };
 use crate::{stack::Address, value::point::format_utc_seconds, world::observed::ancestry::Choice};
 use catalog::Catalog;
-use names::{SegmentName, TimelineName, hour_folder_name};
+use names::{SegmentName, TimelineName, hour_dir_name};
 use notes::Note;
 use timeline::{Listed, Timeline};
 
@@ -140,7 +140,7 @@ pub(super) fn suggest_points(nearest: &[NearestPoint]) -> String {
 }
 
 /// Returns the name of the folder that holds a stack's change log and its recorded choices.
-pub fn folder_name(namespace: &str, stack: &str) -> String {
+pub fn dir_name(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}.changes")
 }
 
@@ -169,18 +169,18 @@ impl<'a> Log<'a> {
         let name = plain_name(snapshot);
         let (namespace, stack) = snapshot::stack_of_snapshot(name)?;
         let kept = Kept { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
-        let path = snapshot.path.rsplit_once('/').map_or("", |(folder, _)| folder).to_owned();
+        let path = snapshot.path.rsplit_once('/').map_or("", |(prefix, _)| prefix).to_owned();
         Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), kept))
     }
 
-    fn folder(&self) -> Address {
-        self.below.below(&folder_name(&self.namespace, &self.stack))
+    fn prefix(&self) -> Address {
+        self.below.below(&dir_name(&self.namespace, &self.stack))
     }
 
     /// Returns the address to upload a segment to.
     pub fn segment_address(&self, timeline: &TimelineName, segment: &SegmentName) -> Address {
         let name = self.bucket.name_with_suffixes(&segment.to_string());
-        self.folder().below(&format!("{timeline}/{}/{name}", hour_folder_name(segment.closed)))
+        self.prefix().below(&format!("{timeline}/{}/{name}", hour_dir_name(segment.closed)))
     }
 
     /// Uploads a note about a timeline.
@@ -189,7 +189,7 @@ impl<'a> Log<'a> {
     }
 
     fn address_of_note(&self, timeline: &TimelineName, note: &Note) -> Address {
-        self.folder().below(&format!("{timeline}/{note}"))
+        self.prefix().below(&format!("{timeline}/{note}"))
     }
 
     /// Lists the stack's snapshots and timelines, and reads every proof.
@@ -207,13 +207,13 @@ impl<'a> Log<'a> {
     }
 
     async fn list_timelines_and_choice(&self) -> Result<(Vec<Timeline>, Option<Choice>), bucket::Error> {
-        let (folders, objects) = self.bucket.list_one_level(&self.folder()).await?;
-        let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
+        let (prefixes, objects) = self.bucket.list_one_level(&self.prefix()).await?;
+        let names: Vec<TimelineName> = prefixes.iter().filter_map(|name| TimelineName::parse(name)).collect();
         let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
         let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
         self.note_shared_histories(&mut timelines).await;
         let choice = match newest_choice(objects.into_iter().map(|(name, _)| name)) {
-            Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
+            Some(name) => self.bucket.read(&self.prefix().below(&name)).await?,
             None => None,
         };
         // An unparsable choice is ignored, so it does not mark any backup as abandoned.
@@ -223,20 +223,20 @@ impl<'a> Log<'a> {
     /// Records which data the user chose to continue with. Only the newest choice is ever read.
     pub async fn record(&self, choice: &Choice) -> Result<(), bucket::Error> {
         let name = format!("{CHOICE_PREFIX}{}.v1.json", choice.at.strftime(snapshot::TIME));
-        self.bucket.write(serde_json::json!(choice).to_string().as_bytes(), &self.folder().below(&name)).await
+        self.bucket.write(serde_json::json!(choice).to_string().as_bytes(), &self.prefix().below(&name)).await
     }
 
     /// Summarizes a timeline by listing its first and last hours. Returns `None` if it has no segments.
     async fn list_timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
-        let folder = self.folder().below(&name.to_string());
-        let (mut hours, notes) = self.bucket.list_one_level(&folder).await?;
+        let prefix = self.prefix().below(&name.to_string());
+        let (mut hours, notes) = self.bucket.list_one_level(&prefix).await?;
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
         let mut first_hour = self.list_segments_in_hour(&name, first).await?;
         // If the server uses real directories, it still lists hourly folders that pruning has emptied.
         if first_hour.is_empty() {
-            let found = self.bucket.find_first_below(&folder, SegmentName::parse).await?;
-            let Some(first) = found.map(|segment| hour_folder_name(segment.closed)) else { return Ok(None) };
+            let found = self.bucket.find_first_below(&prefix, SegmentName::parse).await?;
+            let Some(first) = found.map(|segment| hour_dir_name(segment.closed)) else { return Ok(None) };
             hours.retain(|hour| *hour >= first);
             first_hour = self.list_segments_in_hour(&name, &first).await?;
         }
@@ -272,7 +272,7 @@ impl<'a> Log<'a> {
         revision: i64,
         is_enough: impl Fn(&SegmentName) -> bool,
     ) -> Result<Vec<Listed>, bucket::Error> {
-        let since = hour_folder_name(since);
+        let since = hour_dir_name(since);
         let (earlier, later) = timeline.hours.split_at(timeline.hours.partition_point(|hour| *hour < since));
         let mut all: Vec<Listed> = Vec::new();
         for hour in later {
@@ -296,11 +296,11 @@ impl<'a> Log<'a> {
         timeline: &TimelineName,
         hour: &str,
     ) -> Result<Vec<Listed>, bucket::Error> {
-        let folder = self.folder().below(&format!("{timeline}/{hour}"));
+        let prefix = self.prefix().below(&format!("{timeline}/{hour}"));
         let cluster_id = timeline.cluster_id;
         let listed = |(name, bytes): (String, u64)| {
-            Some(Listed { name: SegmentName::parse(&name)?, address: folder.below(&name), cluster_id, bytes })
+            Some(Listed { name: SegmentName::parse(&name)?, address: prefix.below(&name), cluster_id, bytes })
         };
-        Ok(self.bucket.list_one_level(&folder).await?.1.into_iter().filter_map(listed).collect())
+        Ok(self.bucket.list_one_level(&prefix).await?.1.into_iter().filter_map(listed).collect())
     }
 }

@@ -62,10 +62,10 @@ impl<'a> Work<'a> {
         &mut self,
         observed: &Observed,
         route: Route,
-        folder: Option<&Path>,
+        snapshot_dir: Option<&Path>,
         is_proven: bool,
     ) -> Result<Taken, Failure> {
-        if route != Route::Folder
+        if route != Route::Local
             && let Some(backup) = &self.source.desired.stack.backup
         {
             require_safe_for_snapshots(backup)?;
@@ -82,11 +82,11 @@ impl<'a> Work<'a> {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
         }
-        let mut folder = folder.ok_or(store::Error::NoFolder)?.to_owned();
+        let mut snapshot_dir = snapshot_dir.ok_or(store::Error::NoSnapshotDir)?.to_owned();
         if !self.source.desired.stack.may_keep_plain_snapshot(route) {
-            folder = scratch::within(&folder).map_err(Error::Snapshot)?;
+            snapshot_dir = scratch::within(&snapshot_dir).map_err(Error::Snapshot)?;
         }
-        Ok(Taken::Here(self.source.save(observed, &folder, self.clock.now()).await?))
+        Ok(Taken::Here(self.source.save(observed, &snapshot_dir, self.clock.now()).await?))
     }
 
     /// Finishes a backup: proves a local snapshot if `is_proven` is set, and uploads it if the route says so. If
@@ -95,7 +95,7 @@ impl<'a> Work<'a> {
         &mut self,
         taken: Taken,
         route: Route,
-        folder: Option<&Path>,
+        snapshot_dir: Option<&Path>,
         is_proven: bool,
         say: impl FnMut(&str),
     ) -> Result<Stored, Failure> {
@@ -105,9 +105,11 @@ impl<'a> Work<'a> {
         };
         let stack = &self.source.desired.stack;
         let stored = self.prove_and_upload(&backup, route, is_proven, say).await;
-        let Some(folder) = folder.filter(|_| !stack.may_keep_plain_snapshot(route)) else { return stored };
+        let Some(snapshot_dir) = snapshot_dir.filter(|_| !stack.may_keep_plain_snapshot(route)) else {
+            return stored;
+        };
         let encrypt =
-            async || encrypted::save(&backup.saved.path, folder, stack.backup_public_keys()).await.ok();
+            async || encrypted::save(&backup.saved.path, snapshot_dir, stack.backup_public_keys()).await.ok();
         match stored {
             Err(Failure::NotProven(error, _)) => Err(Failure::NotProven(error, encrypt().await)),
             Err(Failure::Store(store::Error::NotStored { error, .. })) => Err(match encrypt().await {
@@ -133,7 +135,7 @@ impl<'a> Work<'a> {
             backup.require_same_hash(&self.prove_file(file, lifetime, Some(stored.revision)).await?)?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
         }
-        if route != Route::Folder
+        if route != Route::Local
             && let Some(bucket) = Store::in_bucket(&self.source.desired.stack)
         {
             stored.location = bucket.move_to_bucket(file, say).await?;
@@ -148,13 +150,13 @@ impl<'a> Work<'a> {
     pub async fn drill(&mut self, location: Location, sha256: Option<String>) -> Result<Stored, Failure> {
         let stack = &self.source.desired.stack;
         // For a snapshot in a bucket, this directory holds any downloaded copy, and the proof until it is uploaded.
-        let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
+        let dir = tempfile::tempdir().map_err(Failure::NoTempDir)?;
         let (file, mut stored) = if let Some(address) = location.address_for_pods(stack)
             && let Some(stored) = self.prove_in_bucket(&location).await?
         {
-            (folder.path().join(address.name()), stored)
+            (dir.path().join(address.name()), stored)
         } else {
-            let file = location.fetch(stack, folder.path()).await?;
+            let file = location.fetch(stack, dir.path()).await?;
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
             let is_original = matches!(&location, Location::Local(original) if *original == file);
             let lifetime = if is_original { FileLifetime::Kept } else { FileLifetime::Temporary };

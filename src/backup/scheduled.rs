@@ -133,15 +133,15 @@ impl Members<'_> {
 }
 
 /// Reads the operator's certificate from the folder where it is mounted.
-pub(crate) fn read_certificate(folder: &Path) -> Result<Credentials, String> {
-    let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
+pub(crate) fn read_certificate(dir: &Path) -> Result<Credentials, String> {
+    let read = |name: &str| input::text(dir.join(name), limit::CREDENTIAL);
     let all = || -> io::Result<Credentials> {
         let ca_pem = read("ca.crt")?;
         let certificate_pem = read("tls.crt")?;
         let key_pem = read("tls.key")?;
         Ok(Credentials { ca_pem, certificate_pem, key_pem, next: None })
     };
-    all().map_err(|error| format!("cannot read the certificate in `{}`: {error}", folder.display()))
+    all().map_err(|error| format!("cannot read the certificate in `{}`: {error}", dir.display()))
 }
 
 fn member_name(url: &Uri) -> String {

@@ -54,7 +54,7 @@ pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
 pub use kept::{Decryption, Kept, named, outdated, proof_of, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME, is_encrypted, record_decryption, stack_of_snapshot};
-use partial::{open, parent_folder, rename_and_sync, require_free_space};
+use partial::{open, parent_dir, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
@@ -64,7 +64,7 @@ pub const TRAILER: usize = etcd::TRAILER as usize;
 #[derive(Clone, Copy, Debug)]
 pub struct Place<'a> {
     /// The folder, created with its parents if it does not exist.
-    pub folder: &'a Path,
+    pub dir: &'a Path,
     /// The namespace of the stack.
     pub namespace: &'a str,
     /// The name of the stack.
@@ -125,10 +125,10 @@ pub enum Error {
     #[error("the snapshot `{}` already exists", .0.display())]
     Exists(PathBuf),
     /// The directory is not writable, its disk is full, or its path refers to a file.
-    #[error("cannot save a snapshot in the folder `{}`: {reason}", .folder.display())]
-    Folder {
+    #[error("cannot save a snapshot in the folder `{}`: {reason}", .dir.display())]
+    Directory {
         /// The directory's path.
-        folder: PathBuf,
+        dir: PathBuf,
         /// The I/O error.
         reason: io::Error,
     },
@@ -169,7 +169,7 @@ impl Error {
                 "nothing was saved; try again, and check the network between here and the member"
             }
             Error::Exists(_) => "try again in a second, or choose another folder with --snapshot-dir",
-            Error::Folder { .. } => "choose another folder with --snapshot-dir",
+            Error::Directory { .. } => "choose another folder with --snapshot-dir",
             Error::File { .. } if self.is_damage() => "choose another snapshot",
             Error::File { .. } => "run this command on the machine that has the file",
             Error::Key(_) => {
@@ -218,31 +218,31 @@ fn create_partial_file(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<(NamedTempFile, PathBuf), Error> {
-    let Place { folder, namespace, stack } = place;
+    let Place { dir, namespace, stack } = place;
     let prefix = kept::file_name_prefix(namespace, stack);
     let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let path = path::absolute(folder).map_err(in_folder)?.join(name);
-    Ok((open(&path).map_err(in_folder)?, path))
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
+    let path = path::absolute(dir).map_err(dir_error)?.join(name);
+    Ok((open(&path).map_err(dir_error)?, path))
 }
 
 /// Returns the IDs in `among` that the member's database lists as removed. This downloads a snapshot to an unlinked
-/// file in `folder`, so it needs disk space but leaves nothing behind.
+/// file in `dir`, so it needs disk space but leaves nothing behind.
 ///
 /// # Errors
 ///
 /// Fails if the snapshot is incomplete or unreadable, or does not fit on the disk.
-pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
-    let file = download_to_unnamed_file(member, folder).await?;
+pub async fn marked_removed(member: &Client, dir: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
+    let file = download_to_unnamed_file(member, dir).await?;
     contents::marked_removed(file, among).ok_or(Error::Unreadable)
 }
 
-/// Downloads and verifies a snapshot. The file is on the disk of `folder` but has no name, so the kernel deletes it
+/// Downloads and verifies a snapshot. The file is on the disk of `dir` but has no name, so the kernel deletes it
 /// once it is closed, even if this process is killed.
-pub(crate) async fn download_to_unnamed_file(member: &Client, folder: &Path) -> Result<File, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let absolute = path::absolute(folder).map_err(in_folder)?;
-    let file = partial::open_unnamed(&absolute).map_err(in_folder)?;
+pub(crate) async fn download_to_unnamed_file(member: &Client, dir: &Path) -> Result<File, Error> {
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
+    let absolute = path::absolute(dir).map_err(dir_error)?;
+    let file = partial::open_unnamed(&absolute).map_err(dir_error)?;
     write_and_verify(&file, member.snapshot_reported_as("downloading a snapshot"), &absolute).await?;
     Ok(file)
 }
@@ -256,8 +256,7 @@ pub(crate) async fn receive(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {
-    let file =
-        open(path).map_err(|reason| Error::Folder { folder: parent_folder(path).to_owned(), reason })?;
+    let file = open(path).map_err(|reason| Error::Directory { dir: parent_dir(path).to_owned(), reason })?;
     write_and_persist(file, pieces, path).await.map(drop)
 }
 
@@ -266,8 +265,7 @@ pub(crate) fn write_atomically<T, E: From<Error>>(
     path: &Path,
     write: impl FnOnce(&File) -> Result<T, E>,
 ) -> Result<T, E> {
-    let file =
-        open(path).map_err(|reason| Error::Folder { folder: parent_folder(path).to_owned(), reason })?;
+    let file = open(path).map_err(|reason| Error::Directory { dir: parent_dir(path).to_owned(), reason })?;
     let made = write(file.as_file())?;
     rename_and_sync(file, path)?;
     Ok(made)
@@ -343,11 +341,11 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
-    let folder = parent_folder(path);
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let verified = write_and_verify(partial.as_file(), snapshot, folder).await?;
-    let file = tokio::fs::File::from_std(partial.as_file().try_clone().map_err(in_folder)?);
-    file.sync_all().await.map_err(in_folder)?;
+    let dir = parent_dir(path);
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
+    let verified = write_and_verify(partial.as_file(), snapshot, dir).await?;
+    let file = tokio::fs::File::from_std(partial.as_file().try_clone().map_err(dir_error)?);
+    file.sync_all().await.map_err(dir_error)?;
     rename_and_sync(partial, path)?;
     Ok(verified)
 }
@@ -355,21 +353,21 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
 async fn write_and_verify<P: AsRef<[u8]>, E: Into<Error>>(
     file: &File,
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
-    folder: &Path,
+    dir: &Path,
 ) -> Result<Verified, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let copy = file.try_clone().map_err(in_folder)?;
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
+    let copy = file.try_clone().map_err(dir_error)?;
     let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(copy));
     let mut hash = SnapshotHasher::default();
     while let Some(piece) = snapshot.try_next().await.map_err(Into::into)? {
         if hash.bytes == 0 {
-            require_free_space(file, piece.as_ref()).map_err(in_folder)?;
+            require_free_space(file, piece.as_ref()).map_err(dir_error)?;
         }
         hash.update(piece.as_ref());
-        writer.write_all(piece.as_ref()).await.map_err(in_folder)?;
+        writer.write_all(piece.as_ref()).await.map_err(dir_error)?;
     }
     let verified = hash.verify()?;
-    writer.flush().await.map_err(in_folder)?;
+    writer.flush().await.map_err(dir_error)?;
     Ok(verified)
 }
 
@@ -449,8 +447,8 @@ mod tests {
         write_and_persist(file, snapshot, path).await.map_err(|error| error.to_string())
     }
 
-    fn file_names(folder: &Path) -> Vec<String> {
-        let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
+    fn file_names(dir: &Path) -> Vec<String> {
+        let names = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().file_name());
         names.map(|name| name.into_string().unwrap()).collect()
     }
 
@@ -468,7 +466,7 @@ mod tests {
         assert_eq!((bytes, sha256), (40_992, hex(&whole[40_960..])));
         assert_eq!(mode(&path), 0o600);
         assert_eq!(["state", "state/snapshots"].map(|made| mode(&home.path().join(made))), [0o700; 2]);
-        assert_eq!(file_names(parent_folder(&path)), ["orders.db"]);
+        assert_eq!(file_names(parent_dir(&path)), ["orders.db"]);
     }
 
     #[tokio::test]
@@ -541,8 +539,8 @@ mod tests {
         let partial = tempfile::Builder::new().make_in(home.path(), on_full).unwrap();
         let error = write_and_persist(partial, stream(pieces()), &path).await.err().unwrap();
         let wanted = "No space left on device (os error 28)";
-        let folder = home.path().display();
-        assert_eq!(error.to_string(), format!("cannot save a snapshot in the folder `{folder}`: {wanted}"));
+        let dir = home.path().display();
+        assert_eq!(error.to_string(), format!("cannot save a snapshot in the folder `{dir}`: {wanted}"));
         assert_eq!(error.help(), "choose another folder with --snapshot-dir");
         assert_eq!(file_names(home.path()), [""; 0]);
     }
@@ -553,12 +551,12 @@ mod tests {
         fn assert_send<T: Send>(_: T) {}
         let dial: etcd::Dial = std::sync::Arc::new(|| Box::pin(std::future::pending()));
         let client = Client::plain("orders-0", dial, None).unwrap();
-        let place = Place { folder: Path::new("/nowhere"), namespace: "shop", stack: "orders" };
+        let place = Place { dir: Path::new("/nowhere"), namespace: "shop", stack: "orders" };
         assert_send(save(&client, Confirmed::No, place, Timestamp::UNIX_EPOCH));
     }
 
     #[tokio::test]
-    async fn a_folder_that_cannot_be_written_is_reported_before_the_member_is_asked() {
+    async fn unwritable_directory_is_reported_before_the_member_is_asked() {
         let home = tempfile::tempdir().unwrap();
         let file = home.path().join("a-file");
         fs::write(&file, "").unwrap();

@@ -95,11 +95,11 @@ impl Stored {
 #[derive(Debug, Error)]
 pub enum Error {
     #[error("there is no home directory to save snapshots in")]
-    NoFolder,
+    NoSnapshotDir,
     #[error("`{0}` {1}")]
     Address(String, String),
-    #[error("cannot read the folder `{}`: {error}", folder.display())]
-    Folder { folder: PathBuf, error: io::Error },
+    #[error("cannot read the folder `{}`: {error}", dir.display())]
+    Directory { dir: PathBuf, error: io::Error },
     #[error("{1}")]
     Bucket(Cloud, bucket::Error),
     #[error("{0}")]
@@ -163,7 +163,7 @@ impl Error {
                  `etcdctl-stack changes`. To record a change log for future restores, set \
                  `backup.continuous`"
             )),
-            Error::NoFolder => Some("choose one with --snapshot-dir".into()),
+            Error::NoSnapshotDir => Some("choose one with --snapshot-dir".into()),
             _ => None,
         }
     }
@@ -341,8 +341,8 @@ impl<'a> Store<'a> {
     }
 
     /// The store in this folder.
-    pub fn in_folder(stack: &'a Stack, folder: PathBuf) -> Self {
-        Store::of(stack, Location::Local(folder))
+    pub fn in_dir(stack: &'a Stack, dir: PathBuf) -> Self {
+        Store::of(stack, Location::Local(dir))
     }
 
     /// The store in the bucket that the stack file names, if it names one.
@@ -398,9 +398,9 @@ impl<'a> Store<'a> {
     pub async fn catalog(&self) -> Result<Catalog, Error> {
         let Store { namespace, stack, .. } = *self;
         match &self.place {
-            Location::Local(folder) => {
-                let catalog = directory::catalog(Place { folder, namespace, stack });
-                catalog.map_err(|error| Error::Folder { folder: folder.clone(), error })
+            Location::Local(dir) => {
+                let catalog = directory::catalog(Place { dir, namespace, stack });
+                catalog.map_err(|error| Error::Directory { dir: dir.clone(), error })
             }
             Location::Bucket(below) | Location::Point(below, _) => {
                 let bucket = self.open(below).await?;
@@ -412,10 +412,10 @@ impl<'a> Store<'a> {
 
     /// Records which data the user chose to continue with. The record is stored next to the backups.
     pub async fn record(&self, choice: &Choice) -> Result<(), Error> {
-        let Location::Local(folder) = &self.place else {
+        let Location::Local(dir) = &self.place else {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;
         };
-        let path = directory::choice_path(Place { folder, namespace: self.namespace, stack: self.stack });
+        let path = directory::choice_path(Place { dir, namespace: self.namespace, stack: self.stack });
         let written = snapshot::partial::replace(&path, &serde_json::json!(choice).to_string());
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
@@ -427,8 +427,8 @@ impl<'a> Store<'a> {
         }
         let name = mark.file_name(self.namespace, self.stack);
         match &self.place {
-            Location::Local(folder) => {
-                let path = folder.join(name);
+            Location::Local(dir) => {
+                let path = dir.join(name);
                 let written = fs::write(&path, marks::CONTENTS);
                 written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
             }

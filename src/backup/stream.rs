@@ -91,8 +91,8 @@ impl<'a> Streamer<'a> {
         bucket
             .require_decryptable(below)
             .map_err(|error| format!("the change log would not be restorable: {error}"))?;
-        let spool = Spool::open(&place.folder.join("segments"))
-            .map_err(|error| disk_error_message(place.folder, &error))?;
+        let spool = Spool::open(&place.dir.join("segments"))
+            .map_err(|error| disk_error_message(place.dir, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
         Ok(Streamer {
             finder,
@@ -120,7 +120,7 @@ impl<'a> Streamer<'a> {
             }
         };
         tokio::select! {
-            error = self.run_watch_loop() => disk_error_message(self.place.folder, &error),
+            error = self.run_watch_loop() => disk_error_message(self.place.dir, &error),
             never = self.run_upload_loop() => match never {},
             never = self.save_snapshots() => match never {},
             never = self.track_gaps(gaps) => match never {},
@@ -207,6 +207,6 @@ impl<'a> Streamer<'a> {
     }
 }
 
-fn disk_error_message(folder: &Path, error: &std::io::Error) -> String {
-    format!("cannot write to `{}`: {error}", folder.display())
+fn disk_error_message(dir: &Path, error: &std::io::Error) -> String {
+    format!("cannot write to `{}`: {error}", dir.display())
 }

@@ -8,7 +8,7 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 
 use crate::{
     clients::kubernetes::Reader,
-    desired::{Desired, Names, data_folder, restore_pod_uid, token},
+    desired::{Desired, Names, bootstrap_data_dir, restore_pod_uid, token},
     value::{install::Install, member::Id},
     world::{observed::Lookup, rules::way_back::OwnClusters},
 };
@@ -22,14 +22,14 @@ pub(crate) struct Bootstrap<'a> {
     /// The token in the bootstrap ConfigMap, unless the stack file sets it.
     pub token: Option<&'a str>,
     /// The data directory in the bootstrap ConfigMap.
-    pub folder: Option<&'a str>,
+    pub data_dir: Option<&'a str>,
 }
 
 impl Bootstrap<'_> {
     /// Returns the cluster IDs that result from a generated token, or from the UID of the pod that restored the data.
     pub fn random_cluster_ids(&self) -> Vec<Id> {
         let generated = self.token.filter(|token| self.is_generated(token));
-        let tokens = generated.into_iter().chain(self.folder.and_then(restore_pod_uid));
+        let tokens = generated.into_iter().chain(self.data_dir.and_then(restore_pod_uid));
         // Peer TLS may have been turned on or off since the bootstrap.
         let address = self.peer_url.split_once("://").map_or(self.peer_url, |(_, address)| address);
         let ids = |token| ["http", "https"].map(|scheme| cluster_id(&format!("{scheme}://{address}"), token));
@@ -66,7 +66,7 @@ pub(crate) async fn read(reader: &Reader, Desired { stack, names, .. }: &Desired
         stack: &names.stack,
         peer_url: &names.peer_url(0),
         token: if stack.token.is_some() { None } else { config_map.found().and_then(token) },
-        folder: config_map.found().and_then(data_folder),
+        data_dir: config_map.found().and_then(bootstrap_data_dir),
     };
     Install {
         id: journal.found().and_then(|journal| journal.uid()).map(str::to_owned),
@@ -108,7 +108,7 @@ mod tests {
                 stack: &names.stack,
                 peer_url: &names.peer_url(0),
                 token: data["initial-cluster-token"].as_str(),
-                folder: data["data-folder"].as_str(),
+                data_dir: data["data-folder"].as_str(),
             };
             let cluster = recording["journal"]["cluster_id"].as_str().unwrap().parse().unwrap();
             assert!(bootstrap.random_cluster_ids().contains(&cluster), "{state}");
@@ -122,7 +122,7 @@ mod tests {
             stack: "orders",
             peer_url: "http://orders-0:2380",
             token: Some("shop-orders-fixed"),
-            folder: Some("data-2024"),
+            data_dir: Some("data-2024"),
         };
         assert_eq!(bootstrap.random_cluster_ids(), []);
     }

@@ -27,27 +27,27 @@ use crate::{
 };
 use sorter::{Change, Sorted, Sorter};
 
-/// Measures the database of this member, including every write that was acknowledged before this call. `folder` needs
+/// Measures the database of this member, including every write that was acknowledged before this call. `dir` needs
 /// room for the snapshot and for a copy of its keys.
 ///
 /// # Errors
 ///
 /// Fails if the member does not send an intact snapshot, or if the disk is full.
-pub async fn measure(member: &Client, folder: &Path, scope: Scope) -> Result<Usage, Error> {
+pub async fn measure(member: &Client, dir: &Path, scope: Scope) -> Result<Usage, Error> {
     // A member only answers this linearizable request once it has caught up with the quorum.
     member.members(true).await?;
-    let records = Records::from_file(snapshot::download_to_unnamed_file(member, folder).await?, folder)?;
+    let records = Records::from_file(snapshot::download_to_unnamed_file(member, dir).await?, dir)?;
     let database_bytes = records.size - TRAILER as u64;
 
     let meter = Meter::begin("reading the snapshot", database_bytes);
     let prefix = scope.prefix.clone();
-    let owned_folder = folder.to_owned();
+    let owned_dir = dir.to_owned();
     let Changes { sorted, revision } =
-        in_background(meter, move |meter| sort_changes(&records, &prefix, owned_folder, meter)).await?;
+        in_background(meter, move |meter| sort_changes(&records, &prefix, owned_dir, meter)).await?;
 
     let meter = Meter::begin("adding up the keys", sorted.bytes());
     let tally = in_background(meter, move |meter| add_up(&sorted, scope, meter)).await;
-    let tally = tally.map_err(|reason| Error::Folder { folder: folder.to_owned(), reason })?;
+    let tally = tally.map_err(|reason| Error::Directory { dir: dir.to_owned(), reason })?;
     Ok(tally.finish(database_bytes, revision))
 }
 
@@ -67,9 +67,9 @@ struct Changes {
     revision: i64,
 }
 
-fn sort_changes(records: &Records, prefix: &Key, folder: PathBuf, meter: &Meter) -> Result<Changes, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.clone(), reason };
-    let mut sorter = Sorter::new(&folder).map_err(in_folder)?;
+fn sort_changes(records: &Records, prefix: &Key, dir: PathBuf, meter: &Meter) -> Result<Changes, Error> {
+    let dir_error = |reason| Error::Directory { dir: dir.clone(), reason };
+    let mut sorter = Sorter::new(&dir).map_err(dir_error)?;
     // A new cluster is at revision 1, and a compaction can delete the newest change.
     let mut revision = records.compacted.max(1);
     records.for_each_change(|(changed_at, _), written| {
@@ -81,9 +81,9 @@ fn sort_changes(records: &Records, prefix: &Key, folder: PathBuf, meter: &Meter)
         }
         let value_bytes = u32::try_from(written.record.value.len()).map_err(|_| Error::Unreadable)?;
         let change = if written.is_delete { Change::Delete } else { Change::Put { value_bytes } };
-        sorter.add(key, change).map_err(in_folder)
+        sorter.add(key, change).map_err(dir_error)
     })?;
-    Ok(Changes { sorted: sorter.finish().map_err(in_folder)?, revision })
+    Ok(Changes { sorted: sorter.finish().map_err(dir_error)?, revision })
 }
 
 fn add_up(sorted: &Sorted, scope: Scope, meter: &Meter) -> io::Result<Tally> {

@@ -25,12 +25,14 @@ mod intents;
 mod planning;
 mod probing;
 mod recording;
-pub mod snapshot_folder;
+pub mod snapshot_dir;
 #[cfg(test)]
 mod tests;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
-pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, MemberOptions, Scheduled, Stream};
+pub use backing_up::{
+    Backup, Backups, Changes, Drill, Image, MemberOptions, Scheduled, SnapshotDirOption, Stream,
+};
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
@@ -151,7 +153,7 @@ impl Global {
 
     async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {
         let handle = self.connection.handle(&self.connect_options(context)).await?;
-        Ok(handle.with_snapshots_in(snapshot_folder::folder(None)))
+        Ok(handle.with_snapshots_in(snapshot_dir::choose_snapshot_dir(None)))
     }
 }
 

@@ -2,7 +2,7 @@
 
 pub mod applied;
 pub mod destination;
-pub mod folders;
+pub mod directories;
 pub mod plan_file;
 pub mod recording;
 pub mod release;

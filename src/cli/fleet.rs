@@ -14,7 +14,7 @@ use super::{
     arguments::Global,
     exit::Exit,
     files::{
-        folders::Found,
+        directories::Found,
         stacks::{self, Reported},
     },
     terminal::output::Output,

@@ -44,10 +44,10 @@ pub fn file_in_memory(text: &str) -> Option<(File, PathBuf)> {
     let flags = rustix::fs::MemfdFlags::CLOEXEC;
     let mut file = File::from(rustix::fs::memfd_create("etcdctl-stack", flags).ok()?);
     file.write_all(text.as_bytes()).ok()?;
-    let folder = PathBuf::from(format!("/proc/{}/fd", std::process::id()));
+    let dir = PathBuf::from(format!("/proc/{}/fd", std::process::id()));
     // If our binary is executable but not readable, root owns this directory, and children cannot open the path.
-    let is_ours = std::fs::metadata(&folder).ok()?.uid() == file.metadata().ok()?.uid();
-    let path = folder.join(file.as_raw_fd().to_string());
+    let is_ours = std::fs::metadata(&dir).ok()?.uid() == file.metadata().ok()?.uid();
+    let path = dir.join(file.as_raw_fd().to_string());
     (is_ours && path.exists()).then_some((file, path))
 }
 

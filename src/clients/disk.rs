@@ -20,12 +20,12 @@ pub enum Readers {
 
 /// Atomically creates or replaces a file, by syncing a temporary file and renaming it.
 pub fn write_atomically(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."));
+    let dir = path.parent().filter(|dir| *dir != Path::new("")).unwrap_or(Path::new("."));
     let mode = if readers == Readers::Umask { 0o666 } else { 0o600 };
     let mut file = tempfile::Builder::new()
         .prefix(".etcdctl-stack-")
         .permissions(Permissions::from_mode(mode))
-        .tempfile_in(folder)?;
+        .tempfile_in(dir)?;
     file.write_all(text.as_bytes())?;
     // The umask only applies when a file is created.
     if readers == Readers::All {
@@ -37,6 +37,6 @@ pub fn write_atomically(path: &Path, text: &str, readers: Readers) -> io::Result
 }
 
 /// Creates any missing parent folders of `path`.
-pub fn create_parent_folders(path: &Path) -> io::Result<()> {
+pub fn create_parent_dirs(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)
 }

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// The ConfigMap key for the WAL path. Only present if the stack sets `inherited.wal_dir`.
-pub(crate) const LOG_FOLDER: &str = "wal-dir";
+pub(crate) const WAL_DIR: &str = "wal-dir";
 
 /// The member list of a sealed cluster.
 const SEALED: &str = "sealed=https://sealed.invalid:2380";
@@ -54,7 +54,7 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
         Window::Joining { ordinal, members } => (member_list_for_join(names, *ordinal, members), "existing"),
     };
     let mut data = json!({ "initial-cluster": list, "initial-cluster-state": state });
-    set_data_dir(&mut data, names, names.data_folder());
+    set_data_dir(&mut data, names, names.default_data_dir());
     labels::set_unless_empty(&mut data, "initial-cluster-token", &stack.token);
     labels::object(stack, names, names.bootstrap(), json!({ "data": data }))
 }
@@ -62,34 +62,37 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
 /// Sets the data directory in the ConfigMap's `data`, along with the WAL path if the stack sets
 /// `inherited.wal_dir`. If `data` has an open window, a named directory is given by its checked path, so that no
 /// member starts empty beside data in the shared directory.
-pub(crate) fn set_data_dir(data: &mut Value, names: &Names, folder: &str) {
+pub(crate) fn set_data_dir(data: &mut Value, names: &Names, data_dir: &str) {
     let is_open = data["initial-cluster"].as_str().is_some_and(|list| list != SEALED);
-    data["data-folder"] = if is_open && data_directory::is_named(folder) {
-        json!(data_directory::checked_path(folder))
+    data["data-folder"] = if is_open && data_directory::is_named(data_dir) {
+        json!(data_directory::checked_path(data_dir))
     } else {
-        json!(folder)
+        json!(data_dir)
     };
     if names.inherited.wal_dir.is_some() {
-        data[LOG_FOLDER] = json!(wal_path_for(names, folder));
+        data[WAL_DIR] = json!(wal_path_for(names, data_dir));
     }
 }
 
 /// Returns the WAL path for a data directory. Only an adopted cluster's original directory can have a custom path,
 /// because a restore writes the WAL to the default location.
-pub(crate) fn wal_path_for(names: &Names, folder: &str) -> String {
+pub(crate) fn wal_path_for(names: &Names, data_dir: &str) -> String {
     match &names.inherited.wal_dir {
-        Some(log) if folder == names.data_folder() => format!("{DATA_MOUNT}/{log}"),
-        _ => default_wal_path(folder),
+        Some(log) if data_dir == names.default_data_dir() => format!("{DATA_MOUNT}/{log}"),
+        _ => default_wal_path(data_dir),
     }
 }
 
 /// Returns the WAL path that a live bootstrap ConfigMap sets or implies.
 pub(crate) fn wal_path_in_config_map(object: &Object) -> Option<String> {
-    object.body["data"][LOG_FOLDER].as_str().map(str::to_owned).or(data_folder(object).map(default_wal_path))
+    object.body["data"][WAL_DIR]
+        .as_str()
+        .map(str::to_owned)
+        .or(bootstrap_data_dir(object).map(default_wal_path))
 }
 
-fn default_wal_path(folder: &str) -> String {
-    format!("{DATA_MOUNT}/{folder}/member/wal")
+fn default_wal_path(data_dir: &str) -> String {
+    format!("{DATA_MOUNT}/{data_dir}/member/wal")
 }
 
 /// Builds the sealed bootstrap ConfigMap.
@@ -122,9 +125,9 @@ impl Window {
 }
 
 /// Returns the data directory named in a bootstrap ConfigMap.
-pub fn data_folder(object: &Object) -> Option<&str> {
+pub fn bootstrap_data_dir(object: &Object) -> Option<&str> {
     let path = object.body.pointer("/data/data-folder")?.as_str()?;
-    Some(data_directory::split_checked_path(path).map_or(path, |(_, folder)| folder))
+    Some(data_directory::split_checked_path(path).map_or(path, |(_, data_dir)| data_dir))
 }
 
 /// Returns the `initial-cluster-token` of a bootstrap ConfigMap.

@@ -36,7 +36,7 @@ pub enum NewDefault {
     /// The startup probe runs every second instead of every 5 seconds.
     StartupProbe,
     /// Members read the name of their data directory at startup, which a restore relies on.
-    DataFolder,
+    DataDir,
     /// Members skip the DNS check of peer addresses, so that a new member can join on its first start.
     PeerAddresses,
     /// Data on the node's disk has a storage request instead of a `sizeLimit`. Reaching that limit evicted all
@@ -55,7 +55,7 @@ impl NewDefault {
         NewDefault::Memory,
         NewDefault::Protection,
         NewDefault::StartupProbe,
-        NewDefault::DataFolder,
+        NewDefault::DataDir,
         NewDefault::PeerAddresses,
         NewDefault::NodeDisk,
         NewDefault::LogSize,
@@ -69,7 +69,7 @@ impl NewDefault {
             NewDefault::Memory => "memory",
             NewDefault::Protection => "pod annotations",
             NewDefault::StartupProbe => "startup probe",
-            NewDefault::DataFolder => "data folder",
+            NewDefault::DataDir => "data folder",
             NewDefault::PeerAddresses => "peer addresses",
             NewDefault::NodeDisk => "disk limit",
             NewDefault::LogSize => "log size",
@@ -86,7 +86,7 @@ impl NewDefault {
         match self {
             NewDefault::Memory | NewDefault::Protection => edition < 1,
             NewDefault::StartupProbe => edition < 1 && etcd["startupProbe"]["periodSeconds"] == 5,
-            NewDefault::DataFolder => {
+            NewDefault::DataDir => {
                 edition < 1 && items(&etcd["args"]).any(|argument| *argument == fixed_data_dir_argument())
             }
             NewDefault::PeerAddresses => {
@@ -133,7 +133,7 @@ impl NewDefault {
             NewDefault::StartupProbe
             | NewDefault::PeerNames
             | NewDefault::Protection
-            | NewDefault::DataFolder
+            | NewDefault::DataDir
             | NewDefault::PeerAddresses => {}
         }
     }
@@ -151,7 +151,7 @@ impl NewDefault {
                 etcd["startupProbe"]["periodSeconds"] = json!(5);
                 etcd["startupProbe"]["timeoutSeconds"] = json!(5);
             }
-            NewDefault::DataFolder => {
+            NewDefault::DataDir => {
                 remove_env_var(etcd, "DATA_FOLDER");
                 let is_data_dir = |argument: &&mut Value| {
                     argument.as_str().is_some_and(|argument| argument.starts_with("--data-dir="))

@@ -44,7 +44,7 @@ pub struct Names {
     /// Whether members keep their data in their pods.
     pub data_in_pods: bool,
     /// `cluster.data_folder`. If set, a member's data directories are under `<own_folder>/<member>` on its volume.
-    pub own_folder: Option<String>,
+    pub data_dir_prefix: Option<String>,
     /// Finalizers that we expect their controllers to remove without help.
     pub trusted_finalizers: BTreeSet<String>,
 }
@@ -64,7 +64,7 @@ impl Names {
             existing: tls.existing.clone(),
             inherited: inherited.clone(),
             data_in_pods: storage.kind != StorageKind::Volume,
-            own_folder: storage.folder.clone(),
+            data_dir_prefix: storage.data_dir_prefix.clone(),
             trusted_finalizers: stack.ownership.finalizers.clone(),
         }
     }
@@ -90,7 +90,7 @@ impl Names {
             existing: Existing::default(),
             inherited: Inherited::default(),
             data_in_pods: false,
-            own_folder: None,
+            data_dir_prefix: None,
             trusted_finalizers: BTreeSet::new(),
         }
     }
@@ -116,30 +116,34 @@ impl Names {
     }
 
     /// The data directory of a cluster for which no other directory is recorded.
-    pub fn data_folder(&self) -> &str {
+    pub fn default_data_dir(&self) -> &str {
         self.inherited.data_dir.as_deref().unwrap_or(data_directory::SHARED)
     }
 
     /// The directory to bootstrap a new cluster in. `None` if the stack file determines the directory, or if members
     /// have no volumes that could be mixed up.
-    pub fn named_folder(&self) -> Option<String> {
-        let is_default = !self.data_in_pods && self.own_folder.is_none() && self.inherited.is_nothing();
+    pub fn named_data_dir(&self) -> Option<String> {
+        let is_default = !self.data_in_pods && self.data_dir_prefix.is_none() && self.inherited.is_nothing();
         is_default.then(|| data_directory::named(&self.namespace, &self.stack))
     }
 
     /// Whether other stacks keep their data elsewhere than members that use the directory `folder`. To such members,
     /// another stack's volume looks empty.
-    pub(crate) fn has_unique_data_path(&self, folder: &str) -> bool {
-        self.own_folder.is_some() || folder != self.data_folder() || data_directory::is_named(folder)
+    pub(crate) fn has_unique_data_path(&self, data_dir: &str) -> bool {
+        self.data_dir_prefix.is_some()
+            || data_dir != self.default_data_dir()
+            || data_directory::is_named(data_dir)
     }
 
     /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.
-    pub(crate) fn data_path(&self, member: &str, folder: &str) -> String {
-        format!("{DATA_MOUNT}/{}", self.data_dir_on_volume(member, folder))
+    pub(crate) fn data_path(&self, member: &str, data_dir: &str) -> String {
+        format!("{DATA_MOUNT}/{}", self.data_dir_on_volume(member, data_dir))
     }
 
-    fn data_dir_on_volume(&self, member: &str, folder: &str) -> String {
-        self.own_folder.as_ref().map_or_else(|| folder.to_owned(), |own| format!("{own}/{member}/{folder}"))
+    fn data_dir_on_volume(&self, member: &str, data_dir: &str) -> String {
+        self.data_dir_prefix
+            .as_ref()
+            .map_or_else(|| data_dir.to_owned(), |own| format!("{own}/{member}/{data_dir}"))
     }
 
     /// Where members keep their data.
@@ -147,7 +151,7 @@ impl Names {
         let pvc = (!self.data_in_pods).then(|| self.inherited.claim.clone());
         DataPlace {
             pvc,
-            folder: self.data_dir_on_volume("$(POD_NAME)", self.data_folder()),
+            data_dir: self.data_dir_on_volume("$(POD_NAME)", self.default_data_dir()),
             log: self.inherited.wal_dir.clone(),
         }
     }

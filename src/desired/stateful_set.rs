@@ -172,20 +172,21 @@ fn volumes(stack: &Stack, names: &Names) -> Value {
 
 /// Returns the `emptyDir` data volume, or `None` if members have PVCs.
 fn empty_dir_volume(stack: &Stack, names: &Names) -> Option<Value> {
-    let folder = match stack.storage.kind {
+    let empty_dir = match stack.storage.kind {
         StorageKind::Volume => return None,
         StorageKind::Memory => json!({ "sizeLimit": stack.storage.size, "medium": "Memory" }),
         // Set no `sizeLimit`. If an `emptyDir` on disk exceeds its limit, writes do not fail. Instead the kubelet
         // evicts the pod and deletes its data.
         StorageKind::Node => json!({}),
     };
-    Some(json!({ "name": names.inherited.claim, "emptyDir": folder }))
+    Some(json!({ "name": names.inherited.claim, "emptyDir": empty_dir }))
 }
 
 /// Returns the `sizeLimit` of a pod's data volume, if that volume is an `emptyDir` on the node's disk.
 pub fn data_volume_size_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
-    let folder = &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
-    if folder["medium"] == "Memory" { None } else { folder["sizeLimit"].as_str()?.parse().ok() }
+    let empty_dir =
+        &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
+    if empty_dir["medium"] == "Memory" { None } else { empty_dir["sizeLimit"].as_str()?.parse().ok() }
 }
 
 /// Secret volumes and projected volumes get different names. Server-side apply merges volumes by name, so a shared

@@ -90,8 +90,8 @@ impl Handle {
 
     /// Makes plans consider the snapshots in this local directory, as well as those in the stack's bucket.
     #[must_use]
-    pub fn with_snapshots_in(self, folder: Option<PathBuf>) -> Self {
-        Handle { snapshots: folder, ..self }
+    pub fn with_snapshots_in(self, snapshot_dir: Option<PathBuf>) -> Self {
+        Handle { snapshots: snapshot_dir, ..self }
     }
 
     /// Returns a handle for reading many stacks in one pass. The handle caches the API responses that the stacks
@@ -167,10 +167,10 @@ impl Handle {
     ) -> Result<Planned, Error> {
         let stack = &file.checked.stack;
         self.require_matching_context(stack)?;
-        let folder = self.snapshots.as_deref();
+        let snapshot_dir = self.snapshots.as_deref();
         let reader = self.reader();
         let mut caller = caller.clone();
-        let backups = Backups { folder, in_bucket: caller.listed_backups.take() };
+        let backups = Backups { snapshot_dir, in_bucket: caller.listed_backups.take() };
         let gathered =
             Box::pin(gather(backups, purpose, &reader, stack, intent, self.clock.local_clock())).await?;
         let skew = self.clock.is_wrong().map(|message| WarningCode::ClockSkew.warning(message));

@@ -92,5 +92,5 @@ pub(crate) fn is_shared_file(path: &Path) -> bool {
 
 /// Returns the file's directory, or `.` for a bare file name.
 pub(crate) fn parent_directory(file: &Path) -> &Path {
-    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+    file.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }

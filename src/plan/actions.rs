@@ -62,8 +62,8 @@ pub struct Inputs<'a> {
     pub intended: &'a Intended,
     /// The snapshot to take before members or data are deleted.
     pub snapshot: Snapshot,
-    /// See [`Given::data_folder`].
-    pub folder: Option<String>,
+    /// See [`Given::planned_data_dir`].
+    pub data_dir: Option<String>,
     /// See [`Given::starts_empty`].
     pub starts_empty: bool,
 }
@@ -94,7 +94,7 @@ impl<'a> Inputs<'a> {
             roster,
             intended,
             snapshot,
-            folder: given.data_folder(),
+            data_dir: given.planned_data_dir(),
             starts_empty: given.starts_empty(),
         }
     }
@@ -173,12 +173,14 @@ pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
         inputs.live.object(&names.bootstrap()),
     );
     let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
-    match inputs.folder.as_deref() {
-        None => fill.push(Fill::DataFolder),
-        Some(folder) if joins_first_member && data_directory::is_named(folder) => fill.push(Fill::LiveFolder),
+    match inputs.data_dir.as_deref() {
+        None => fill.push(Fill::DataDir),
+        Some(data_dir) if joins_first_member && data_directory::is_named(data_dir) => {
+            fill.push(Fill::LiveDataDir)
+        }
         Some(_) => {}
     }
-    apply(inputs, &with_data_directory(window, names, inputs.folder.as_deref()), fill)
+    apply(inputs, &with_data_directory(window, names, inputs.data_dir.as_deref()), fill)
 }
 
 pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
@@ -206,8 +208,8 @@ pub fn pvc_without_spec(inputs: &Inputs<'_>, ordinal: usize) -> Object {
         "kind": key.kind.to_string(),
         "metadata": { "name": key.name, "namespace": key.namespace },
     });
-    if let Some(folder) = &inputs.desired.names.own_folder {
-        body["metadata"]["annotations"][desired::OWN_FOLDER] = json!(folder);
+    if let Some(prefix) = &inputs.desired.names.data_dir_prefix {
+        body["metadata"]["annotations"][desired::DATA_DIR_PREFIX] = json!(prefix);
     }
     Object { key, body }
 }

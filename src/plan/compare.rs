@@ -31,7 +31,7 @@ use super::{
     },
 };
 use crate::{
-    desired::{Desired, SecretRequest, data_folder, token},
+    desired::{Desired, SecretRequest, bootstrap_data_dir, token},
     value::{
         certificate::{Side, Usage},
         command::Command,
@@ -446,11 +446,11 @@ impl Comparison {
     /// Blocks a change to the data or WAL directory, because restarted members would not find their data.
     fn check_data_directories(&mut self, given: Given<'_>) {
         let Given { desired, observed, bootstrapped, .. } = given;
-        let live = observed.live.object(&desired.names.bootstrap()).and_then(data_folder);
-        let wanted = facts::data_folder(desired, &observed.live);
+        let live = observed.live.object(&desired.names.bootstrap()).and_then(bootstrap_data_dir);
+        let wanted = facts::current_data_dir(desired, &observed.live);
         if let Some(live) = live.filter(|live| bootstrapped && **live != wanted) {
             self.block(
-                Code::OtherDataFolder,
+                Code::OtherDataDir,
                 format!(
                     "`inherited.data_dir` would change from `{live}` to `{wanted}`, so members would not \
                      find their data"
@@ -464,7 +464,7 @@ impl Comparison {
         let wanted = crate::desired::wal_path_for(&desired.names, &wanted);
         if let Some(live) = live.filter(|live| bootstrapped && *live != wanted) {
             self.block(
-                Code::OtherDataFolder,
+                Code::OtherDataDir,
                 format!(
                     "the write-ahead log would move from `{live}` to `{wanted}`, so members would not find \
                      their logs"

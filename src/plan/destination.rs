@@ -16,7 +16,7 @@ use crate::{
     value::{
         message::{Message, message},
         quantity::Quantity,
-        route::{Fallback, FolderFrom, Route, Saver},
+        route::{Fallback, Route, Saver, SnapshotDirOrigin},
     },
     world::observed::{Live, Members, Observed},
 };
@@ -25,9 +25,9 @@ use crate::{
 #[derive(Clone, Debug, Default)]
 pub struct Destination {
     /// The local directory for snapshots, or `None` if this machine has none.
-    pub folder: Option<PathBuf>,
+    pub snapshot_dir: Option<PathBuf>,
     /// How the directory was configured.
-    pub from: FolderFrom,
+    pub from: SnapshotDirOrigin,
     /// How long the directory lasts.
     pub lifetime: Lifetime,
     /// Whether the run stops if its snapshot cannot be stored in the bucket (`--strict-snapshot`).
@@ -52,7 +52,7 @@ pub enum Lifetime {
 #[derive(Clone, Debug, Default)]
 pub struct Obstacles {
     /// Why the local directory cannot be written.
-    pub folder: Option<String>,
+    pub snapshot_dir: Option<String>,
     /// Why the database must not be sent to the bucket's server.
     pub bucket: Option<String>,
     /// Why this machine cannot access the bucket. Only tested if [`Destination::must_upload_from_here`] is true.
@@ -86,12 +86,12 @@ impl Destination {
     pub fn route(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> Route {
         let fallback = if plan.relies_on_bucket() {
             Fallback::StopAtRisk
-        } else if self.is_folder_too_short_lived(plan, desired, observed) {
+        } else if self.is_snapshot_dir_too_short_lived(plan, desired, observed) {
             Fallback::StopOnCiRunner
         } else if self.is_strict_for(plan, desired, observed) {
             Fallback::Stop
         } else {
-            Fallback::Folder
+            Fallback::KeepLocal
         };
         desired.stack.snapshot_route(Saver::Run(self.from, fallback))
     }
@@ -100,7 +100,7 @@ impl Destination {
     pub fn must_upload_from_here(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
         let route = self.route(plan, desired, observed);
         plan.steps.iter().any(Step::saves_snapshot)
-            && matches!(route, Route::ThroughHere(fallback) if fallback != Fallback::Folder)
+            && matches!(route, Route::ThroughHere(fallback) if fallback != Fallback::KeepLocal)
             && !resumes_with_stopped_members(plan, desired, &observed.live)
     }
 
@@ -112,7 +112,7 @@ impl Destination {
     }
 
     /// Returns true if a snapshot in the folder does not count as saved for this plan.
-    fn is_folder_too_short_lived(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
+    fn is_snapshot_dir_too_short_lived(&self, plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
         self.lifetime == Lifetime::CiRunner
             && needs_lasting_snapshot(plan, desired, observed)
             && !resumes_with_stopped_members(plan, desired, &observed.live)
@@ -127,14 +127,14 @@ impl Destination {
             return;
         }
         let route = self.route(plan, desired, observed);
-        if route == Route::Folder {
+        if route == Route::Local {
             put_emptied_nodes_at_risk(plan);
         }
-        if route == Route::Folder
-            && let Some(folder) = &self.folder
-            && self.is_folder_too_short_lived(plan, desired, observed)
+        if route == Route::Local
+            && let Some(dir) = &self.snapshot_dir
+            && self.is_snapshot_dir_too_short_lived(plan, desired, observed)
         {
-            return self.refuse_folder_of_ci_runner(plan, folder, intent);
+            return self.refuse_snapshot_dir_on_ci_runner(plan, dir, intent);
         }
         if let Some(place) = self.describe(route, &desired.stack) {
             let message = format!("the snapshot will be saved to {place}");
@@ -147,10 +147,10 @@ impl Destination {
 
     /// Blocks a run whose snapshot would be deleted with the runner. A plan that is only shown gets a warning instead,
     /// because another machine may apply it.
-    fn refuse_folder_of_ci_runner(&self, plan: &mut Draft, folder: &Path, intent: &Intent) {
+    fn refuse_snapshot_dir_on_ci_runner(&self, plan: &mut Draft, dir: &Path, intent: &Intent) {
         let reason = format!(
             "the snapshot would be saved only to `{}`, which is deleted together with this CI runner",
-            folder.display()
+            dir.display()
         );
         let keep = "set `backup.bucket` and `backup.image`, or choose a persistent folder with `--snapshot-dir` or \
              ESTACK_SNAPSHOT_DIR";
@@ -170,7 +170,7 @@ impl Destination {
 
     /// Completes the sentence "the snapshot will be saved to". Returns `None` if there is no such place.
     fn describe(&self, route: Route, stack: &Stack) -> Option<String> {
-        let folder = self.folder.as_ref().map(|folder| folder.display());
+        let dir = self.snapshot_dir.as_ref().map(|dir| dir.display());
         let fate = match self.lifetime {
             Lifetime::Persistent => " on the machine that applies this plan",
             Lifetime::Temporary => ", a temporary folder",
@@ -178,18 +178,20 @@ impl Destination {
         };
         let bucket = stack.backup.as_ref().map(|backup| backup.bucket.to_string()).unwrap_or_default();
         let local = if stack.may_keep_plain_snapshot(route) { "a local" } else { "an encrypted local" };
-        Some(match (route, folder) {
-            (Route::ByPod(Fallback::Folder) | Route::ThroughHere(Fallback::Folder), Some(folder)) => format!(
-                "`{bucket}`. If that fails, the run may continue with {local} snapshot in \
-                 `{folder}`{fate}. Pass `--strict-snapshot` to stop the run instead"
-            ),
+        Some(match (route, dir) {
+            (Route::ByPod(Fallback::KeepLocal) | Route::ThroughHere(Fallback::KeepLocal), Some(dir)) => {
+                format!(
+                    "`{bucket}`. If that fails, the run may continue with {local} snapshot in \
+                 `{dir}`{fate}. Pass `--strict-snapshot` to stop the run instead"
+                )
+            }
             (Route::ByPod(_) | Route::ThroughHere(_), _) => {
                 format!("`{bucket}`. If that fails, the run stops")
             }
             (_, None) => return None,
-            (_, Some(folder)) if self.lifetime == Lifetime::Persistent => format!("`{folder}`{fate}"),
-            (_, Some(folder)) => format!(
-                "`{folder}`{fate}: choose a persistent folder with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR"
+            (_, Some(dir)) if self.lifetime == Lifetime::Persistent => format!("`{dir}`{fate}"),
+            (_, Some(dir)) => format!(
+                "`{dir}`{fate}: choose a persistent folder with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR"
             ),
         })
     }
@@ -198,21 +200,21 @@ impl Destination {
     /// have disconnected the clients.
     fn block_on_obstacles(&self, plan: &mut Draft, route: Route, obstacles: &Obstacles) {
         let route = if plan.intended.end.is_some() { route.by_port_forward() } else { route };
-        let folder_problem = match (&self.folder, &obstacles.folder) {
+        let dir_problem = match (&self.snapshot_dir, &obstacles.snapshot_dir) {
             (None, _) => Some("there is no folder to save the snapshot in".to_owned()),
-            (Some(folder), Some(why)) => {
-                Some(format!("the snapshot cannot be saved in `{}`: {why}", folder.display()))
+            (Some(dir), Some(why)) => {
+                Some(format!("the snapshot cannot be saved in `{}`: {why}", dir.display()))
             }
             (Some(_), None) => None,
         };
-        if let Some(reason) = folder_problem
+        if let Some(reason) = dir_problem
             && !matches!(route, Route::ByPod(_))
         {
             let help = "specify a writable directory with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
         if let Some(reason) = &obstacles.bucket
-            && route != Route::Folder
+            && route != Route::Local
         {
             let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
             plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
@@ -247,8 +249,9 @@ impl Destination {
             }
             return;
         }
-        let is_in_folder = self.folder.as_ref().is_some_and(|folder| Path::new(&path).starts_with(folder));
-        if is_in_folder && self.is_folder_too_short_lived(plan, desired, observed) {
+        let is_in_snapshot_dir =
+            self.snapshot_dir.as_ref().is_some_and(|dir| Path::new(&path).starts_with(dir));
+        if is_in_snapshot_dir && self.is_snapshot_dir_too_short_lived(plan, desired, observed) {
             let reason = format!("the snapshot `{path}` is deleted together with this CI runner");
             let help = message!(
                 "if this runner keeps its disk, name the snapshot's folder with `--snapshot-dir` or \
@@ -258,9 +261,7 @@ impl Destination {
             return plan.blocked.push(Blocked::because(Code::NoSnapshot, reason, help));
         }
         let is_unfinished = intent.unfinished_run(live).is_some();
-        if !is_unfinished
-            || Cloud::of(&path).is_some()
-            || self.route(plan, desired, observed) == Route::Folder
+        if !is_unfinished || Cloud::of(&path).is_some() || self.route(plan, desired, observed) == Route::Local
         {
             return;
         }

@@ -135,7 +135,7 @@ pub(crate) fn is_template_warning(warning: &Warning) -> bool {
 
 /// Blocks a restore if the pod template has a fixed data directory. Such members would ignore the restored data.
 pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
-    desired.waiting.contains(&NewDefault::DataFolder).then(|| {
+    desired.waiting.contains(&NewDefault::DataDir).then(|| {
         Blocked::because(
             Code::CannotRestore,
             "the members' pod template is from an earlier release, and cannot use restored data",

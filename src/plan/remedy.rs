@@ -24,7 +24,7 @@ use serde::Serialize;
 use super::{
     Blocked, Code, Help, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
-    model::{facts::foreign_folder_field_owners, given::Given},
+    model::{facts::foreign_data_dir_field_owners, given::Given},
     needed,
     ownership::restored,
     plan,
@@ -399,7 +399,7 @@ impl PlannedAdvice {
             && restored::is_stateful_set_restored(given.desired, &given.observed.live);
         if intent.restore.is_some() {
             let bootstrap = given.observed.live.object(&given.desired.names.bootstrap());
-            intent.take.extend(bootstrap.into_iter().flat_map(foreign_folder_field_owners));
+            intent.take.extend(bootstrap.into_iter().flat_map(foreign_data_dir_field_owners));
         }
         loop {
             let before = intent.clone();

@@ -65,10 +65,10 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let cluster = file.cluster.unwrap_or_default();
     let image::ResolvedImage { version, version_pinned, image } =
         image::resolve_image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
-    let folder = cluster.data_folder.clone();
+    let data_dir_prefix = cluster.data_folder.clone();
     let mut cluster = basics::validate_cluster_section(cluster, f);
     cluster.members = guard::initial_cluster_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
-    let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), folder, f);
+    let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), data_dir_prefix, f);
     sizes::check_members_without_pvcs(f, storage.kind, cluster.members);
     sizes::check_hibernation(f, storage.kind, cluster.hibernate);
     let namespace = names.namespace.unwrap_or_default();

@@ -237,8 +237,8 @@ pub struct Storage {
     /// `ReadWriteOnce` or `ReadWriteOncePod`.
     pub access_mode: String,
     /// The value of `cluster.data_folder`. Each member keeps its data under `FOLDER/POD` on its volume.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub folder: Option<String>,
+    #[serde(rename = "folder", skip_serializing_if = "Option::is_none")]
+    pub data_dir_prefix: Option<String>,
     /// What happens to a member's PVC when `members` is lowered. This only affects the plan, not any object.
     pub on_scale_down: OnScaleDown,
     /// What happens to the PVCs when the stack is destroyed.

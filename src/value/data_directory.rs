@@ -26,14 +26,14 @@ pub fn named(namespace: &str, stack: &str) -> String {
     format!("{SHARED}.{namespace}.{stack}")
 }
 
-/// Whether `folder` is the named directory of any stack. A backup tool may have restored it into another namespace.
-pub fn is_named(folder: &str) -> bool {
-    matches!(folder.split('.').collect::<Vec<_>>()[..], [SHARED, _, _])
+/// Whether `data_dir` is the named directory of any stack. A backup tool may have restored it into another namespace.
+pub fn is_named(data_dir: &str) -> bool {
+    matches!(data_dir.split('.').collect::<Vec<_>>()[..], [SHARED, _, _])
 }
 
 /// Returns the checked path of a named directory.
-pub fn checked_path(folder: &str) -> String {
-    format!("{CHECK}{folder}")
+pub fn checked_path(data_dir: &str) -> String {
+    format!("{CHECK}{data_dir}")
 }
 
 /// Splits a checked path into the volume's mount point and the named directory. The mount point is empty if the path is

@@ -310,8 +310,9 @@ pub struct DataPlace {
     #[serde(rename = "claim")]
     pub pvc: Option<String>,
     /// The original data directory on each volume, before any restore.
-    pub folder: String,
-    /// The WAL directory that belongs to `folder`, or `None` if the WAL is in its default location.
+    #[serde(rename = "folder")]
+    pub data_dir: String,
+    /// The WAL directory that belongs to `data_dir`, or `None` if the WAL is in its default location.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<String>,
 }

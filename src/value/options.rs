@@ -110,13 +110,13 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
 pub fn separate_log(container: &Value) -> Option<String> {
     let usual = data_path(container).map(|data| format!("{}/member/wal", data.trim_end_matches('/')));
     option(container, "wal-dir")
-        .filter(|folder| !folder.is_empty() && usual.as_deref() != Some(folder.trim_end_matches('/')))
+        .filter(|wal_dir| !wal_dir.is_empty() && usual.as_deref() != Some(wal_dir.trim_end_matches('/')))
 }
 
 /// Returns etcd's data directory relative to `volume`, or `.` for the volume's root.
 ///
 /// Returns `None` instead of guessing, because a member started with the wrong directory would find no data.
-pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
+pub fn data_dir_on_volume(container: &Value, volume: &str) -> Option<String> {
     path_on_volume(container, volume, &data_path_if_literal(container)?)
 }
 
@@ -124,21 +124,21 @@ pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
 /// `volume`, or if the data directory is inside the WAL directory. A stack supports neither layout.
 pub(crate) fn wal_directory_on_volume(container: &Value, volume: &str) -> Option<String> {
     let wal_path = separate_log(container).filter(|path| is_literal_absolute_path(path))?;
-    let folder = path_on_volume(container, volume, &wal_path)?;
-    (!directory_contains(&folder, &data_folder(container, volume)?)).then_some(folder)
+    let wal_dir = path_on_volume(container, volume, &wal_path)?;
+    (!directory_contains(&wal_dir, &data_dir_on_volume(container, volume)?)).then_some(wal_dir)
 }
 
 /// Returns true if `folder` equals or contains `other`. Both paths are relative to the same volume.
-pub(crate) fn directory_contains(folder: &str, other: &str) -> bool {
-    folder == "." || format!("{other}/").starts_with(&format!("{folder}/"))
+pub(crate) fn directory_contains(dir: &str, other: &str) -> bool {
+    dir == "." || format!("{other}/").starts_with(&format!("{dir}/"))
 }
 
 fn path_on_volume(container: &Value, volume: &str, path: &str) -> Option<String> {
     let (mount, rest) = deepest_mount_if_on_volume(container, volume, path)
         .filter(|(mount, _)| mount["subPathExpr"].is_null())?;
-    let folder = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
-    let folder = folder.trim_matches('/');
-    Some(if folder.is_empty() { "." } else { folder }.to_owned())
+    let dir = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
+    let dir = dir.trim_matches('/');
+    Some(if dir.is_empty() { "." } else { dir }.to_owned())
 }
 
 /// Returns the path of the data directory if it is known to be outside `volume`.
@@ -308,9 +308,9 @@ mod tests {
                 { "name": "ETCD_LISTEN_CLIENT_URLS", "value": "http://0.0.0.0:2379" },
             ] }),
         ];
-        let folders =
+        let data_dirs =
             containers.each_ref().map(|container| option(container, "data-dir").unwrap_or_default());
-        assert_eq!(folders, ["/var/lib/etcd/data", "/x", "$at/default.etcd", "/bitnami/etcd/data"]);
+        assert_eq!(data_dirs, ["/var/lib/etcd/data", "/x", "$at/default.etcd", "/bitnami/etcd/data"]);
         for container in &containers {
             assert_eq!(option(container, "listen-client-urls").as_deref(), Some("http://0.0.0.0:2379"));
             assert_eq!(option(container, "data"), None);
@@ -319,11 +319,11 @@ mod tests {
 
     #[test]
     fn the_data_directory_is_relative_to_its_volume() {
-        let folder = |script: &str, sub_path: &str| {
+        let data_dir = |script: &str, sub_path: &str| {
             let data = json!({ "name": "data", "mountPath": "/var/run/etcd", "subPath": sub_path });
             let mounts = json!([{ "name": "tmp", "mountPath": "/tmp" }, data]);
             let env = json!([{ "name": "BASE", "value": "/var/run/etcd/store" }]);
-            data_folder(&json!({ "args": [script], "env": env, "volumeMounts": mounts }), "data")
+            data_dir_on_volume(&json!({ "args": [script], "env": env, "volumeMounts": mounts }), "data")
         };
         for (script, sub_path, expected) in [
             ("--data-dir=/var/run/etcd/default.etcd", "", Some("default.etcd")),
@@ -336,7 +336,7 @@ mod tests {
             ("--data-dir=/var/run/etcd2", "", None),
             ("--data-dir=/var/run/etcd --config-file=/etcd.yaml", "", None),
         ] {
-            assert_eq!(folder(script, sub_path).as_deref(), expected, "{script}");
+            assert_eq!(data_dir(script, sub_path).as_deref(), expected, "{script}");
         }
     }
 

@@ -5,7 +5,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
     /// The snapshot is saved in the local directory.
-    Folder,
+    Local,
     /// A pod transfers the snapshot from the member to the bucket.
     ByPod(Fallback),
     /// The snapshot is saved locally, and then copied to the bucket by a pod or by this machine.
@@ -18,7 +18,7 @@ pub enum Route {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
     /// The snapshot stays in the folder.
-    Folder,
+    KeepLocal,
     /// This machine uploads the snapshot.
     Upload,
     /// The run stops.
@@ -34,16 +34,16 @@ pub enum Fallback {
 #[derive(Clone, Copy, Debug)]
 pub enum Saver {
     /// The `backup` command.
-    Backup(FolderFrom),
+    Backup(SnapshotDirOrigin),
     /// A run that the user started, with what it does if the snapshot cannot be stored in the bucket.
-    Run(FolderFrom, Fallback),
+    Run(SnapshotDirOrigin, Fallback),
     /// A guard. Its pod can reach the bucket, and its local directory is ephemeral.
     Guard,
 }
 
 /// How the snapshot directory was configured.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum FolderFrom {
+pub enum SnapshotDirOrigin {
     /// `--snapshot-dir`.
     Argument,
     /// `ESTACK_SNAPSHOT_DIR`.

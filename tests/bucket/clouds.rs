@@ -31,10 +31,10 @@ fetch(`${url}/backups?restype=container`, { method: "PUT", headers }).then(it =>
 "#;
 
 /// A snapshot with its proof.
-fn proven(folder: &Path) -> std::path::PathBuf {
-    fs::create_dir_all(folder).expect("a folder");
-    let file = folder.join(NAME);
-    fs::rename(large(folder), &file).expect("our own file");
+fn proven(dir: &Path) -> std::path::PathBuf {
+    fs::create_dir_all(dir).expect("a folder");
+    let file = dir.join(NAME);
+    fs::rename(large(dir), &file).expect("our own file");
     snapshot::record_proof(&file, &snapshot::sha256(&file).expect("a snapshot"), Timestamp::UNIX_EPOCH)
         .expect("room");
     file
@@ -58,11 +58,11 @@ async fn is_kept(bucket: &Bucket, below: &Address, sha256: &str) {
 #[tokio::test]
 #[ignore = "needs Azurite: make test-all"]
 async fn azure_bucket_stores_snapshots_and_rejects_a_wrong_key() {
-    let (folder, home) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (dir, home) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let arguments = |port: u16| {
         format!("--blobHost 127.0.0.1 --blobPort {port} --disableTelemetry --skipApiVersionCheck")
     };
-    let server = started("AZURITE_BIN", folder, arguments).await;
+    let server = started("AZURITE_BIN", dir, arguments).await;
     let (url, below) =
         (format!("{}/{ACCOUNT}", server.url()), "az://backups/etcd".parse().expect("an address"));
     assert!(
@@ -93,14 +93,14 @@ async fn azure_bucket_stores_snapshots_and_rejects_a_wrong_key() {
 #[tokio::test]
 #[ignore = "needs fake-gcs-server: make test-all"]
 async fn snapshot_is_listed_and_read_from_a_gcs_bucket() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let sha256 = snapshot::sha256(&proven(&folder.path().join("data/backups/etcd"))).expect("a snapshot");
+    let dir = tempfile::tempdir().expect("a folder");
+    let sha256 = snapshot::sha256(&proven(&dir.path().join("data/backups/etcd"))).expect("a snapshot");
     let arguments = |port: u16| {
         format!(
             "-scheme http -host 127.0.0.1 -port {port} -public-host 127.0.0.1:{port} -backend memory -data ."
         )
     };
-    let server = started("GCS_BIN", folder, arguments).await;
+    let server = started("GCS_BIN", dir, arguments).await;
     let below = "gs://backups/etcd".parse().expect("an address");
     let bucket = with(&below, &[("GOOGLE_BASE_URL", &server.url()), ("GOOGLE_BEARER_TOKEN", "a-token")]);
     is_kept(&bucket, &below, &sha256).await;

@@ -83,7 +83,7 @@ async fn soak_streamer_with_an_expired_token_exits_and_keeps_its_segments() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn listing_backups_does_not_send_a_request_per_emptied_log_folder() {
+async fn listing_backups_does_not_send_a_request_per_emptied_log_directory() {
     let (rig, requests) = (Rig::new(&versions()[1], 1).await, Arc::new(AtomicUsize::new(0)));
     let (_streamer, count) = (rig.streamer("spool"), requests.clone());
     rig.has_stored(1, rig.members[0].write(&["put", "key", "1"]));

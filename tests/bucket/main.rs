@@ -45,7 +45,7 @@ struct Server {
     command: Command,
     process: Process,
     port: u16,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 fn free_port() -> u16 {
@@ -62,27 +62,27 @@ fn reserved_test_port_is_not_assigned_to_another_listener() {
 }
 
 async fn server() -> Server {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir_all(folder.path().join("data/backups")).expect("a bucket");
-    fs::create_dir_all(folder.path().join("versions")).expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
+    fs::create_dir_all(dir.path().join("data/backups")).expect("a bucket");
+    fs::create_dir_all(dir.path().join("versions")).expect("a folder");
     let arguments = |port: u16| {
         format!(
             "--port 127.0.0.1:{port} --access test --secret {SECRET} posix --versioning-dir ../versions ."
         )
     };
-    started("S3_BIN", folder, arguments).await
+    started("S3_BIN", dir, arguments).await
 }
 
 /// Starts the program that this variable names, in the folder `data`.
-async fn started(variable: &str, folder: TempDir, arguments: impl Fn(u16) -> String) -> Server {
+async fn started(variable: &str, dir: TempDir, arguments: impl Fn(u16) -> String) -> Server {
     let port = free_port();
     let program =
         std::env::var(variable).unwrap_or_else(|_| panic!("{variable} must name the server's program"));
-    fs::create_dir_all(folder.path().join("data")).expect("a folder");
+    fs::create_dir_all(dir.path().join("data")).expect("a folder");
     let mut command = Command::new(program);
-    command.args(arguments(port).split(' ')).current_dir(folder.path().join("data"));
+    command.args(arguments(port).split(' ')).current_dir(dir.path().join("data"));
     let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the server starts");
-    let server = Server { command, process: Process(process), port, folder };
+    let server = Server { command, process: Process(process), port, dir };
     server.wait_until_listening().await;
     server
 }
@@ -139,8 +139,8 @@ fn below() -> Address {
 }
 
 /// A snapshot of several parts.
-fn large(folder: &Path) -> std::path::PathBuf {
-    let file = folder.join("large.db");
+fn large(dir: &Path) -> std::path::PathBuf {
+    let file = dir.join("large.db");
     let pages = SIZE - 32;
     let mut bytes: Vec<u8> = (0..pages).map(|at| (at.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
     let hash = Sha256::digest(&bytes);
@@ -156,15 +156,15 @@ async fn snapshot_round_trips_through_s3_without_overwriting_a_local_file() {
     let (bucket, file, to) = (bucket(server.port, SECRET), large(home.path()), below().below("large.db"));
     bucket.put(&file, &to).await.expect("it is stored");
     assert_eq!(bucket.list(&below()).await.expect("a list"), [(to.clone(), SIZE as u64)]);
-    let folder = home.path().join("copies");
-    let copy = bucket.fetch(&to, &folder).await.expect("it is read");
-    assert_eq!(bucket.fetch(&to, &folder).await.expect("it is there"), copy);
+    let dir = home.path().join("copies");
+    let copy = bucket.fetch(&to, &dir).await.expect("it is read");
+    assert_eq!(bucket.fetch(&to, &dir).await.expect("it is there"), copy);
     let bytes = fs::read(&file).expect("the file");
     assert!(fs::read(&copy).expect("the copy") == bytes, "other bytes came back");
     assert!(bucket.read(&below().below("none")).await.expect("an answer").is_none());
     // Somebody else's file with that name stays as it is.
     fs::write(&copy, "mine").expect("room for it");
-    let refused = bucket.fetch(&to, &folder).await.expect_err("it is another file").to_string();
+    let refused = bucket.fetch(&to, &dir).await.expect_err("it is another file").to_string();
     assert!(refused.contains("already exists") && fs::read(&copy).expect("the file") == b"mine", "{refused}");
 }
 
@@ -180,7 +180,7 @@ async fn error_about_a_wrong_s3_secret_does_not_quote_the_signed_request() {
 #[ignore = "needs an S3 server: make test-all"]
 async fn missing_bucket_error_names_the_bucket() {
     let server = server().await;
-    fs::remove_dir(server.folder.path().join("data/backups")).expect("an empty bucket");
+    fs::remove_dir(server.dir.path().join("data/backups")).expect("an empty bucket");
     let error = bucket(server.port, SECRET).list(&below()).await.expect_err("it is refused").to_string();
     assert!(error.contains("NoSuchBucket") && error.contains("s3://backups"), "{error}");
 }
@@ -189,7 +189,7 @@ async fn missing_bucket_error_names_the_bucket() {
 #[ignore = "needs an S3 server: make test-all"]
 async fn unreadable_snapshot_proof_is_not_treated_as_missing() {
     let server = server().await;
-    let file = server.folder.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
+    let file = server.dir.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
     fs::create_dir(file.parent().expect("a folder")).expect("room for it");
     fs::write(&file, [0; 64]).expect("room for it");
     let kept = async || bucket(server.port, SECRET).list_snapshots(&below(), "ns", "orders").await;

@@ -98,7 +98,7 @@ async fn replay_with_outage() {
     let home = tempfile::tempdir().expect("a folder");
     let fixture = format!("{}/tests/fixtures/log/1", env!("CARGO_MANIFEST_DIR"));
     let mut copy = Command::new("cp");
-    copy.arg("-r").arg(&fixture).arg(server.folder.path().join("data/backups/etcd"));
+    copy.arg("-r").arg(&fixture).arg(server.dir.path().join("data/backups/etcd"));
     assert!(copy.status().await.expect("cp starts").success());
     let base: Address = below().below(SNAPSHOT);
     let recipe = Recipe::of(&bucket(server.port, SECRET), &base, 11).await.expect("a recipe");

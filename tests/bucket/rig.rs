@@ -57,7 +57,7 @@ pub struct Member {
 
 impl Member {
     /// Members that form a cluster once they are started.
-    fn cluster(programs: &Path, folder: &Path, count: usize) -> Vec<Member> {
+    fn cluster(programs: &Path, dir: &Path, count: usize) -> Vec<Member> {
         let url = || format!("http://127.0.0.1:{}", free_port());
         let peers: Vec<String> = (0..count).map(|_| url()).collect();
         let all: Vec<String> =
@@ -69,7 +69,7 @@ impl Member {
                  --listen-peer-urls={peer} --listen-client-urls={url} --advertise-client-urls={url}"
             );
             let (arguments, data) =
-                (arguments.split(' ').map(str::to_owned).collect(), folder.join(name.to_string()));
+                (arguments.split(' ').map(str::to_owned).collect(), dir.join(name.to_string()));
             Member { programs: programs.to_owned(), url, data, arguments, process: None }
         };
         peers.iter().enumerate().map(member).collect()
@@ -150,7 +150,7 @@ pub struct Rig {
 impl Rig {
     pub async fn new(programs: &Path, count: usize) -> Rig {
         let server = server().await;
-        let mut members = Member::cluster(programs, server.folder.path(), count);
+        let mut members = Member::cluster(programs, server.dir.path(), count);
         members.iter_mut().for_each(Member::start);
         members.iter().for_each(Member::serves);
         let rig = Rig { members, server, keys: None, compresses: false };
@@ -161,7 +161,7 @@ impl Rig {
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
-        self.server.folder.path().join(name)
+        self.server.dir.path().join(name)
     }
 
     pub fn tool(&self) -> Command {
@@ -218,21 +218,18 @@ impl Rig {
 
     /// Plans a restore. Returns the plan's output and its snapshot directory.
     fn plan(&self, restore: &str) -> (Output, PathBuf) {
-        let folder = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
+        let dir = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
         let mut plan = self.tool();
         plan.arg("plan").arg(self.path("stack.toml")).args(["--against", "state/quickstart.json"]);
-        let ended = plan
-            .args(["--restore", restore])
-            .env("ESTACK_SNAPSHOT_DIR", &folder)
-            .output()
-            .expect("it starts");
-        (ended, folder)
+        let ended =
+            plan.args(["--restore", restore]).env("ESTACK_SNAPSHOT_DIR", &dir).output().expect("it starts");
+        (ended, dir)
     }
 
     /// The snapshot that a plan fetches or builds for `--restore`, or what it says instead.
     pub fn planned(&self, restore: &str) -> Result<PathBuf, String> {
-        let (ended, folder) = self.plan(restore);
-        let files = fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path());
+        let (ended, dir) = self.plan(restore);
+        let files = fs::read_dir(dir).expect("a folder").flatten().map(|entry| entry.path());
         let longest = files
             .filter(|file| file.extension().is_some_and(|it| it == "db"))
             .max_by_key(|file| file.as_os_str().len());
@@ -241,8 +238,8 @@ impl Rig {
 
     /// A member that `etcdutl` has restored from a file.
     pub fn restored(&self, file: &Path) -> Member {
-        let folder = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
-        let mut member = Member::cluster(&self.members[0].programs, &folder, 1).remove(0);
+        let dir = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
+        let mut member = Member::cluster(&self.members[0].programs, &dir, 1).remove(0);
         let mut etcdutl = Command::new(member.programs.join("etcdutl"));
         succeeds(
             etcdutl
@@ -259,8 +256,8 @@ impl Rig {
 
     /// A member on a copy of the first one's disk, as a backup tool restores it.
     pub fn copy(&self) -> Member {
-        let folder = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
-        let mut copy = Member::cluster(&self.members[0].programs, &folder, 1).remove(0);
+        let dir = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
+        let mut copy = Member::cluster(&self.members[0].programs, &dir, 1).remove(0);
         succeeds(Command::new("cp").arg("-a").arg(&self.members[0].data).arg(&copy.data));
         copy.start();
         copy.serves();
@@ -278,10 +275,10 @@ impl Rig {
     pub async fn restore_encrypted_log(&self, revision: i64) -> Member {
         let base: Address =
             self.backups(&[])[0]["path"].as_str().expect("a path").parse().expect("an address");
-        let (ended, folder) = self.plan("@end");
+        let (ended, dir) = self.plan("@end");
         let printed = text(&ended);
         assert!(printed.contains(&format!("restore {}@{revision} into", base.name())), "{printed}");
-        assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0);
+        assert_eq!(fs::read_dir(&dir).expect("a folder").count(), 0);
 
         let (private_key, _) = self.keys.as_ref().expect("a key");
         let url = self.server.url();
@@ -292,9 +289,9 @@ impl Rig {
             ("ESTACK_AGE_KEY", private_key),
         ];
         let bucket = with(&base, &variables);
-        let snapshot = bucket.fetch(&base, &folder).await.expect("the snapshot is decrypted");
+        let snapshot = bucket.fetch(&base, &dir).await.expect("the snapshot is decrypted");
         let recipe = Recipe::of(&bucket, &base, revision).await.expect("the log reaches the revision");
-        let built = recipe.file_in(&folder);
+        let built = recipe.file_in(&dir);
         recipe.build(&bucket, &snapshot, &built).await.expect("the log is replayed");
         self.restored(&built)
     }

@@ -212,7 +212,7 @@ async fn gzipped_snapshot_is_detected_by_content_regardless_of_its_name() {
     for (name, bytes) in
         [("Full-0-5-1.gz.final", &packed), ("nightly", &packed), ("Full-0-5-1.final", &plain)]
     {
-        fs::write(server.folder.path().join("data/backups").join(name), bytes).expect("room for it");
+        fs::write(server.dir.path().join("data/backups").join(name), bytes).expect("room for it");
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
         tool.args(["plan", "stack.toml", "--json", "--against", &format!("{root}/state/quickstart.json")]);
         tool.args(["--restore", &format!("s3://backups/{name}")]).env("ESTACK_SNAPSHOT_DIR", "copies");

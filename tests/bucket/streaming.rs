@@ -218,7 +218,7 @@ async fn soak_streamer_starts_a_new_timeline_after_a_huge_backlog_or_revision() 
 #[ignore = "needs etcd, age and an S3 server: make test-all"]
 async fn backup_encryption_is_compatible_with_the_age_cli_in_both_directions() {
     let mut rig = Rig::new(&versions()[1], 1).await;
-    let (key, plain, folder) = (rig.path("key"), rig.path("plain.db"), rig.path("data/backups"));
+    let (key, plain, dir) = (rig.path("key"), rig.path("plain.db"), rig.path("data/backups"));
     succeeds(Command::new("age-keygen").arg("-o").arg(&key));
     let public = succeeds(Command::new("age-keygen").arg("-y").arg(&key)).trim().to_owned();
     rig.keys = Some((fs::read_to_string(&key).expect("a key"), public.clone()));
@@ -230,10 +230,10 @@ async fn backup_encryption_is_compatible_with_the_age_cli_in_both_directions() {
     rig.has_stored(1, last);
     // Compression alone would hide a value from this search.
     let search = "for file in $(find . -type f); do cat $file; gunzip < $file 2> /dev/null; done | grep -ac a-known || true";
-    assert_eq!(succeeds(Command::new("sh").args(["-c", search]).current_dir(&folder)), "0\n");
+    assert_eq!(succeeds(Command::new("sh").args(["-c", search]).current_dir(&dir)), "0\n");
 
     let address = rig.backups(&[])[0]["path"].as_str().expect("an address").to_owned();
-    let object = folder.join(address.trim_start_matches("s3://backups/"));
+    let object = dir.join(address.trim_start_matches("s3://backups/"));
     succeeds(Command::new("age").arg("-d").arg("-i").arg(&key).arg("-o").arg(&plain).arg(&object));
     assert_eq!(rig.restored(&plain).state(first), member.state(first));
     succeeds(Command::new("age").args(["-r", &public, "-o"]).arg(&object).arg(&plain));

@@ -1,10 +1,10 @@
 //! Tests the CLI's hints and aliases, mainly for flags and commands that users know from other tools.
 
-use crate::{err, folder, out, run};
+use crate::{dir_with_stack_files, err, out, run};
 
 #[test]
 fn flags_of_other_tools_are_answered_with_advice() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let table = [
         (&["apply", "good.toml", "-o", "plan.bin"][..], "`apply PLAN` carries it out"),
         (&["plan", "good.toml", "-o", "json"], "use --json to print the plan, or --out ./json to save it"),
@@ -69,7 +69,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["-chdir=stacks", "plan", "good.toml"], "pass the path to the stack file"),
     ];
     for (arguments, advice) in table {
-        let output = run(folder.path(), arguments);
+        let output = run(dir.path(), arguments);
         assert_eq!(output.status.code(), Some(1), "{arguments:?}");
         assert!(err(&output).contains(advice), "{arguments:?}: {}", err(&output));
     }
@@ -85,7 +85,7 @@ fn only_typos_get_a_suggestion_and_the_usage_line_is_unchanged() {
         (&["initialize"], Some("'init'"), "[OPTIONS] <COMMAND>"),
         (&["desktop"], None, "[OPTIONS] <COMMAND>"),
     ] {
-        let said = err(&run(folder().path(), arguments));
+        let said = err(&run(dir_with_stack_files().path(), arguments));
         assert!(suggested.map_or(!said.contains("similar"), |word| said.contains(word)), "{said}");
         assert!(said.contains(&format!("Usage: etcdctl-stack {usage}")), "{said}");
     }
@@ -93,7 +93,7 @@ fn only_typos_get_a_suggestion_and_the_usage_line_is_unchanged() {
 
 #[test]
 fn help_groups_commands_and_lists_restore_flags_together() {
-    let help = out(&run(folder().path(), &["-h"]));
+    let help = out(&run(dir_with_stack_files().path(), &["-h"]));
     let listed = help.lines().skip_while(|line| !line.starts_with("Usage:")).skip(1);
     let listed =
         listed.take_while(|line| *line != "Options:").filter_map(|line| line.trim().split("  ").next());
@@ -102,7 +102,7 @@ fn help_groups_commands_and_lists_restore_flags_together() {
         "Start: init check Change: plan apply show destroy release unlock Look: status usage history probe connect Back up: \
          backup backups drill changes Automate: guard comment approved record image Other: schema man completions help"
     );
-    let help = out(&run(folder().path(), &["apply", "-h"]));
+    let help = out(&run(dir_with_stack_files().path(), &["apply", "-h"]));
     let heading = |flag: &str| {
         help.split("\n\n").find(|part| part.contains(&format!("\n      --{flag}")))?.lines().next()
     };
@@ -113,17 +113,17 @@ fn help_groups_commands_and_lists_restore_flags_together() {
 
 #[test]
 fn invalid_flag_value_does_not_trigger_advice_for_unknown_flags() {
-    let said = err(&run(folder().path(), &["plan", "good.toml", "--remove", "orders-1"]));
+    let said = err(&run(dir_with_stack_files().path(), &["plan", "good.toml", "--remove", "orders-1"]));
     assert!(said.contains("not a member ID") && !said.contains("tip:"), "{said}");
     for wrong in [&["--replace"][..], &["--rotate-ca", "both"], &["--recover", "--restore", "previous"]] {
-        let said = err(&run(folder().path(), &[&["apply", "good.toml"], wrong].concat()));
+        let said = err(&run(dir_with_stack_files().path(), &[&["apply", "good.toml"], wrong].concat()));
         assert!(said.contains(wrong[0]) && !said.contains("accept it"), "{said}");
     }
 }
 
 #[test]
 fn flags_of_other_tools_that_mean_the_same_are_accepted() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let nowhere = ["--kubeconfig", "no-such-file"];
     let table = [
         &["plan", "good.toml", "--refresh-only"][..],
@@ -136,25 +136,25 @@ fn flags_of_other_tools_that_mean_the_same_are_accepted() {
     ];
     for arguments in table {
         // It got as far as looking for a cluster.
-        let said = err(&run(folder.path(), &[arguments, &nowhere[..]].concat()));
+        let said = err(&run(dir.path(), &[arguments, &nowhere[..]].concat()));
         assert!(said.contains("no-such-file"), "{arguments:?}: {said}");
     }
 }
 
 #[test]
 fn connect_does_not_parse_flags_after_a_double_dash() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let arguments = ["connect", "good.toml", "--kubeconfig", "no-such-file", "--", "tool", "-out=a", "-var"];
-    assert!(err(&run(folder.path(), &arguments)).contains("no-such-file"));
+    assert!(err(&run(dir.path(), &arguments)).contains("no-such-file"));
 }
 
 #[test]
 fn stack_file_warnings_are_shown_by_plan_and_apply_but_not_status_or_backup() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let single = "[stack]\nname = \"one\"\nnamespace = \"one\"\n[cluster]\nmembers = 1\n";
-    std::fs::write(folder.path().join("one.toml"), single).unwrap();
+    std::fs::write(dir.path().join("one.toml"), single).unwrap();
     let warns = |words: &[&str]| {
-        err(&run(folder.path(), &[words, &["--kubeconfig", "no-such-file"]].concat()))
+        err(&run(dir.path(), &[words, &["--kubeconfig", "no-such-file"]].concat()))
             .contains("tolerates no failures")
     };
     assert!(["plan", "apply"].iter().all(|command| warns(&[command, "one.toml"])));
@@ -164,8 +164,10 @@ fn stack_file_warnings_are_shown_by_plan_and_apply_but_not_status_or_backup() {
 
 #[test]
 fn markdown_plan_reports_a_missing_snapshot_file() {
-    let planned =
-        run(folder().path(), &["plan", "good.toml", "--restore", "gone.db", "--format", "markdown"]);
+    let planned = run(
+        dir_with_stack_files().path(),
+        &["plan", "good.toml", "--restore", "gone.db", "--format", "markdown"],
+    );
     assert_eq!(planned.status.code(), Some(1));
     assert!([out(&planned), err(&planned)].iter().all(|said| said.contains("gone.db")), "{planned:?}");
 }

@@ -12,14 +12,14 @@ const PROVEN: &str = "shop_orders-2c02ec55685d7c95-2-20270103T143901Z";
 
 #[test]
 fn snapshot_in_a_directory_is_deleted_with_its_mark_unless_it_is_needed() {
-    let folder = tempfile::tempdir().unwrap();
-    let copy = folder.path().join("copy");
+    let dir = tempfile::tempdir().unwrap();
+    let copy = dir.path().join("copy");
     assert!(Command::new("cp").args(["-r", "tests/fixtures/marks/1"]).arg(&copy).status().unwrap().success());
-    fs::write(folder.path().join("stack.toml"), "[stack]\nname = 'orders'\nnamespace = 'shop'\n").unwrap();
+    fs::write(dir.path().join("stack.toml"), "[stack]\nname = 'orders'\nnamespace = 'shop'\n").unwrap();
     let backups = |flags: &[&str]| {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
         tool.args(["backups", "--snapshot-dir", "copy"]).args(flags);
-        tool.env_clear().env("HOME", folder.path()).current_dir(folder.path()).output().unwrap()
+        tool.env_clear().env("HOME", dir.path()).current_dir(dir.path()).output().unwrap()
     };
     let rows: Vec<Value> = serde_json::from_str(&out(&backups(&["--json"]))).unwrap();
     let installs = Vec::from_iter(rows.iter().map(|row| row["install"].clone()));

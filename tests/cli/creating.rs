@@ -2,60 +2,60 @@
 
 use std::fs;
 
-use crate::{err, folder, one_line, out, run};
+use crate::{dir_with_stack_files, err, one_line, out, run};
 
 #[test]
 fn init_creates_a_valid_stack_file_and_never_overwrites_one() {
-    let folder = folder();
-    let written = run(folder.path(), &["init", "db.toml", "--namespace", "data"]);
+    let dir = dir_with_stack_files();
+    let written = run(dir.path(), &["init", "db.toml", "--namespace", "data"]);
     assert_eq!(written.status.code(), Some(0), "{}", err(&written));
-    let text = fs::read_to_string(folder.path().join("db.toml")).expect("written");
+    let text = fs::read_to_string(dir.path().join("db.toml")).expect("written");
     assert!(text.contains("name = \"db\"\nnamespace = \"data\"\n"), "{text}");
-    let checked = run(folder.path(), &["check", "db.toml"]);
+    let checked = run(dir.path(), &["check", "db.toml"]);
     assert_eq!((checked.status.code(), out(&checked)), (Some(0), "db.toml: ok\n".to_owned()));
 
-    let again = run(folder.path(), &["init", "db.toml", "--name", "other"]);
+    let again = run(dir.path(), &["init", "db.toml", "--name", "other"]);
     assert_eq!(again.status.code(), Some(1));
     assert!(err(&again).contains("already exists"), "{}", err(&again));
-    assert_eq!(fs::read_to_string(folder.path().join("db.toml")).expect("there"), text);
+    assert_eq!(fs::read_to_string(dir.path().join("db.toml")).expect("there"), text);
 
-    let printed = run(folder.path(), &["init", "--name", "orders", "-"]);
+    let printed = run(dir.path(), &["init", "--name", "orders", "-"]);
     assert!(out(&printed).contains("namespace = \"etcd-orders\""), "{}", out(&printed));
-    let refused = run(folder.path(), &["init", "--name", "No Name", "-"]);
+    let refused = run(dir.path(), &["init", "--name", "No Name", "-"]);
     assert_eq!((refused.status.code(), out(&refused)), (Some(1), String::new()));
-    let refused = run(folder.path(), &["init", "--name", "Bad_Name", "-"]);
+    let refused = run(dir.path(), &["init", "--name", "Bad_Name", "-"]);
     let why = "cannot create a stack file: \"Bad_Name\" is not a valid stack name: `B` is not allowed; use a-z, 0-9 and `-`\n";
     assert!(one_line(&err(&refused)).starts_with(&format!("error: {}", one_line(why))), "{}", err(&refused));
 }
 
 #[test]
 fn init_creates_a_stack_file_from_the_values_of_a_chart() {
-    let folder = folder();
-    fs::write(folder.path().join("values.yaml"), "replicas: '5'\ncomponent: db\n").expect("written");
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("values.yaml"), "replicas: '5'\ncomponent: db\n").expect("written");
     let from = ["--from", "values.yaml", "--chart", "incubator/etcd"];
-    let written = run(folder.path(), &[&["init", "db.toml"], &from[..]].concat());
+    let written = run(dir.path(), &[&["init", "db.toml"], &from[..]].concat());
     let says = "Created `db.toml`. Review it, including the settings that could not be imported, then run: etcdctl-stack plan db.toml\n";
     assert_eq!((out(&written).as_str(), err(&written).as_str()), (says, ""));
-    let text = fs::read_to_string(folder.path().join("db.toml")).expect("written");
+    let text = fs::read_to_string(dir.path().join("db.toml")).expect("written");
     for line in
         ["name = \"db\"", "members = 5 ", "# replicas\n", "#   component: the chart also ignores this value"]
     {
         assert!(text.contains(line), "{line}:\n{text}");
     }
     let named = [&["init", "-", "--name", "orders", "--namespace", "shop"], &from[..]].concat();
-    assert!(out(&run(folder.path(), &named)).contains("namespace = \"shop\""));
+    assert!(out(&run(dir.path(), &named)).contains("namespace = \"shop\""));
 }
 
 #[test]
 fn init_explains_invalid_from_and_chart_arguments() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let files = [
         ("list.yaml", "- hunter2\n"),
         ("broken.yaml", "a: 'hunter2\nb: c: d\n"),
         ("name.yaml", "fullnameOverride: My_Name\n"),
     ];
     for (name, text) in files {
-        fs::write(folder.path().join(name), text).expect("written");
+        fs::write(dir.path().join(name), text).expect("written");
     }
     let rows = [
         (
@@ -84,7 +84,7 @@ fn init_explains_invalid_from_and_chart_arguments() {
         (&["--from", "shop/etcd", "--name", "a"], "cannot change the name or namespace"),
     ];
     for (arguments, says) in rows {
-        let output = run(folder.path(), &[&["init", "-"], arguments].concat());
+        let output = run(dir.path(), &[&["init", "-"], arguments].concat());
         let said = one_line(&err(&output));
         assert_eq!((output.status.code(), out(&output).as_str()), (Some(1), ""), "{arguments:?}");
         assert!(said.contains(says) && !said.contains("hunter2"), "{arguments:?}: {said}");
@@ -93,17 +93,17 @@ fn init_explains_invalid_from_and_chart_arguments() {
 
 #[test]
 fn init_merges_several_values_files_and_reports_where_it_found_etcd() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let files = [
         ("base.yaml", "replicaCount: 2\netcd: { replicaCount: 3, persistence: { size: 30Gi } }\n"),
         ("prod.yaml", "etcd: { replicaCount: 5 }\n"),
         ("off.yaml", "etcd: { enabled: false }\n"),
     ];
     for (name, text) in files {
-        fs::write(folder.path().join(name), text).expect("written");
+        fs::write(dir.path().join(name), text).expect("written");
     }
     let init = |more: &[&str]| {
-        run(folder.path(), &[&["init", "-", "--chart", "bitnami/etcd", "--from", "base.yaml"], more].concat())
+        run(dir.path(), &[&["init", "-", "--chart", "bitnami/etcd", "--from", "base.yaml"], more].concat())
     };
     let printed = init(&["--from", "prod.yaml"]);
     let place = "The values were found under `etcd` in `base.yaml` and `prod.yaml`.\n";
@@ -121,12 +121,11 @@ fn init_merges_several_values_files_and_reports_where_it_found_etcd() {
 
 #[test]
 fn init_from_a_compose_file_points_to_the_migration_guide() {
-    let folder = folder();
-    fs::create_dir(folder.path().join("db")).expect("created");
+    let dir = dir_with_stack_files();
+    fs::create_dir(dir.path().join("db")).expect("created");
     for file in ["compose.yaml", "db/compose"] {
-        fs::write(folder.path().join(file), "services:\n  etcd:\n    image: etcd:v3.5.21\n")
-            .expect("written");
-        let refused = run(folder.path(), &["init", "-", "--from", file]);
+        fs::write(dir.path().join(file), "services:\n  etcd:\n    image: etcd:v3.5.21\n").expect("written");
+        let refused = run(dir.path(), &["init", "-", "--from", file]);
         let said = one_line(&err(&refused));
         assert_eq!(refused.status.code(), Some(1));
         assert!(

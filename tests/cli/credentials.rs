@@ -6,7 +6,7 @@ use etcdctl_stack::world::recording::Recording;
 use serde_json::json;
 
 use crate::{
-    folder,
+    dir_with_stack_files,
     limits::{script, server, write_kubeconfig},
 };
 
@@ -14,16 +14,16 @@ const SECRET: &str = "hunter2";
 
 /// Plans in every format, and checks that the output and the saved plan explain the error without the secret.
 #[track_caller]
-fn plan_fails_without_the_secret(folder: &Path, plan: &str, explanation: &str) {
+fn plan_fails_without_the_secret(dir: &Path, plan: &str, explanation: &str) {
     for format in ["text", "json", "markdown", "html"] {
-        let (_, said) = script(folder, &format!("{plan} --format {format} --out plan.json; cat plan.json"));
+        let (_, said) = script(dir, &format!("{plan} --format {format} --out plan.json; cat plan.json"));
         assert!(said.contains(explanation) && !said.contains(SECRET), "{plan} as {format}: {said}");
     }
 }
 
 #[test]
 fn text_of_a_kubeconfig_is_not_repeated_as_its_path() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let texts = [
         format!("users: [{{name: ci, user: {{token: {SECRET}}}}}]"),
         format!("users:\n- user:\n    token: {SECRET}\n"),
@@ -33,17 +33,17 @@ fn text_of_a_kubeconfig_is_not_repeated_as_its_path() {
     for variable in ["KUBECONFIG", "ESTACK_KUBECONFIG"] {
         for text in &texts {
             let plan = format!("export {variable}='{text}'; tool --help; tool plan good.toml");
-            plan_fails_without_the_secret(folder.path(), &plan, "may be the text of a kubeconfig");
+            plan_fails_without_the_secret(dir.path(), &plan, "may be the text of a kubeconfig");
         }
         let (_, said) =
-            script(folder.path(), &format!("{variable}='/no such/job@tmp/config' tool plan good.toml"));
+            script(dir.path(), &format!("{variable}='/no such/job@tmp/config' tool plan good.toml"));
         assert!(said.contains("`/no such/job@tmp/config`"), "{said}");
     }
 }
 
 #[test]
 fn errors_about_a_kubeconfig_do_not_repeat_its_credentials() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let url = "https://127.0.0.1:1";
     let key = format!("-----BEGIN PRIVATE KEY-----\n{SECRET}");
     let proxy =
@@ -56,12 +56,8 @@ fn errors_about_a_kubeconfig_do_not_repeat_its_credentials() {
         (json!({ "server": url }), json!({ "tokenFile": SECRET.repeat(100) }), "does not exist"),
     ];
     for (cluster, user, explanation) in table {
-        write_kubeconfig(folder.path(), &cluster, &user);
-        plan_fails_without_the_secret(
-            folder.path(),
-            "KUBECONFIG=kubeconfig tool plan good.toml",
-            explanation,
-        );
+        write_kubeconfig(dir.path(), &cluster, &user);
+        plan_fails_without_the_secret(dir.path(), "KUBECONFIG=kubeconfig tool plan good.toml", explanation);
     }
 }
 
@@ -84,7 +80,7 @@ fn bucket_variable_in_the_wrong_form_is_named_without_its_value() {
         ("s3", amazon, "AWS_SERVER_SIDE_ENCRYPTION", SECRET.to_owned()),
         ("az", azure, "AZURE_STORAGE_KEY", format!("AccountName=a;AccountKey={SECRET}")),
     ];
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let root = env!("CARGO_MANIFEST_DIR");
     for (scheme, others, variable, value) in table {
         let plan = format!(
@@ -92,7 +88,7 @@ fn bucket_variable_in_the_wrong_form_is_named_without_its_value() {
              '{root}/state/quickstart.json' --restore {scheme}://b/a.db --format markdown --out plan.json; \
              cat plan.json"
         );
-        let (_, said) = script(folder.path(), &plan);
+        let (_, said) = script(dir.path(), &plan);
         assert!(
             said.contains(&format!("{variable} must be ")) && !said.contains(SECRET),
             "{variable}: {said}"
@@ -102,23 +98,23 @@ fn bucket_variable_in_the_wrong_form_is_named_without_its_value() {
 
 #[test]
 fn credentials_file_that_is_passed_as_a_stack_file_is_not_repeated() {
-    let folder = folder();
-    fs::write(folder.path().join("a.toml"), format!("[default]\naws_secret_access_key = {SECRET}\n"))
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("a.toml"), format!("[default]\naws_secret_access_key = {SECRET}\n"))
         .expect("written");
-    plan_fails_without_the_secret(folder.path(), "tool plan a.toml", "strings must be in quotes");
+    plan_fails_without_the_secret(dir.path(), "tool plan a.toml", "strings must be in quotes");
 }
 
 #[test]
 fn init_copies_harmless_variables_and_lists_the_others_by_name() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let others = ["HTTPS_PROXY", "DB_PASS", "api_token", "ETCD_DISCOVERY_PASSWORD", "ETCD_CORS"];
     let mut variables = vec![json!({ "name": "TZ", "value": "UTC" })];
     variables.extend(others.map(|name| json!({ "name": name, "value": format!("http://ci:{SECRET}@host") })));
     let annotations = json!({ "a": format!("https://ci:{SECRET}@host") });
     let values = json!({ "replicaCount": 3, "extraEnvVars": variables, "podAnnotations": annotations });
-    fs::write(folder.path().join("values.yaml"), values.to_string()).expect("written");
+    fs::write(dir.path().join("values.yaml"), values.to_string()).expect("written");
     let (_, said) =
-        script(folder.path(), "tool init a.toml --from values.yaml --chart bitnami/etcd; cat a.toml");
+        script(dir.path(), "tool init a.toml --from values.yaml --chart bitnami/etcd; cat a.toml");
     assert!(said.contains("TZ = \"UTC\"") && !said.contains(SECRET), "{said}");
     assert!(others.iter().all(|name| said.contains(&format!("extraEnvVars.{name}: "))), "{said}");
 }
@@ -141,7 +137,7 @@ fn command_in_the_error_of_a_bucket_is_not_completed() {
             "printf '[backup]\\nbucket = \"s3://{bucket}\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
              AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b tool backups good.toml"
         );
-        let (_, said) = script(folder().path(), &backups);
+        let (_, said) = script(dir_with_stack_files().path(), &backups);
         assert!(said.contains("run 'etcdctl-stack destroy FILE --planted'"), "{said}");
     }
 }
@@ -155,7 +151,7 @@ fn hook_in_an_earlier_recording_is_reduced_to_its_program() {
     assert!(text.contains(SECRET) && !format!("{:?}", observed.live.objects).contains(SECRET));
     let plan =
         format!("cd '{fixture}'; tool plan stack.toml --against recording.json --adopt StatefulSet/kv -vv");
-    let (_, said) = script(folder().path(), &plan);
+    let (_, said) = script(dir_with_stack_files().path(), &plan);
     assert!(said.contains("has a preStop hook (`sh`)") && !said.contains(SECRET), "{said}");
     assert!(said.contains("`kubectl --namespace warehouse get pod kv-0 --output "), "{said}");
 }
@@ -163,7 +159,8 @@ fn hook_in_an_earlier_recording_is_reduced_to_its_program() {
 #[test]
 fn login_in_an_argument_is_not_repeated() {
     for command in ["plan good.toml --restore s3:", "init a.toml --from https:", "check https:"] {
-        let (_, said) = script(folder().path(), &format!("tool {command}//ci:{SECRET}@127.0.0.1:1/a"));
+        let (_, said) =
+            script(dir_with_stack_files().path(), &format!("tool {command}//ci:{SECRET}@127.0.0.1:1/a"));
         assert!(said.contains("//(not shown)@") && !said.contains(SECRET), "{said}");
     }
 }

@@ -97,7 +97,7 @@ impl Fleet {
 }
 
 #[test]
-fn subfolders_are_searched_only_on_request_and_shared_files_are_not_stacks() {
+fn subdirectories_are_searched_only_on_request_and_shared_files_are_not_stacks() {
     let fleet = Fleet::new();
     fleet.write("stacks/.old/broken.toml", "?");
     std::os::unix::fs::symlink(".", fleet.path().join("stacks/circle")).expect("a link");
@@ -147,7 +147,7 @@ fn extends_rejects_symlinks_and_paths_outside_the_repository() {
 }
 
 #[test]
-fn plans_and_recordings_keep_the_subfolders_of_their_stacks() {
+fn plans_and_recordings_keep_the_subdirectories_of_their_stacks() {
     let fleet = Fleet::new();
     let recording =
         fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/state/quickstart.json")).expect("shipped");
@@ -288,7 +288,7 @@ fn changed_since_flag_reports_deleted_files_and_fails_without_git_history() {
 }
 
 #[test]
-fn missing_stack_folder_is_reported_as_a_single_error() {
+fn missing_stack_directory_is_reported_as_a_single_error() {
     let fleet = Fleet::new();
     fleet.commit();
     for line in [
@@ -307,7 +307,7 @@ fn missing_stack_folder_is_reported_as_a_single_error() {
 }
 
 #[test]
-fn changed_since_flag_reports_a_deleted_file_whose_folder_is_also_gone() {
+fn changed_since_flag_reports_a_deleted_file_whose_directory_is_also_gone() {
     let fleet = Fleet::new();
     fleet.write("few/orders.toml", "[stack]\nname = \"orders\"\nnamespace = \"shop\"\n");
     fleet.commit();
@@ -316,7 +316,7 @@ fn changed_since_flag_reports_a_deleted_file_whose_folder_is_also_gone() {
 }
 
 #[test]
-fn missing_recordings_folder_is_not_treated_as_a_recording_file() {
+fn missing_recordings_directory_is_not_treated_as_a_recording_file() {
     let advice = "`etcdctl-stack record stacks/eu/orders.toml`";
     let said = Fleet::new().says("plan stacks/eu --against state/", 1, advice);
     assert!(said.contains("there is no recording `state/orders.json`"), "{said}");

@@ -11,40 +11,36 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::{err, folder, one_line, out};
+use crate::{dir_with_stack_files, err, one_line, out};
 
 /// Runs a script in which `tool` is the binary, and returns the exit code and all that it printed.
 /// If a limit is missing, the tool fails instead of using up the machine.
-pub fn script(folder: &Path, script: &str) -> (Option<i32>, String) {
+pub fn script(dir: &Path, script: &str) -> (Option<i32>, String) {
     let tool = env!("CARGO_BIN_EXE_etcdctl-stack");
     let script = format!("ulimit -d 2000000 -t 60; tool() {{ '{tool}' \"$@\"; }}; {script}");
     let mut bash = Command::new("bash");
-    bash.args(["-c", &script])
-        .current_dir(folder)
-        .env_clear()
-        .env("PATH", "/usr/bin:/bin")
-        .env("HOME", folder);
+    bash.args(["-c", &script]).current_dir(dir).env_clear().env("PATH", "/usr/bin:/bin").env("HOME", dir);
     let output = bash.output().expect("bash starts");
     (output.status.code(), one_line(&(out(&output) + &err(&output))))
 }
 
 #[track_caller]
-fn refused(folder: &Path, command: &str, limit: &str) {
-    let (code, said) = script(folder, command);
+fn refused(dir: &Path, command: &str, limit: &str) {
+    let (code, said) = script(dir, command);
     assert!(
         code == Some(1) && said.contains(&format!("exceeds the limit of {limit}")),
         "{command}: {code:?} {said}"
     );
 }
 
-pub fn write_kubeconfig(folder: &Path, cluster: &Value, user: &Value) {
+pub fn write_kubeconfig(dir: &Path, cluster: &Value, user: &Value) {
     let kubeconfig = json!({
         "current-context": "a",
         "contexts": [{ "name": "a", "context": { "cluster": "a", "user": "a" } }],
         "clusters": [{ "name": "a", "cluster": cluster }],
         "users": [{ "name": "a", "user": user }],
     });
-    fs::write(folder.join("kubeconfig"), kubeconfig.to_string()).expect("written");
+    fs::write(dir.join("kubeconfig"), kubeconfig.to_string()).expect("written");
 }
 
 /// Starts a server that answers every request with this function, and returns its URL.
@@ -74,7 +70,7 @@ const SAVED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1
 
 #[test]
 fn endless_files_and_pipes_fail_with_an_error_naming_the_size_limit() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let comment = format!("tool comment '{SAVED}' --dry-run --on github --repository a/b --number 1");
     let table = [
         ("tool check /dev/zero", "992 KiB for a stack file"),
@@ -93,27 +89,27 @@ fn endless_files_and_pipes_fail_with_an_error_naming_the_size_limit() {
         (&format!("GITHUB_EVENT_PATH=/dev/zero {comment}"), "64 MiB for the event of a CI job"),
     ];
     for (command, limit) in table {
-        refused(folder.path(), command, limit);
+        refused(dir.path(), command, limit);
     }
 }
 
 #[test]
 fn restore_rejects_a_snapshot_that_is_not_a_regular_file() {
-    let (code, said) = script(folder().path(), "tool plan good.toml --restore /dev/zero");
+    let (code, said) = script(dir_with_stack_files().path(), "tool plan good.toml --restore /dev/zero");
     assert!(code == Some(1) && said.contains("it is not a regular file"), "{code:?} {said}");
 }
 
 #[test]
 fn a_pipe_within_its_limit_is_read_like_a_file() {
-    let folder = folder();
-    write_kubeconfig(folder.path(), &json!({ "server": "http://127.0.0.1:1" }), &json!({}));
-    let (_, said) = script(folder.path(), "tool plan <(cat good.toml) --kubeconfig <(cat kubeconfig)");
+    let dir = dir_with_stack_files();
+    write_kubeconfig(dir.path(), &json!({ "server": "http://127.0.0.1:1" }), &json!({}));
+    let (_, said) = script(dir.path(), "tool plan <(cat good.toml) --kubeconfig <(cat kubeconfig)");
     assert!(said.contains("cannot reach the API server at http://127.0.0.1:1"), "{said}");
 }
 
 #[test]
 fn size_limits_apply_to_credentials_that_a_kubeconfig_loads_from_files_or_plugins() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let plugin = |script: &str| {
         let exec = json!({ "interactiveMode": "Never", "command": "sh", "args": ["-c", script] });
         (json!(null), json!({ "exec": exec }), "16 MiB for the output of a credential plugin")
@@ -129,22 +125,22 @@ fn size_limits_apply_to_credentials_that_a_kubeconfig_loads_from_files_or_plugin
     ];
     for (ca_file, user, limit) in table {
         let cluster = json!({ "server": "https://127.0.0.1:1", "certificate-authority": ca_file });
-        write_kubeconfig(folder.path(), &cluster, &user);
-        refused(folder.path(), "tool plan good.toml --kubeconfig kubeconfig", limit);
+        write_kubeconfig(dir.path(), &cluster, &user);
+        refused(dir.path(), "tool plan good.toml --kubeconfig kubeconfig", limit);
     }
 }
 
 #[test]
 fn oversized_kubernetes_response_is_rejected_by_its_content_length() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let url = server(|stream, request| match request.contains("Bearer issued") {
         true => stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 536870913\r\n\r\n"),
         false => stream.write_all(b"HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n"),
     });
     let exec = json!({ "command": "echo", "args": [r#"{"status":{"token":"issued"}}"#] });
-    write_kubeconfig(folder.path(), &json!({ "server": url }), &json!({ "exec": exec }));
+    write_kubeconfig(dir.path(), &json!({ "server": url }), &json!({ "exec": exec }));
     refused(
-        folder.path(),
+        dir.path(),
         "tool history good.toml --kubeconfig kubeconfig",
         "512 MiB for a reply from Kubernetes",
     );
@@ -152,16 +148,16 @@ fn oversized_kubernetes_response_is_rejected_by_its_content_length() {
 
 #[test]
 fn endless_response_from_a_bucket_or_gitlab_is_rejected() {
-    let (folder, url) = (folder(), server(endless));
+    let (dir, url) = (dir_with_stack_files(), server(endless));
     let backups = format!(
         "printf '[backup]\\nbucket = \"s3://b\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
          AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b tool backups good.toml"
     );
-    refused(folder.path(), &backups, "16 MiB for a reply from a bucket");
+    refused(dir.path(), &backups, "16 MiB for a reply from a bucket");
     let comment = format!(
         "CI_API_V4_URL={url} GITLAB_TOKEN=t tool comment '{SAVED}' --on gitlab --repository a/b --number 1"
     );
-    refused(folder.path(), &comment, "128 MiB for a reply from GitHub or GitLab");
+    refused(dir.path(), &comment, "128 MiB for a reply from GitHub or GitLab");
 }
 
 #[test]
@@ -174,17 +170,17 @@ fn empty_continuation_token_ends_a_bucket_listing() {
         "printf '[backup]\\nbucket = \"s3://b\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
          AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b tool backups good.toml"
     );
-    let (code, said) = script(folder().path(), &backups);
+    let (code, said) = script(dir_with_stack_files().path(), &backups);
     assert!(code == Some(0) && said.contains("0 snapshots"), "{code:?} {said}");
 }
 
 #[test]
 fn files_with_a_byte_order_mark_give_the_same_result_as_plain_utf_8() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let comment = format!("comment '{SAVED}' --dry-run --on github --repository a/b --number 1 --events");
     let events = r#"{"@level":"info","type":"apply_summary","outcome":"completed","done":9,"left":[]}"#;
     let table = [
-        ("check input".to_owned(), fs::read_to_string(folder.path().join("good.toml")).expect("it is there")),
+        ("check input".to_owned(), fs::read_to_string(dir.path().join("good.toml")).expect("it is there")),
         ("show input".to_owned(), fs::read_to_string(SAVED).expect("it is there")),
         (
             "init - --chart bitnami/etcd --from input".to_owned(),
@@ -195,8 +191,8 @@ fn files_with_a_byte_order_mark_give_the_same_result_as_plain_utf_8() {
     ];
     for (command, text) in table {
         let result = |bytes: &[u8]| {
-            fs::write(folder.path().join("input"), bytes).expect("written");
-            script(folder.path(), &format!("tool {command}"))
+            fs::write(dir.path().join("input"), bytes).expect("written");
+            script(dir.path(), &format!("tool {command}"))
         };
         let plain = result(text.as_bytes());
         assert_eq!(plain.0, Some(0), "{command}: {}", plain.1);
@@ -210,32 +206,32 @@ fn files_with_a_byte_order_mark_give_the_same_result_as_plain_utf_8() {
 #[test]
 fn help_for_values_with_invalid_bytes_says_how_to_save_them() {
     let command = r"printf 'a: caf\xe9' | tool init - --chart bitnami/etcd --from -";
-    let (code, said) = script(folder().path(), command);
+    let (code, said) = script(dir_with_stack_files().path(), command);
     let expected = "line 1 is not valid UTF-8 in column 7 help: save the values as UTF-8 text";
     assert!(code == Some(1) && said.contains(expected), "{said}");
 }
 
 #[test]
 fn init_reports_non_breaking_spaces_and_code_fences_in_chart_values() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let table = [
         ("image:\n\u{a0}\u{a0}tag: 3.5.21\n", "line 2 contains a no-break space (U+00A0) in column 1"),
         ("replicaCount:\u{a0}5\n", "line 1 contains a no-break space (U+00A0) in column 14"),
         ("```yaml\nreplicaCount: 5\n```\n", "line 1 is a Markdown code fence"),
     ];
     for (values, cause) in table {
-        fs::write(folder.path().join("values.yaml"), values).expect("written");
-        let (code, said) = script(folder.path(), "tool init - --chart bitnami/etcd --from values.yaml");
+        fs::write(dir.path().join("values.yaml"), values).expect("written");
+        let (code, said) = script(dir.path(), "tool init - --chart bitnami/etcd --from values.yaml");
         assert!(code == Some(1) && said.contains(cause), "{said}");
     }
 }
 
 #[test]
 fn init_leaves_out_unusable_chart_values_and_lists_them() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let values = "image: { tag: 3.5.9 }\nautoCompactionMode: Revision\nautoCompactionRetention: 1000\n";
-    fs::write(folder.path().join("values.yaml"), values).expect("written");
-    let (code, file) = script(folder.path(), "tool init - --chart bitnami/etcd --from values.yaml");
+    fs::write(dir.path().join("values.yaml"), values).expect("written");
+    let (code, file) = script(dir.path(), "tool init - --chart bitnami/etcd --from values.yaml");
     let (kept, left) = file.split_once("Not carried over:").expect("a list");
     assert!(code == Some(0) && kept.contains("version = \"3.5.35\"") && !kept.contains("1000"), "{file}");
     assert!(left.contains("autoCompactionMode") && left.contains("autoCompactionRetention"), "{file}");

@@ -25,14 +25,14 @@ mod untrusted;
 mod valid;
 
 /// The binary in an empty environment, in a folder of its own.
-fn tool(folder: &Path, arguments: &[&str]) -> Command {
+fn tool(dir: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    command.args(arguments).current_dir(folder).env_clear().env("HOME", folder).stdin(Stdio::null());
+    command.args(arguments).current_dir(dir).env_clear().env("HOME", dir).stdin(Stdio::null());
     command
 }
 
-fn run(folder: &Path, arguments: &[&str]) -> Output {
-    tool(folder, arguments).output().expect("the tool starts")
+fn run(dir: &Path, arguments: &[&str]) -> Output {
+    tool(dir, arguments).output().expect("the tool starts")
 }
 
 fn out(output: &Output) -> String {
@@ -44,28 +44,28 @@ fn err(output: &Output) -> String {
 }
 
 /// A folder with a good stack file and a broken one.
-fn folder() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+fn dir_with_stack_files() -> tempfile::TempDir {
+    let dir = tempfile::tempdir().expect("a folder");
     let good = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
-    fs::write(folder.path().join("good.toml"), good).expect("written");
-    fs::write(folder.path().join("broken.toml"), good.replace("name =", "nam =") + "members = true\n")
+    fs::write(dir.path().join("good.toml"), good).expect("written");
+    fs::write(dir.path().join("broken.toml"), good.replace("name =", "nam =") + "members = true\n")
         .expect("written");
-    folder
+    dir
 }
 
 #[test]
 fn a_usage_error_exits_with_1_because_2_means_changes() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     for arguments in [&["plan"][..], &["plan", "--no-such-flag"], &["no-such-command"], &[]] {
-        let output = run(folder.path(), arguments);
+        let output = run(dir.path(), arguments);
         assert_eq!((output.status.code(), out(&output)), (Some(1), String::new()), "{arguments:?}");
     }
 }
 
 #[test]
 fn schema_command_prints_each_published_schema_and_defaults_to_stack() {
-    let folder = folder();
-    let schema = |arguments: &[&str]| out(&run(folder.path(), &[&["schema"], arguments].concat()));
+    let dir = dir_with_stack_files();
+    let schema = |arguments: &[&str]| out(&run(dir.path(), &[&["schema"], arguments].concat()));
     let published = [
         (&[][..], include_str!("../../stack.schema.json")),
         (&["--of", "stack"], include_str!("../../stack.schema.json")),
@@ -79,8 +79,8 @@ fn schema_command_prints_each_published_schema_and_defaults_to_stack() {
 
 #[test]
 fn help_lists_every_exit_code_and_every_command_has_examples() {
-    let folder = folder();
-    let help = out(&run(folder.path(), &["--help"]));
+    let dir = dir_with_stack_files();
+    let help = out(&run(dir.path(), &["--help"]));
     for code in ["0", "1", "2", "3", "4", "5", "6", "130"] {
         let line = format!("  {code:<5}");
         assert!(help.lines().any(|help| help.starts_with(&line)), "{code} is missing:\n{help}");
@@ -104,7 +104,7 @@ fn help_lists_every_exit_code_and_every_command_has_examples() {
         "completions",
     ];
     for command in COMMANDS {
-        let help = out(&run(folder.path(), &[command, "--help"]));
+        let help = out(&run(dir.path(), &[command, "--help"]));
         assert!(help.contains(&format!("\nExamples:\n  etcdctl-stack {command} ")), "{command}:\n{help}");
         let examples = help.lines().skip_while(|line| *line != "Examples:");
         for line in examples.filter(|line| line.len() > 80).map(str::trim) {
@@ -114,12 +114,12 @@ fn help_lists_every_exit_code_and_every_command_has_examples() {
             );
         }
     }
-    assert!(out(&run(folder.path(), &["--version"])).starts_with("etcdctl-stack "));
+    assert!(out(&run(dir.path(), &["--version"])).starts_with("etcdctl-stack "));
 }
 
 #[test]
 fn deleting_or_releasing_a_stack_cannot_be_combined_with_other_operations() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     for arguments in [
         &["plan", "good.toml", "--destroy", "--release"][..],
         &["plan", "good.toml", "--destroy", "--restart"],
@@ -127,23 +127,23 @@ fn deleting_or_releasing_a_stack_cannot_be_combined_with_other_operations() {
         &["destroy", "good.toml", "--delete", "Widget/a"],
         &["destroy", "good.toml", "--allow-downtime"],
     ] {
-        assert_eq!(run(folder.path(), arguments).status.code(), Some(1), "{arguments:?}");
+        assert_eq!(run(dir.path(), arguments).status.code(), Some(1), "{arguments:?}");
     }
-    let several = run(folder.path(), &["plan", "good.toml", "bad.toml", "--destroy"]);
+    let several = run(dir.path(), &["plan", "good.toml", "bad.toml", "--destroy"]);
     assert!(err(&several).contains("--destroy is for a single stack"), "{}", err(&several));
 }
 
 #[test]
 fn forget_is_refused_with_a_pointer_to_release() {
-    let output = run(folder().path(), &["forget", "good.toml"]);
+    let output = run(dir_with_stack_files().path(), &["forget", "good.toml"]);
     assert!(!output.status.success());
     assert!(err(&output).contains("use `etcdctl-stack release FILE`"), "{}", err(&output));
 }
 
 #[test]
 fn help_explains_the_one_time_operations() {
-    let folder = folder();
-    let help = out(&run(folder.path(), &["apply", "--help"]));
+    let dir = dir_with_stack_files();
+    let help = out(&run(dir.path(), &["apply", "--help"]));
     for example in
         ["--replace orders-1", "--restart", "--allow-data-loss data-orders-4,data-orders-3", "--snapshot-dir"]
     {
@@ -152,8 +152,8 @@ fn help_explains_the_one_time_operations() {
     for flag in
         ["replace", "restart", "remove", "take", "skip-snapshot", "abandon", "allow-downtime", "allow-delete"]
     {
-        let shells = out(&run(folder.path(), &["completions", "bash"]));
-        let plan = out(&run(folder.path(), &["plan", "--help"]));
+        let shells = out(&run(dir.path(), &["completions", "bash"]));
+        let plan = out(&run(dir.path(), &["plan", "--help"]));
         let flag = format!("--{flag}");
         assert!(help.contains(&flag) && plan.contains(&flag) && shells.contains(&flag), "{flag}");
     }
@@ -161,9 +161,9 @@ fn help_explains_the_one_time_operations() {
 
 #[test]
 fn flags_are_checked_before_connecting_to_a_cluster() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let other = "[stack]\nname = \"others\"\nnamespace = \"etcd-others\"\n";
-    fs::write(folder.path().join("other.toml"), other).expect("written");
+    fs::write(dir.path().join("other.toml"), other).expect("written");
     let table = [
         (
             &["plan", "good.toml", "--remove", "orders-1"][..],
@@ -184,36 +184,36 @@ fn flags_are_checked_before_connecting_to_a_cluster() {
         (&["plan", ".", "--allow-data-loss", "data-orders-4"], "--allow-data-loss PVC is for a single stack"),
     ];
     for (arguments, says) in table {
-        let output = run(folder.path(), &[arguments, &["--kubeconfig", "no-such-file"]].concat());
+        let output = run(dir.path(), &[arguments, &["--kubeconfig", "no-such-file"]].concat());
         assert_eq!((output.status.code(), out(&output)), (Some(1), String::new()), "{arguments:?}");
         let said = one_line(&err(&output));
         assert!(said.contains(says) && !said.contains("no-such-file"), "{arguments:?}: {said}");
     }
     // What makes sense for every stack can be requested for many.
     let many = ["plan", ".", "--restart", "--allow-data-loss", "all", "--kubeconfig", "no-such-file"];
-    let output = run(folder.path(), &many);
+    let output = run(dir.path(), &many);
     assert!(err(&output).contains("no-such-file"), "{}", err(&output));
 }
 
 #[test]
 fn stack_name_after_a_double_dash_is_not_ignored() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     for command in ["history", "unlock", "backup"] {
-        let said = err(&run(folder.path(), &[command, "-n", "shop", "--", "Bad_Name"]));
+        let said = err(&run(dir.path(), &[command, "-n", "shop", "--", "Bad_Name"]));
         assert!(said.contains("`Bad_Name` is not the name of a stack"), "{command}: {said}");
     }
     // With `connect`, the arguments after `--` belong to the other program.
     let connect = ["connect", "-n", "shop", "--kubeconfig", "no-such-file", "--", "cat", "stack.toml"];
-    let said = err(&run(folder.path(), &connect));
+    let said = err(&run(dir.path(), &connect));
     assert!(said.contains("no-such-file"), "{said}");
 }
 
 #[test]
 fn history_and_unlock_need_a_single_valid_stack_file() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     for command in ["history", "unlock"] {
         let said = |arguments: &[&str]| {
-            let output = run(folder.path(), &[&[command], arguments].concat());
+            let output = run(dir.path(), &[&[command], arguments].concat());
             assert_eq!((output.status.code(), out(&output)), (Some(1), String::new()), "{arguments:?}");
             one_line(&err(&output))
         };
@@ -226,7 +226,7 @@ fn history_and_unlock_need_a_single_valid_stack_file() {
 
 #[test]
 fn credential_plugin_runs_once_for_several_stacks() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let credential = r#"{"kind":"ExecCredential","status":{"token":"t"}}"#;
     let plugin = serde_json::json!({
         "apiVersion": "client.authentication.k8s.io/v1", "interactiveMode": "Never",
@@ -238,22 +238,21 @@ fn credential_plugin_runs_once_for_several_stacks() {
         "clusters": [{ "name": "a", "cluster": { "server": "https://127.0.0.1:1", "insecure-skip-tls-verify": true } }],
         "users": [{ "name": "a", "user": { "exec": plugin } }],
     });
-    fs::write(folder.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
-    fs::write(folder.path().join("other.toml"), "[stack]\nname = \"b\"\nnamespace = \"b\"\n")
-        .expect("written");
-    let output = run(folder.path(), &["plan", "good.toml", "other.toml", "--kubeconfig", "kubeconfig"]);
+    fs::write(dir.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
+    fs::write(dir.path().join("other.toml"), "[stack]\nname = \"b\"\nnamespace = \"b\"\n").expect("written");
+    let output = run(dir.path(), &["plan", "good.toml", "other.toml", "--kubeconfig", "kubeconfig"]);
     assert_eq!(
         one_line(&err(&output)).matches("2 stacks: cannot reach the API server").count(),
         1,
         "{}",
         err(&output)
     );
-    assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\n");
+    assert_eq!(fs::read_to_string(dir.path().join("runs")).expect("it ran"), "ran\n");
 }
 
 #[test]
 fn an_invalid_tls_server_name_is_an_error() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let cluster = serde_json::json!({
         "server": "https://127.0.0.1:1", "insecure-skip-tls-verify": true, "tls-server-name": "not a name",
     });
@@ -263,8 +262,8 @@ fn an_invalid_tls_server_name_is_an_error() {
         "clusters": [{ "name": "a", "cluster": cluster }],
         "users": [{ "name": "a", "user": { "token": "t" } }],
     });
-    fs::write(folder.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
-    let said = one_line(&err(&run(folder.path(), &["plan", "good.toml", "--kubeconfig", "kubeconfig"])));
+    fs::write(dir.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
+    let said = one_line(&err(&run(dir.path(), &["plan", "good.toml", "--kubeconfig", "kubeconfig"])));
     assert!(said.contains("context `a` cannot be used") && said.contains("server name"), "{said}");
 }
 
@@ -274,9 +273,9 @@ fn one_line(text: &str) -> String {
 
 #[test]
 fn an_unreadable_file_is_reported_with_the_reason() {
-    let folder = folder();
-    fs::write(folder.path().join("latin.toml"), b"# a\n# caf\xe9\n").expect("written");
-    let said = |arguments: &[&str]| one_line(&err(&run(folder.path(), arguments)));
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("latin.toml"), b"# a\n# caf\xe9\n").expect("written");
+    let said = |arguments: &[&str]| one_line(&err(&run(dir.path(), arguments)));
     let latin = said(&["check", "latin.toml"]);
     assert!(
         latin.contains("line 2 is not valid UTF-8 in column 6 help: save the stack file as UTF-8"),
@@ -288,14 +287,14 @@ fn an_unreadable_file_is_reported_with_the_reason() {
 
 #[test]
 fn check_reports_every_error_with_its_location() {
-    let folder = folder();
-    let output = run(folder.path(), &["check", "."]);
+    let dir = dir_with_stack_files();
+    let output = run(dir.path(), &["check", "."]);
     assert_eq!(output.status.code(), Some(1));
     let text = out(&output);
     for part in ["broken.toml:2:1", "./good.toml: ok"] {
         assert!(text.contains(part), "{part}:\n{text}");
     }
-    let output = run(folder.path(), &["check", "broken.toml", "--json"]);
+    let output = run(dir.path(), &["check", "broken.toml", "--json"]);
     let findings: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert!(findings.as_array().expect("a list").len() >= 2, "{findings:#}");
     assert_eq!(output.status.code(), Some(1));
@@ -303,10 +302,10 @@ fn check_reports_every_error_with_its_location() {
 
 #[test]
 fn colour_follows_flags_and_environment() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let colored = |name: &str, value: &str, flags: &[&str]| {
         let arguments = [&["check", "broken.toml"], flags].concat();
-        let output = tool(folder.path(), &arguments).env(name, value).output().expect("the tool starts");
+        let output = tool(dir.path(), &arguments).env(name, value).output().expect("the tool starts");
         out(&output).contains('\u{1b}')
     };
     assert!(!colored("TERM", "xterm", &[]), "a pipe has no colour");
@@ -317,7 +316,7 @@ fn colour_follows_flags_and_environment() {
     assert!(!colored("FORCE_COLOR", "1", &["--no-color"]));
     assert!(!colored("FORCE_COLOR", "1", &["--json"]), "never in JSON");
     let two = |first: (&str, &str), second: (&str, &str)| {
-        let mut command = tool(folder.path(), &["check", "broken.toml"]);
+        let mut command = tool(dir.path(), &["check", "broken.toml"]);
         let output = command.env(first.0, first.1).env(second.0, second.1).output().expect("the tool starts");
         out(&output).contains('\u{1b}')
     };
@@ -328,23 +327,22 @@ fn colour_follows_flags_and_environment() {
 
 #[test]
 fn apply_without_a_terminal_requires_auto_approve_or_a_long_plan_digest() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let nowhere = ["--kubeconfig", "no-such-file"];
-    let output = run(folder.path(), &[&["apply", "good.toml"], &nowhere[..]].concat());
+    let output = run(dir.path(), &[&["apply", "good.toml"], &nowhere[..]].concat());
     assert_eq!(output.status.code(), Some(1));
     assert!(err(&output).contains("--auto-approve") && err(&output).contains("--expect"), "{}", err(&output));
     assert!(!err(&output).contains("no-such-file"), "it was refused before the cluster was looked for");
-    let output =
-        run(folder.path(), &[&["apply", "good.toml", "--expect", "7f3a-91c2"], &nowhere[..]].concat());
+    let output = run(dir.path(), &[&["apply", "good.toml", "--expect", "7f3a-91c2"], &nowhere[..]].concat());
     assert_eq!(output.status.code(), Some(1));
     assert!(err(&output).contains("32 digits"), "{}", err(&output));
 }
 
 #[test]
 fn apply_json_reports_a_missing_kubeconfig_as_a_diagnostic_event() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let arguments = ["apply", "good.toml", "--auto-approve", "--json", "--kubeconfig", "no-such-file"];
-    let output = run(folder.path(), &arguments);
+    let output = run(dir.path(), &arguments);
     assert_eq!(output.status.code(), Some(1));
     let lines: Vec<Value> =
         out(&output).lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
@@ -358,9 +356,9 @@ fn apply_json_reports_a_missing_kubeconfig_as_a_diagnostic_event() {
 
 #[test]
 fn plan_json_has_an_entry_for_each_stack_file_that_fails() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let arguments = ["plan", ".", "--json", "--kubeconfig", "no-such-file"];
-    let output = run(folder.path(), &arguments);
+    let output = run(dir.path(), &arguments);
     assert_eq!(output.status.code(), Some(1));
     let plans: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     plans.as_array().into_iter().flatten().for_each(valid::plan);
@@ -371,7 +369,7 @@ fn plan_json_has_an_entry_for_each_stack_file_that_fails() {
         .map(|plan| (&plan["stack"]["file"], &plan["errored"]))
         .collect();
     assert_eq!(files, [(&"./broken.toml".into(), &true.into()), (&"./good.toml".into(), &true.into())]);
-    let text = out(&run(folder.path(), &["plan", ".", "--kubeconfig", "no-such-file"]));
+    let text = out(&run(dir.path(), &["plan", ".", "--kubeconfig", "no-such-file"]));
     assert!(text.ends_with("2 stacks: 2 with errors\n"), "{text}");
 }
 
@@ -382,9 +380,9 @@ fn codes(findings: &Value) -> Vec<&str> {
 
 #[test]
 fn json_output_has_diagnostics_for_invalid_and_missing_stack_files() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let json = |arguments: &[&str]| -> Value {
-        let output = run(folder.path(), arguments);
+        let output = run(dir.path(), arguments);
         assert_eq!(output.status.code(), Some(1), "{arguments:?}");
         serde_json::from_slice(&output.stdout).expect("JSON")
     };
@@ -408,27 +406,27 @@ fn json_output_has_diagnostics_for_invalid_and_missing_stack_files() {
 
 #[test]
 fn plan_rejects_two_files_for_one_stack_and_deduplicates_a_repeated_path() {
-    let folder = folder();
-    let stacks = folder.path().join("stacks");
+    let dir = dir_with_stack_files();
+    let stacks = dir.path().join("stacks");
     fs::create_dir(&stacks).expect("a folder");
-    fs::copy(folder.path().join("good.toml"), stacks.join("a.toml")).expect("copied");
+    fs::copy(dir.path().join("good.toml"), stacks.join("a.toml")).expect("copied");
     let nowhere = ["--kubeconfig", "no-such-file"];
-    let output = run(folder.path(), &[&["plan", "good.toml", "stacks"], &nowhere[..]].concat());
+    let output = run(dir.path(), &[&["plan", "good.toml", "stacks"], &nowhere[..]].concat());
     assert_eq!((output.status.code(), out(&output)), (Some(1), String::new()));
     let says = "`good.toml` and `stacks/a.toml` both describe stack `orders` in namespace `etcd-orders`";
     assert!(err(&output).contains(says), "{}", err(&output));
     assert!(!err(&output).contains("no-such-file"), "nothing was asked: {}", err(&output));
 
-    let output = run(folder.path(), &[&["plan", "stacks", "./stacks/a.toml"], &nowhere[..]].concat());
+    let output = run(dir.path(), &[&["plan", "stacks", "./stacks/a.toml"], &nowhere[..]].concat());
     assert!(out(&output).ends_with("1 stack: 1 with errors\n"), "{}", out(&output));
 }
 
 #[test]
 fn a_plan_is_printed_in_the_requested_format() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let printed = |arguments: &[&str]| {
         let arguments = [&["plan"], arguments, &["--kubeconfig", "no-such-file"]].concat();
-        let output = run(folder.path(), &arguments);
+        let output = run(dir.path(), &arguments);
         assert_eq!(output.status.code(), Some(1), "{arguments:?}");
         (out(&output), err(&output))
     };
@@ -451,9 +449,9 @@ fn a_plan_is_printed_in_the_requested_format() {
 
 #[test]
 fn a_closed_pipe_is_not_an_error_but_a_full_disk_is() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     for arguments in [&["schema"][..], &["--help"], &["completions", "bash"]] {
-        let mut child = tool(folder.path(), arguments)
+        let mut child = tool(dir.path(), arguments)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn()
@@ -463,7 +461,7 @@ fn a_closed_pipe_is_not_an_error_but_a_full_disk_is() {
         assert_eq!((output.status.code(), err(&output)), (Some(0), String::new()), "{arguments:?}");
     }
     let full = File::options().write(true).open("/dev/full").expect("a full disk");
-    let output = tool(folder.path(), &["schema"]).stdout(full).output().expect("the tool starts");
+    let output = tool(dir.path(), &["schema"]).stdout(full).output().expect("the tool starts");
     assert_eq!(output.status.code(), Some(1));
     assert!(err(&output).contains("cannot write to standard output"), "{}", err(&output));
 }
@@ -471,9 +469,9 @@ fn a_closed_pipe_is_not_an_error_but_a_full_disk_is() {
 #[cfg(target_os = "linux")]
 #[test]
 fn connect_exits_with_127_when_the_command_is_not_on_path() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let parent = std::process::id().to_string();
-    let ended = run(folder.path(), &["attached", "--to", &parent, "--", "no-such-command"]);
+    let ended = run(dir.path(), &["attached", "--to", &parent, "--", "no-such-command"]);
     assert_eq!(
         (ended.status.code(), err(&ended).as_str()),
         (Some(127), "error: cannot run `no-such-command`: it is not on PATH\n")

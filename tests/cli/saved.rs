@@ -4,16 +4,16 @@ use std::{fs, os::unix::fs::PermissionsExt as _};
 
 use serde_json::Value;
 
-use crate::{err, folder, out, run};
+use crate::{dir_with_stack_files, err, out, run};
 
 /// The saved plan that `tests/plans` reads, too.
 const SAVED: &str = include_str!("../fixtures/saved/1.0.json");
 
 #[test]
 fn a_saved_plan_is_shown_without_a_cluster() {
-    let folder = folder();
-    fs::write(folder.path().join("plan.json"), SAVED).expect("written");
-    let shown = run(folder.path(), &["show", "plan.json"]);
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("plan.json"), SAVED).expect("written");
+    let shown = run(dir.path(), &["show", "plan.json"]);
     assert_eq!((shown.status.code(), err(&shown)), (Some(0), String::new()));
     let text = out(&shown);
     assert!(
@@ -22,7 +22,7 @@ fn a_saved_plan_is_shown_without_a_cluster() {
     );
     assert!(text.contains("voters 3 -> 5") && text.contains("etcdctl-stack apply plan.json"), "{text}");
     let json: Value =
-        serde_json::from_slice(&run(folder.path(), &["show", "plan.json", "--json"]).stdout).expect("JSON");
+        serde_json::from_slice(&run(dir.path(), &["show", "plan.json", "--json"]).stdout).expect("JSON");
     assert_eq!(
         (&json["summary"]["members"]["after"], &json["stack"]["file"]),
         (&5.into(), &"orders.toml".into())
@@ -31,8 +31,8 @@ fn a_saved_plan_is_shown_without_a_cluster() {
 
 #[test]
 fn invalid_or_misused_saved_plan_is_rejected_with_the_reason() {
-    let folder = folder();
-    let write = |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
+    let dir = dir_with_stack_files();
+    let write = |name: &str, text: &str| fs::write(dir.path().join(name), text).expect("written");
     write("cut.json", &SAVED[..SAVED.len() / 2]);
     write("edited.json", &SAVED.replace("etcd-orders", "etcd-others"));
     write("newer.json", "{ \"format_version\": \"2.0\" }");
@@ -53,7 +53,7 @@ fn invalid_or_misused_saved_plan_is_rejected_with_the_reason() {
         (&["apply", "plan.json", "--restart"], "--restart cannot be added to a saved plan"),
     ];
     for (arguments, words) in table {
-        let output = run(folder.path(), arguments);
+        let output = run(dir.path(), arguments);
         let text = err(&output).split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(output.status.code(), Some(1), "{arguments:?}: {text}");
         assert!(text.contains(words), "{arguments:?}: {text}");
@@ -62,31 +62,31 @@ fn invalid_or_misused_saved_plan_is_rejected_with_the_reason() {
 
 #[test]
 fn two_plans_are_never_saved_to_the_same_file() {
-    let folder = folder();
-    let good = fs::read_to_string(folder.path().join("good.toml")).expect("written");
-    fs::create_dir(folder.path().join("more")).expect("a folder");
-    fs::write(folder.path().join("more/good.toml"), good.replace("orders", "users")).expect("written");
-    let output = run(folder.path(), &["plan", "good.toml", "more/good.toml", "--out", "plans"]);
+    let dir = dir_with_stack_files();
+    let good = fs::read_to_string(dir.path().join("good.toml")).expect("written");
+    fs::create_dir(dir.path().join("more")).expect("a folder");
+    fs::write(dir.path().join("more/good.toml"), good.replace("orders", "users")).expect("written");
+    let output = run(dir.path(), &["plan", "good.toml", "more/good.toml", "--out", "plans"]);
     let text = err(&output);
     assert_eq!(output.status.code(), Some(1));
     assert!(
-        text.contains("would both be saved as `good.json`") && !folder.path().join("plans").exists(),
+        text.contains("would both be saved as `good.json`") && !dir.path().join("plans").exists(),
         "{text}"
     );
 }
 
 #[test]
 fn planning_failure_is_saved_in_a_file_only_its_owner_can_read() {
-    let folder = folder();
-    let output = run(folder.path(), &["plan", "broken.toml", "--out", "plan.json"]);
+    let dir = dir_with_stack_files();
+    let output = run(dir.path(), &["plan", "broken.toml", "--out", "plan.json"]);
     assert_eq!(output.status.code(), Some(1));
-    let mode = fs::metadata(folder.path().join("plan.json")).expect("saved").permissions().mode();
+    let mode = fs::metadata(dir.path().join("plan.json")).expect("saved").permissions().mode();
     assert_eq!(mode & 0o777, 0o600);
-    let shown = run(folder.path(), &["show", "plan.json"]);
+    let shown = run(dir.path(), &["show", "plan.json"]);
     assert!(out(&shown).starts_with("broken.toml could not be planned at"), "{}", out(&shown));
-    let applied = run(folder.path(), &["apply", "plan.json"]);
+    let applied = run(dir.path(), &["apply", "plan.json"]);
     assert!(err(&applied).contains("`broken.toml` could not be planned"), "{}", err(&applied));
-    let nowhere = run(folder.path(), &["plan", "broken.toml", "--out", "no/such/folder/plan.json"]);
+    let nowhere = run(dir.path(), &["plan", "broken.toml", "--out", "no/such/folder/plan.json"]);
     assert!(
         err(&nowhere).contains("cannot save the plan to `no/such/folder/plan.json`"),
         "{}",
@@ -96,10 +96,10 @@ fn planning_failure_is_saved_in_a_file_only_its_owner_can_read() {
 
 #[test]
 fn short_plan_digest_is_rejected_without_a_terminal_even_with_a_saved_plan() {
-    let folder = folder();
-    fs::write(folder.path().join("plan.json"), SAVED).expect("written");
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("plan.json"), SAVED).expect("written");
     for file in ["plan.json", "good.toml"] {
-        let refused = run(folder.path(), &["apply", file, "--expect", "7f3a-91c2"]);
+        let refused = run(dir.path(), &["apply", file, "--expect", "7f3a-91c2"]);
         assert_eq!(refused.status.code(), Some(1), "{file}");
         assert!(
             err(&refused).contains("too short: without a terminal, 32 digits are needed"),
@@ -112,21 +112,21 @@ fn short_plan_digest_is_rejected_without_a_terminal_even_with_a_saved_plan() {
 /// `plan` drops the whole objects that no page needs, and `show` has them all.
 #[test]
 fn plan_and_show_print_the_same_markdown_and_json() {
-    let folder = folder();
+    let dir = dir_with_stack_files();
     let stack = include_str!("../../stacks/quickstart.toml")
         .replace("[cluster]", "labels = { team = \"db\" }\n[cluster]");
     let rest = "[service]\ntype = \"NodePort\"\n[resources]\nrequests = { cpu = \"2\" }\n";
-    fs::write(folder.path().join("a.toml"), stack + rest).expect("written");
+    fs::write(dir.path().join("a.toml"), stack + rest).expect("written");
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/state/quickstart.json");
     let both = |format| {
         let plan = ["plan", "a.toml", "--against", recording, "--out", "a.json", "--format", format];
-        [&plan[..], &["show", "a.json", "--format", format]].map(|line| out(&run(folder.path(), line)))
+        [&plan[..], &["show", "a.json", "--format", format]].map(|line| out(&run(dir.path(), line)))
     };
     let [printed, shown] = both("markdown");
     assert!(printed.contains("NodePort"), "{printed}");
     assert_eq!(printed, shown);
     let [printed, shown] = both("json").map(|text| serde_json::from_str::<Value>(&text).expect("JSON"));
     assert!(printed == shown && printed["resource_changes"][0]["change"]["before"].is_object(), "{printed}");
-    let whole = out(&run(folder.path(), &["plan", "a.toml", "--against", recording, "-vv"]));
+    let whole = out(&run(dir.path(), &["plan", "a.toml", "--against", recording, "-vv"]));
     assert!(whole.contains("volumeClaimTemplates"), "{whole}");
 }

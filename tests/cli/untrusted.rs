@@ -31,14 +31,14 @@ fn refusing_server() -> (String, mpsc::Receiver<String>) {
 #[test]
 fn untrusted_stack_file_gets_no_request_sent_to_its_backup_endpoint() {
     let (url, requests) = refusing_server();
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let stack = "[stack]\nname = 'orders'\nnamespace = 'shop'\n[backup]\nbucket = 's3://backups'\n";
-    fs::write(folder.path().join("a.toml"), format!("{stack}endpoint = '{url}'\n")).expect("written");
+    fs::write(dir.path().join("a.toml"), format!("{stack}endpoint = '{url}'\n")).expect("written");
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/state/quickstart.json");
     // Without a cluster, only `--restore` makes a plan read the bucket.
     let plan = |flags: &[&str]| {
         let mut command =
-            tool(folder.path(), &["plan", "a.toml", "--against", recording, "--restore", "latest"]);
+            tool(dir.path(), &["plan", "a.toml", "--against", recording, "--restore", "latest"]);
         command.env("AWS_ACCESS_KEY_ID", "key").env("AWS_SECRET_ACCESS_KEY", "secret");
         command.env("AWS_SESSION_TOKEN", "token-of-the-runner").args(flags).output().expect("the tool starts")
     };

@@ -35,8 +35,8 @@ async fn a_lagging_member_returns_no_snapshot_that_lacks_acknowledged_writes() {
     let acknowledged = writer.put("colour", "red").await.expect("two of three are enough");
     let status = lagging.status().await.expect("it answers");
     assert!(status.revision < acknowledged && status.leader.0 != 0, "{status:?}");
-    let folder = world.directory.path().join("snapshots");
-    let place = Place { folder: &folder, namespace: "shop", stack: "orders" };
+    let dir = world.directory.path().join("snapshots");
+    let place = Place { dir: &dir, namespace: "shop", stack: "orders" };
     let refused = save(&lagging, Confirmed::ByQuorum, place, now()).await.expect_err("it cannot have all");
     assert!(refused.to_string().starts_with("the member did not send a snapshot: "), "{refused}");
 

@@ -27,17 +27,17 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     let etcd = world.found();
     let client = world.client(&etcd);
     let revision = fill(&client).await;
-    let folder = world.directory.path().join("snapshots");
+    let dir = world.directory.path().join("snapshots");
     let time = "2026-11-21T11:13:02Z".parse().unwrap();
-    let saved = save(&client, Confirmed::ByQuorum, place(&folder), time).await.unwrap();
+    let saved = save(&client, Confirmed::ByQuorum, place(&dir), time).await.unwrap();
 
     let status = client.status().await.unwrap();
     let name = format!("shop_orders-{}-{revision}-20261121T111302Z.db", status.cluster_id);
     let file = fs::read(&saved.path).unwrap();
     let trailer: String = file[file.len() - 32..].iter().map(|byte| format!("{byte:02x}")).collect();
-    let wanted = Saved { path: folder.join(&name), bytes: file.len() as u64, sha256: trailer, revision };
+    let wanted = Saved { path: dir.join(&name), bytes: file.len() as u64, sha256: trailer, revision };
     assert_eq!(saved, wanted);
-    assert_eq!(left(&folder), [name]);
+    assert_eq!(left(&dir), [name]);
     assert!(file.len() > KEYS * VALUE);
 
     let told: Value = serde_json::from_str(&etcdutl(&["status", "--write-out=json"], &saved.path)).unwrap();
@@ -49,9 +49,9 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     let format = status.storage_version.split('.').nth(1).map(|minor| minor.parse().unwrap());
     assert_eq!(contents(&saved.path), Contents { format, downgrade: None, has_auth: false });
 
-    let again = save(&client, Confirmed::ByQuorum, place(&folder), time).await.unwrap_err();
+    let again = save(&client, Confirmed::ByQuorum, place(&dir), time).await.unwrap_err();
     assert!(matches!(again, Error::Exists(path) if path == saved.path));
-    assert_eq!((left(&folder).len(), fs::read(&saved.path).unwrap() == file), (1, true));
+    assert_eq!((left(&dir).len(), fs::read(&saved.path).unwrap() == file), (1, true));
     restores(&saved, revision).await;
 }
 
@@ -81,26 +81,26 @@ async fn snapshot_fails_and_leaves_no_file_if_the_member_dies_during_it() {
     let world = World::new();
     let mut etcd = world.found();
     fill(&world.client(&etcd)).await;
-    let folder = world.directory.path().join("snapshots");
+    let dir = world.directory.path().join("snapshots");
     let half = Arc::new(Half::default());
     let dial = half.clone().dial(etcd.client_port, KEYS * VALUE / 4);
     let client = Client::new(SERVER_NAME, dial, &world.credentials()).unwrap();
     let kill = async {
         half.reached.notified().await;
-        assert_eq!(left(&folder).len(), 1);
+        assert_eq!(left(&dir).len(), 1);
         etcd.stop();
         half.go_on.notify_one();
     };
-    let (saved, ()) = tokio::join!(save(&client, Confirmed::ByQuorum, place(&folder), now()), kill);
+    let (saved, ()) = tokio::join!(save(&client, Confirmed::ByQuorum, place(&dir), now()), kill);
     match saved.unwrap_err() {
         Error::Member(etcd::Error::BrokenOff { received, .. }) => assert!(received > 1 << 20, "{received}"),
         other => panic!("{other:?}"),
     }
-    assert_eq!(left(&folder), [""; 0]);
+    assert_eq!(left(&dir), [""; 0]);
     // The first client may not have noticed yet that its idle connection for requests is closed.
-    let down = save(&world.client(&etcd), Confirmed::ByQuorum, place(&folder), now()).await.unwrap_err();
+    let down = save(&world.client(&etcd), Confirmed::ByQuorum, place(&dir), now()).await.unwrap_err();
     assert!(matches!(down, Error::Member(etcd::Error::Unreachable(_))), "{down}");
-    assert_eq!(left(&folder), [""; 0]);
+    assert_eq!(left(&dir), [""; 0]);
 }
 
 /// Stores the keys; returns the revision of the last one.
@@ -118,12 +118,12 @@ fn key(number: usize) -> String {
     format!("key-{number:05}")
 }
 
-fn place(folder: &Path) -> Place<'_> {
-    Place { folder, namespace: "shop", stack: "orders" }
+fn place(dir: &Path) -> Place<'_> {
+    Place { dir, namespace: "shop", stack: "orders" }
 }
 
-fn left(folder: &Path) -> Vec<String> {
-    let names = fs::read_dir(folder).expect("the folder").map(|entry| entry.expect("an entry").file_name());
+fn left(dir: &Path) -> Vec<String> {
+    let names = fs::read_dir(dir).expect("the folder").map(|entry| entry.expect("an entry").file_name());
     names.map(|name| name.into_string().expect("a name of ours")).collect()
 }
 

@@ -30,8 +30,8 @@ async fn usage_agrees_with_the_writes_before_and_after_a_compaction_and_during_n
     let etcd = Etcd { tls: Tls::Off, flags, ..world.founder() }.start();
     let client = Client::plain(SERVER_NAME, etcd.dial(etcd.client_port), None).unwrap();
     eventually(async || client.members(true).await).await;
-    let folder = world.directory.path().join("snapshots");
-    let mut ledger = Ledger { client, url: etcd.client_url(), folder, revisions: BTreeMap::new() };
+    let snapshot_dir = world.directory.path().join("snapshots");
+    let mut ledger = Ledger { client, url: etcd.client_url(), snapshot_dir, revisions: BTreeMap::new() };
     ledger.require_agreement().await;
 
     for number in 0..300 {
@@ -70,7 +70,7 @@ async fn usage_agrees_with_the_writes_before_and_after_a_compaction_and_during_n
 struct Ledger {
     client: Client,
     url: String,
-    folder: PathBuf,
+    snapshot_dir: PathBuf,
     /// The length of each key's values, oldest first. `None` is a deletion.
     revisions: BTreeMap<Vec<u8>, Vec<Option<usize>>>,
 }
@@ -128,7 +128,7 @@ impl Ledger {
     async fn require_agreement(&self) {
         for (prefix, children) in LEVELS {
             let scope = Scope { prefix: Key(prefix.to_vec()), max_prefixes: 10, max_keys: 25 };
-            let usage = measure(&self.client, &self.folder, scope).await.expect("a snapshot");
+            let usage = measure(&self.client, &self.snapshot_dir, scope).await.expect("a snapshot");
             let entry = |name: &[u8], totals| Entry { name: Key(name.to_vec()), totals };
             let prefixes =
                 children.iter().map(|child| entry(child, self.totals(|key| key.starts_with(child))));
@@ -147,7 +147,7 @@ impl Ledger {
             };
             assert_eq!(usage, expected);
             assert!(usage.database_bytes > usage.total.bytes());
-            assert_eq!(self.folder.read_dir().expect("a folder").count(), 0);
+            assert_eq!(self.snapshot_dir.read_dir().expect("a folder").count(), 0);
         }
     }
 }

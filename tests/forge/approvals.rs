@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::{
     github::{BOT, GitHub, HEAD, MERGE, Review},
     server::Server,
-    world::{digest, folder, github, ran, saved, text},
+    world::{digest, dir_with_plans, github, ran, saved, text},
 };
 
 const YES: Review =
@@ -22,7 +22,7 @@ fn approved() -> GitHub {
 }
 
 fn asked(forge: GitHub) -> (i32, String, String) {
-    let (server, here) = (Server::start(forge), folder(&[]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[]));
     ran(github(&server, here.path(), "reader", &["approved", "orders.toml"]))
 }
 
@@ -47,7 +47,7 @@ fn github_review_of_the_head_commit_approves_the_digest_in_the_plan_comment() {
 
 #[test]
 fn approved_command_accepts_a_saved_plan_and_fails_if_any_file_is_unapproved() {
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let server = Server::start(approved());
     let run = |arguments: &[&str]| ran(github(&server, here.path(), "reader", arguments));
     assert_eq!(run(&["approved", "plans/orders_toml.json"]).1, format!("{}\n", digest()));
@@ -98,7 +98,7 @@ fn github_review_by_a_bot_with_write_access_does_not_count() {
 #[test]
 fn with_the_token_of_an_app_a_workflow_can_neither_write_nor_edit_the_plan_comment() {
     let ask_as_app = |forge: GitHub| {
-        let (server, here) = (Server::start(forge), folder(&[]));
+        let (server, here) = (Server::start(forge), dir_with_plans(&[]));
         let (code, _, said) = ran(github(&server, here.path(), "other", &["approved", "orders.toml"]));
         (code, said.split_whitespace().collect::<Vec<_>>().join(" "))
     };
@@ -153,7 +153,7 @@ fn only_the_latest_verdict_of_each_github_reviewer_counts() {
 fn approved_command_finds_the_pull_request_from_its_merge_commit() {
     let mut forge = approved();
     (forge.merged, forge.state) = (true, "closed");
-    let (server, here) = (Server::start(forge), folder(&[]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[]));
     let push = |commit: &str| {
         let mut command = github(&server, here.path(), "reader", &["approved", "orders.toml"]);
         fs::write(here.path().join("event.json"), json!({ "ref": "refs/heads/main" }).to_string())

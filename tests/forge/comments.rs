@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::{
     github::{BOT, GitHub, HEAD},
     server::{Fault, Server},
-    world::{broken, digest, folder, github, nothing, ran, saved, text},
+    world::{broken, digest, dir_with_plans, github, nothing, ran, saved, text},
 };
 
 const LIST: &str = "GET /repos/acme/etcd/issues/7/comments";
@@ -24,12 +24,12 @@ fn shown(server: &Server<GitHub>) -> Vec<String> {
 fn a_comment_is_created_and_then_updated() {
     let server = Server::start(GitHub::default());
     let (first, second) = (saved("orders.toml", 100), saved("orders.toml", 200));
-    let here = folder(std::slice::from_ref(&first));
+    let here = dir_with_plans(std::slice::from_ref(&first));
     let outcome = ran(github(&server, here.path(), "writer", &["comment", "plans"]));
     assert_eq!(outcome, (0, String::new(), String::new()));
     assert_eq!(shown(&server), [text(&first, HEAD)]);
 
-    let here = folder(std::slice::from_ref(&second));
+    let here = dir_with_plans(std::slice::from_ref(&second));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!(shown(&server), [text(&second, HEAD)]);
     assert_eq!((server.count(CREATE), server.count(EDIT)), (1, 1));
@@ -40,7 +40,7 @@ fn unchanged_plan_comment_is_not_sent_again() {
     let plan = saved("orders.toml", 100);
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&plan, HEAD).replace('\n', "\r\n"));
-    let (server, here) = (Server::start(forge), folder(&[plan]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[plan]));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!((server.count(CREATE), server.count(EDIT)), (0, 0));
 }
@@ -49,7 +49,7 @@ fn unchanged_plan_comment_is_not_sent_again() {
 fn older_ci_run_does_not_overwrite_a_newer_plan_comment() {
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&saved("orders.toml", 200), HEAD));
-    let (server, here) = (Server::start(forge), folder(&[saved("orders.toml", 100)]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[saved("orders.toml", 100)]));
     let (code, _, said) = ran(github(&server, here.path(), "writer", &["comment", "plans"]));
     assert_eq!(code, 0);
     assert!(said.contains("a newer run wrote it"), "{said}");
@@ -65,7 +65,7 @@ fn racing_ci_runs_leave_one_visible_comment_with_the_newer_plan() {
             rules.add(BOT, &plan);
         });
         server.fault(Fault::Before(CREATE, make));
-        let here = folder(&[saved("orders.toml", 200)]);
+        let here = dir_with_plans(&[saved("orders.toml", 200)]);
         assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
         assert_eq!(shown(&server), [text(&saved("orders.toml", stays), HEAD)], "{other}");
         assert_eq!(server.comments(), 2);
@@ -75,7 +75,7 @@ fn racing_ci_runs_leave_one_visible_comment_with_the_newer_plan() {
 #[test]
 fn each_stack_gets_its_own_comment_unless_combine_is_passed() {
     let plans: Vec<_> = (0..20).map(|index| saved(&format!("stacks/s{index:02}.toml"), 100)).collect();
-    let (server, here) = (Server::start(GitHub::default()), folder(&plans));
+    let (server, here) = (Server::start(GitHub::default()), dir_with_plans(&plans));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     let each: Vec<String> = plans.iter().map(|plan| text(plan, HEAD)).collect();
     assert_eq!(shown(&server), each);
@@ -91,7 +91,7 @@ fn each_stack_gets_its_own_comment_unless_combine_is_passed() {
 
 #[test]
 fn posting_two_plans_for_one_stack_file_requires_the_combine_flag() {
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     fs::copy(here.path().join("plans/orders_toml.json"), here.path().join("plans/again.json"))
         .expect("copied");
     let server = Server::start(GitHub::default());
@@ -112,7 +112,7 @@ fn plan_comment_is_found_on_the_last_page_of_250_comments() {
         forge.add("ann", &format!("comment {index}"));
     }
     forge.add(BOT, &text(&saved("orders.toml", 100), HEAD));
-    let (server, here) = (Server::start(forge), folder(&[saved("orders.toml", 200)]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[saved("orders.toml", 200)]));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!((server.comments(), server.count(CREATE), server.count(LIST)), (250, 0, 3));
     assert_eq!(server.board().rules.comments[249].body, text(&saved("orders.toml", 200), HEAD));
@@ -124,7 +124,7 @@ fn comment_with_a_marker_forged_by_another_user_is_ignored() {
     let forged = text(&saved("orders.toml", 900), HEAD);
     forge.add("mallory", &forged);
     forge.add("github-actions", &forged);
-    let (server, here) = (Server::start(forge), folder(&[saved("orders.toml", 200)]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[saved("orders.toml", 200)]));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!(shown(&server), [forged.clone(), forged, text(&saved("orders.toml", 200), HEAD)]);
 }
@@ -134,7 +134,7 @@ fn new_plan_comment_is_created_if_the_old_one_is_hidden() {
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&saved("orders.toml", 100), HEAD));
     forge.comments[0].is_minimized = true;
-    let (server, here) = (Server::start(forge), folder(&[saved("orders.toml", 200)]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[saved("orders.toml", 200)]));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!(shown(&server), [text(&saved("orders.toml", 200), HEAD)]);
     assert_eq!(server.comments(), 2);
@@ -143,7 +143,7 @@ fn new_plan_comment_is_created_if_the_old_one_is_hidden() {
 #[test]
 fn plan_without_changes_only_updates_an_existing_comment_by_default() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[nothing("orders.toml", 200)]);
+    let here = dir_with_plans(&[nothing("orders.toml", 200)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     assert_eq!(shown(&server), [""; 0]);
     server.board().rules.add(BOT, &text(&saved("orders.toml", 100), HEAD));
@@ -158,7 +158,7 @@ fn plan_without_changes_only_updates_an_existing_comment_by_default() {
 #[test]
 fn outdated_flag_marks_an_existing_comment_but_never_creates_one() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let arguments = ["comment", "plans", "--outdated", "the head moved"];
     assert_eq!(ran(github(&server, here.path(), "writer", &arguments)).0, 0);
     assert_eq!(shown(&server), [""; 0]);
@@ -170,7 +170,7 @@ fn outdated_flag_marks_an_existing_comment_but_never_creates_one() {
 #[test]
 fn comment_dry_run_prints_the_request_without_sending_it() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "", &["comment", "plans", "--dry-run"]));
     assert_eq!(code, 0, "{said}");
     let mut lines = out.lines();
@@ -184,7 +184,7 @@ fn comment_dry_run_prints_the_request_without_sending_it() {
 #[test]
 fn comment_command_writes_step_outputs_and_a_job_summary_on_github() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans", "--summary"])).0, 0);
     let output = fs::read_to_string(here.path().join("output")).expect("written");
     let wanted = format!(
@@ -196,7 +196,7 @@ fn comment_command_writes_step_outputs_and_a_job_summary_on_github() {
     let summary = fs::read_to_string(here.path().join("summary")).expect("written");
     assert!(summary.contains("apply orders.toml --expect") && !summary.contains("<!--"), "{summary}");
 
-    let here = folder(&[broken("orders.toml", 100)]);
+    let here = dir_with_plans(&[broken("orders.toml", 100)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
     let output = fs::read_to_string(here.path().join("output")).expect("written");
     assert!(output.contains("exit_code=1\n") && output.contains("plan_digest=\n"), "{output}");
@@ -207,7 +207,7 @@ fn job_summary_stays_below_one_mebibyte_including_existing_text() {
     // Plans that were alike would be shown once.
     let plans: Vec<_> =
         (0..120).map(|index| saved(&format!("{}{index}.toml", "€".repeat(3000)), 100 + index)).collect();
-    let here = folder(&[]);
+    let here = dir_with_plans(&[]);
     for (index, plan) in plans.iter().enumerate() {
         fs::write(here.path().join(format!("plans/{index}.json")), plan.text()).expect("written");
     }

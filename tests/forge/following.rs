@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use crate::{
     github::{BOT, GitHub, HEAD},
     server::{Fault, Server},
-    world::{fed, folder, github, ran, saved, text},
+    world::{dir_with_plans, fed, github, ran, saved, text},
 };
 
 const EDIT: &str = "PATCH /repos/acme/etcd/issues/comments/";
@@ -42,7 +42,7 @@ fn planned() -> Server<GitHub> {
 
 #[test]
 fn comment_shows_apply_progress_and_then_the_final_result() {
-    let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
+    let (server, here) = (planned(), dir_with_plans(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--every", "10m"];
     let first = format!("{{\"type\":\"version\"}}\n{}", start(1));
     let rest: Vec<String> = (2..=9).map(start).chain([summary(Outcome::Completed)]).collect();
@@ -60,7 +60,7 @@ fn comment_shows_apply_progress_and_then_the_final_result() {
 
 #[test]
 fn comment_command_keeps_reading_events_after_a_github_error() {
-    let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
+    let (server, here) = (planned(), dir_with_plans(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--patience", "0s", "--every", "10ms"];
     server.fault(Fault::Instead(EDIT, crate::github::refusal(502, "Server Error")));
     let (first, long) = (start(1), "x".repeat(200_000) + "\n");
@@ -74,7 +74,7 @@ fn comment_command_keeps_reading_events_after_a_github_error() {
 
 #[test]
 fn comment_from_an_events_file_reports_a_stopped_or_unfinished_apply() {
-    let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
+    let (server, here) = (planned(), dir_with_plans(&[saved("orders.toml", 100)]));
     let stopped = Outcome::Stopped {
         number: 2,
         title: "restart orders-2".into(),
@@ -94,7 +94,7 @@ fn comment_from_an_events_file_reports_a_stopped_or_unfinished_apply() {
 fn job_that_cannot_comment_writes_the_result_of_the_apply_to_the_summary() {
     for token in ["reader", ""] {
         let server = planned();
-        let here = folder(&[saved("orders.toml", 100)]);
+        let here = dir_with_plans(&[saved("orders.toml", 100)]);
         let mut command = github(&server, here.path(), token, &["comment", "plans", "--events", "-"]);
         command.env("GITHUB_ACTOR", "dependabot[bot]");
         let (code, _, stderr) = fed(command, &start(1), || true, &[summary(Outcome::Completed)]);
@@ -107,7 +107,7 @@ fn job_that_cannot_comment_writes_the_result_of_the_apply_to_the_summary() {
 #[test]
 fn comment_dry_run_prints_the_apply_result_from_events_read_on_stdin() {
     let server = planned();
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let command = github(&server, here.path(), "writer", &["comment", "plans", "--events", "-", "--dry-run"]);
     let (code, stdout, stderr) = fed(command, &start(1), || true, &[summary(Outcome::Completed)]);
     assert_eq!(code, 0, "{stderr}");
@@ -117,7 +117,7 @@ fn comment_dry_run_prints_the_apply_result_from_events_read_on_stdin() {
 #[test]
 fn output_without_events_leaves_the_comment_unchanged() {
     let server = planned();
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let output = "Applied 9 steps.\n";
     fs::write(here.path().join("events"), output).expect("written");
     let command =

@@ -4,7 +4,7 @@ use crate::{
     github::{HEAD, MERGE},
     gitlab::{BOT, GitLab},
     server::{Answer, Fault, Server},
-    world::{digest, folder, gitlab, ran, saved, text},
+    world::{digest, dir_with_plans, gitlab, ran, saved, text},
 };
 
 const NOTES: &str = "/api/v4/projects/10/merge_requests/3/notes";
@@ -17,7 +17,7 @@ fn text_of(made_at: i64) -> String {
 }
 
 fn comment(server: &Server<GitLab>, token: &str) -> (i32, String, String) {
-    let here = folder(&[saved("orders.toml", 200)]);
+    let here = dir_with_plans(&[saved("orders.toml", 200)]);
     ran(gitlab(server, here.path(), token, &["comment", "plans"]))
 }
 
@@ -85,7 +85,7 @@ fn gitlab_errors_about_the_token_or_the_project_or_a_long_note_are_explained() {
     assert!(said(&server, "expired").contains("401 Unauthorized"));
     assert!(said(&server, "reader").contains("scope `api` and the role Reporter"));
     assert!(said(&server, "").contains("CI_JOB_TOKEN cannot write comments"));
-    let here = folder(&[saved("orders.toml", 200)]);
+    let here = dir_with_plans(&[saved("orders.toml", 200)]);
     let elsewhere = ["comment", "plans", "--repository", "acme/other"];
     let (_, _, gone) = ran(gitlab(&server, here.path(), "writer", &elsewhere));
     let gone = gone.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -99,7 +99,7 @@ fn gitlab_errors_about_the_token_or_the_project_or_a_long_note_are_explained() {
 #[test]
 fn gitlab_job_in_a_fork_prints_the_plan_when_it_has_no_token() {
     let server = Server::start(GitLab::default());
-    let here = folder(&[saved("orders.toml", 200)]);
+    let here = dir_with_plans(&[saved("orders.toml", 200)]);
     let mut command = gitlab(&server, here.path(), "", &["comment", "plans"]);
     command.env("CI_MERGE_REQUEST_SOURCE_PROJECT_ID", "20");
     let (code, out, said) = ran(command);
@@ -130,7 +130,7 @@ fn approved() -> GitLab {
 }
 
 fn asked(forge: GitLab) -> (i32, String, String) {
-    let (server, here) = (Server::start(forge), folder(&[]));
+    let (server, here) = (Server::start(forge), dir_with_plans(&[]));
     let mut command = gitlab(&server, here.path(), "reader", &["approved", "orders.toml"]);
     command.env_remove("CI_MERGE_REQUEST_IID").env("CI_COMMIT_SHA", MERGE);
     ran(command)

@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::{
     github::{BOT, GitHub, HEAD, LATER, MERGE, Review},
     server::Server,
-    world::{digest, folder, github, ran, saved, text},
+    world::{digest, dir_with_plans, github, ran, saved, text},
 };
 
 /// Only request 7 has a comment and an approval. Request 8 changed this file.
@@ -21,7 +21,7 @@ fn queue(file: &'static str) -> GitHub {
 }
 
 fn pushed(server: &Server<GitHub>, branch: &str, arguments: &[&str]) -> (i32, String, String) {
-    let here = folder(&[saved("orders.toml", 200)]);
+    let here = dir_with_plans(&[saved("orders.toml", 200)]);
     let mut command = github(server, here.path(), "writer", arguments);
     let commits = [HEAD, MERGE, "a-commit-of-8", LATER].map(|id| json!({ "id": id }));
     let event = json!({ "ref": format!("refs/heads/{branch}"), "after": LATER, "commits": commits });

@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::{
     github::{BOT, GitHub, HEAD, refusal},
     server::{Answer, Fault, Server},
-    world::{folder, github, ran, saved, text},
+    world::{dir_with_plans, github, ran, saved, text},
 };
 
 const ALL: &str = "GET /repos/acme/etcd/issues/7/comments";
@@ -27,7 +27,7 @@ fn secondary(status: u16) -> Answer {
 }
 
 fn comment(server: &Server<GitHub>, token: &str, more: &[&str]) -> (i32, String, String) {
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let arguments: Vec<&str> = ["comment", "plans"].into_iter().chain(more.iter().copied()).collect();
     ran(github(server, here.path(), token, &arguments))
 }
@@ -132,7 +132,7 @@ fn github_errors_about_the_token_or_a_missing_pull_request_are_explained() {
 #[test]
 fn github_job_in_a_fork_writes_the_plan_to_the_summary_and_succeeds() {
     let server = Server::start(GitHub { is_fork: true, ..GitHub::default() });
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "reader", &["comment", "plans"]));
     assert_eq!((code, out.as_str()), (0, ""));
     assert!(said.starts_with("::notice::no comment was written: this CI job's token is read-only"), "{said}");
@@ -151,7 +151,7 @@ fn github_job_in_a_fork_writes_the_plan_to_the_summary_and_succeeds() {
 #[test]
 fn long_comment_is_truncated_and_a_github_length_error_is_reported() {
     let plans: Vec<_> = (0..80).map(|index| saved(&format!("stacks/{index:02}.toml"), 100)).collect();
-    let here = folder(&plans);
+    let here = dir_with_plans(&plans);
     let server = Server::start(GitHub::default());
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans", "--combine"])).0, 0);
     let length = server.board().rules.comments[0].body.chars().count();
@@ -168,7 +168,7 @@ fn long_comment_is_truncated_and_a_github_length_error_is_reported() {
 #[test]
 fn comment_command_reports_when_the_connection_fails_or_the_response_is_unexpected() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let mut command = github(&server, here.path(), "writer", &["comment", "plans", "--patience", "0s"]);
     command.env("GITHUB_GRAPHQL_URL", "http://127.0.0.1:1/graphql");
     says(&ran(command), &["cannot reach 127.0.0.1: ", "refused", "HTTPS_PROXY"]);
@@ -185,7 +185,7 @@ fn comment_command_reports_when_the_connection_fails_or_the_response_is_unexpect
 #[test]
 fn github_token_is_never_printed_or_sent_in_a_request_path_or_body() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let token = "ghs_thisIsSecret";
     for arguments in
         [&["comment", "plans"][..], &["comment", "plans", "--dry-run"], &["approved", "orders.toml"]]
@@ -203,7 +203,7 @@ fn github_token_is_never_printed_or_sent_in_a_request_path_or_body() {
 #[test]
 fn comment_honours_the_http_proxy_variable() {
     let server = Server::start(GitHub::default());
-    let here = folder(&[saved("orders.toml", 100)]);
+    let here = dir_with_plans(&[saved("orders.toml", 100)]);
     let mut command = github(&server, here.path(), "writer", &["comment", "plans", "--patience", "0s"]);
     command
         .env("GITHUB_API_URL", "http://api.example.invalid")

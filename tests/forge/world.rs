@@ -74,34 +74,34 @@ pub fn text(saved: &Saved, head: &str) -> String {
 }
 
 /// A folder with plans, named after the last part of their files.
-pub fn folder(plans: &[Saved]) -> TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir(folder.path().join("plans")).expect("made");
+pub fn dir_with_plans(plans: &[Saved]) -> TempDir {
+    let dir = tempfile::tempdir().expect("a folder");
+    fs::create_dir(dir.path().join("plans")).expect("made");
     for plan in plans {
         let name = plan.file.replace(['/', '.'], "_");
-        fs::write(folder.path().join(format!("plans/{name}.json")), plan.text()).expect("written");
+        fs::write(dir.path().join(format!("plans/{name}.json")), plan.text()).expect("written");
     }
-    folder
+    dir
 }
 
 /// A job of GitHub Actions on pull request 7, with this token.
-pub fn github(server: &Server<GitHub>, folder: &Path, token: &str, arguments: &[&str]) -> Command {
+pub fn github(server: &Server<GitHub>, dir: &Path, token: &str, arguments: &[&str]) -> Command {
     let event = json!({ "number": 7, "pull_request": {
         "number": 7,
         "head": { "sha": HEAD, "repo": { "id": 1 } },
         "base": { "sha": BASE, "repo": { "id": 1 } },
     } });
-    fs::write(folder.join("event.json"), event.to_string()).expect("written");
-    let mut command = tool(folder, arguments);
+    fs::write(dir.join("event.json"), event.to_string()).expect("written");
+    let mut command = tool(dir, arguments);
     command
         .env("GITHUB_ACTIONS", "true")
         .env("GITHUB_REPOSITORY", "acme/etcd")
         .env("GITHUB_API_URL", &server.url)
         .env("GITHUB_GRAPHQL_URL", format!("{}/graphql", server.url))
-        .env("GITHUB_EVENT_PATH", folder.join("event.json"))
+        .env("GITHUB_EVENT_PATH", dir.join("event.json"))
         .env("GITHUB_SHA", "the-merge-of-a-pull-request")
-        .env("GITHUB_OUTPUT", folder.join("output"))
-        .env("GITHUB_STEP_SUMMARY", folder.join("summary"));
+        .env("GITHUB_OUTPUT", dir.join("output"))
+        .env("GITHUB_STEP_SUMMARY", dir.join("summary"));
     if !token.is_empty() {
         command.env("GITHUB_TOKEN", token);
     }
@@ -109,8 +109,8 @@ pub fn github(server: &Server<GitHub>, folder: &Path, token: &str, arguments: &[
 }
 
 /// A job of GitLab CI on merge request 3 of project 10.
-pub fn gitlab(server: &Server<GitLab>, folder: &Path, token: &str, arguments: &[&str]) -> Command {
-    let mut command = tool(folder, arguments);
+pub fn gitlab(server: &Server<GitLab>, dir: &Path, token: &str, arguments: &[&str]) -> Command {
+    let mut command = tool(dir, arguments);
     command
         .env("GITLAB_CI", "true")
         .env("CI_API_V4_URL", format!("{}/api/v4", server.url))
@@ -126,9 +126,9 @@ pub fn gitlab(server: &Server<GitLab>, folder: &Path, token: &str, arguments: &[
     command
 }
 
-fn tool(folder: &Path, arguments: &[&str]) -> Command {
+fn tool(dir: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    command.args(arguments).current_dir(folder).env_clear().env("HOME", folder).stdin(Stdio::null());
+    command.args(arguments).current_dir(dir).env_clear().env("HOME", dir).stdin(Stdio::null());
     command
 }
 

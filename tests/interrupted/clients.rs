@@ -12,7 +12,7 @@ pub struct Clients {
     /// The keys that the stack had when it last acknowledged a write.
     pub last_served: Vec<u64>,
     /// The data directory that those keys are in.
-    pub last_folder: String,
+    pub last_data_dir: String,
     /// Whether a new cluster without volumes is meant to get the keys of a snapshot before clients reach it.
     pub expects_snapshot: bool,
     /// Whether a run has `--allow-rollback`, or resumes one that had.
@@ -32,13 +32,13 @@ impl State {
         }
         let keys = self.furthest().expect("it serves").keys.clone();
         let is_first_of_a_copy =
-            self.folders.copies.contains(&self.folders.in_use) && !self.clients.have_left_the_source;
+            self.data_dirs.copies.contains(&self.data_dirs.in_use) && !self.clients.have_left_the_source;
         let owed = match &self.source {
             Some(source) if is_first_of_a_copy => &source.keys,
             _ => &self.clients.last_served,
         };
         let is_allowed =
-            self.clients.may_go_back || self.clients.allowed_start.as_ref() == Some(&self.folders.in_use);
+            self.clients.may_go_back || self.clients.allowed_start.as_ref() == Some(&self.data_dirs.in_use);
         let missing =
             if keys.starts_with(owed) { 0 } else { owed.iter().filter(|key| !keys.contains(key)).count() };
         if missing > 0 && !is_allowed {
@@ -48,7 +48,7 @@ impl State {
             self.harm("the keys of the snapshot are missing, and nobody has allowed that".to_owned());
         }
         self.clients.expects_snapshot = false;
-        self.clients.last_folder.clone_from(&self.folders.in_use);
+        self.clients.last_data_dir.clone_from(&self.data_dirs.in_use);
         self.clients.have_left_the_source |= is_first_of_a_copy;
         self.clients.last_served = keys;
         if self.source.as_ref().is_some_and(|source| source.takes_writes()) {
@@ -72,7 +72,7 @@ impl State {
 
     /// Stops expecting the writes that were last served, if no volume has them any more.
     pub fn excuse_lost_writes(&mut self) {
-        if self.data_in(&self.clients.last_folder).is_empty() {
+        if self.data_in(&self.clients.last_data_dir).is_empty() {
             self.clients.last_served.clear();
             self.clients.have_left_the_source = false;
         }
@@ -89,7 +89,7 @@ impl State {
     pub fn end_allowance(&mut self) {
         let is_started = self.replicas() > 0;
         if self.clients.may_go_back && is_started {
-            self.clients.allowed_start = Some(self.folders.in_use.clone());
+            self.clients.allowed_start = Some(self.data_dirs.in_use.clone());
         } else if !is_started && self.pods.is_empty() {
             self.clients.allowed_start = None;
         }

@@ -2,7 +2,7 @@
 //! contains both.
 
 use etcdctl_stack::{
-    desired::data_folder,
+    desired::bootstrap_data_dir,
     plan::{Action, Intent, Restore},
     report::{Outcome, Report},
     value::certificate::Side,
@@ -157,9 +157,9 @@ fn scale_down_does_not_re_add_a_partly_replaced_member() {
 
 #[test]
 fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
-    let folder = |world: &Simulator| {
+    let data_dir = |world: &Simulator| {
         let state = world.read();
-        data_folder(&state.objects[&world.desired.names.bootstrap()]).map(str::to_owned)
+        bootstrap_data_dir(&state.objects[&world.desired.names.bootstrap()]).map(str::to_owned)
     };
     let world = founded(3);
     save(&world);
@@ -167,7 +167,7 @@ fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
         restoring(restore, 3).reached_from(&world).expect("without faults");
         let back = forgotten(world.clone());
         resumes(&back);
-        assert_eq!(folder(&back), folder(&world));
+        assert_eq!(data_dir(&back), data_dir(&world));
     }
 }
 
@@ -282,9 +282,9 @@ fn pvc_annotation_with_the_wrong_data_directory_is_corrected() {
     let world = founded(3);
     save(&world);
     restoring(snapshot(), 3).reached_from(&world).expect("without faults");
-    let in_use = world.state.borrow_mut().pvcs.get_mut(&0).expect("a claim").folder.replace("data".into());
+    let in_use = world.state.borrow_mut().pvcs.get_mut(&0).expect("a claim").data_dir.replace("data".into());
     resumes(&world);
-    assert_eq!(world.read().pvcs[&0].folder, in_use);
+    assert_eq!(world.read().pvcs[&0].data_dir, in_use);
 }
 
 #[test]

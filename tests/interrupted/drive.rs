@@ -37,7 +37,7 @@ pub fn in_shared_directory(desired: Desired) -> Simulator {
     let mut bootstrap = world.desired.bootstrap.clone();
     bootstrap.body["metadata"]["uid"] = "earlier".into();
     bootstrap.body["metadata"]["resourceVersion"] = "0".into();
-    world.state.borrow_mut().use_folder(&bootstrap);
+    world.state.borrow_mut().use_data_dir(&bootstrap);
     world.state.borrow_mut().objects.insert(bootstrap.key.clone(), bootstrap);
     world
 }

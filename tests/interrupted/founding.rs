@@ -104,7 +104,12 @@ fn on_retained_volume(earlier: &Simulator, members: usize, ordinal: usize) -> Si
     let data = earlier.read().data(0).cloned().expect("its data");
     assert!(!data.log.keys.is_empty());
     let world = simulator(members);
-    world.state.borrow_mut().folders.retained.insert(ordinal, (earlier.read().folders.in_use.clone(), data));
+    world
+        .state
+        .borrow_mut()
+        .data_dirs
+        .retained
+        .insert(ordinal, (earlier.read().data_dirs.in_use.clone(), data));
     world
 }
 
@@ -114,25 +119,25 @@ fn new_cluster_is_bootstrapped_in_a_named_directory_that_its_pvcs_record() {
     goal(3).reached_from(&world).expect("a cluster");
     let state = world.read();
     assert_eq!(state.objects[&state.names.bootstrap()].body["data"]["data-folder"], NAMED);
-    assert_eq!(state.journal.as_ref().and_then(|journal| journal.folder.as_deref()), Some(NAMED));
-    assert_eq!(Vec::from_iter(state.pvcs.values().map(|pvc| pvc.folder.as_deref())), [Some(NAMED); 3]);
+    assert_eq!(state.journal.as_ref().and_then(|journal| journal.data_dir.as_deref()), Some(NAMED));
+    assert_eq!(Vec::from_iter(state.pvcs.values().map(|pvc| pvc.data_dir.as_deref())), [Some(NAMED); 3]);
 }
 
 #[test]
 fn bootstrap_on_a_retained_volume_finds_its_data_after_a_fault_at_any_call() {
-    for (earlier, folder) in [(in_shared_directory(stack(1, "")), "data"), (simulator(1), NAMED)] {
+    for (earlier, data_dir) in [(in_shared_directory(stack(1, "")), "data"), (simulator(1), NAMED)] {
         let start = on_retained_volume(&earlier, 2, 0);
         let old = earlier.read().data(0).cloned().expect("its data");
         let whole = start.clone();
         whole.run(&whole.plan());
-        assert!(whole.plan().is_empty(), "one run is enough for `{folder}`");
+        assert!(whole.plan().is_empty(), "one run is enough for `{data_dir}`");
         for (call, fault) in (0..whole.calls()).flat_map(|call| Fault::ALL.map(|fault| (call, fault))) {
             let world = start.clone();
             world.fault(call, fault);
-            let case = format!("`{folder}`, {fault:?} at call {call}");
+            let case = format!("`{data_dir}`, {fault:?} at call {call}");
             goal(2).reached_from(&world).unwrap_or_else(|why| panic!("{case}: {why}"));
             let state = world.read();
-            assert_eq!(state.folders.in_use, folder, "{case}");
+            assert_eq!(state.data_dirs.in_use, data_dir, "{case}");
             for data in [0, 1].map(|ordinal| state.data(ordinal).expect("a member")) {
                 assert!(data.cluster == old.cluster && data.log.keys.starts_with(&old.log.keys), "{case}");
             }

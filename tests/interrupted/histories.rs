@@ -217,7 +217,7 @@ fn wrong_data_directory_in_the_bootstrap_config_map_blocks_the_plan_and_suggests
     let Some(Remedy::Kubectl { arguments, .. }) = person.reads_status().unwrap().remedy else {
         panic!("no patch is advised")
     };
-    assert!(arguments.last().unwrap().contains(&person.world.read().folders.in_use));
+    assert!(arguments.last().unwrap().contains(&person.world.read().data_dirs.in_use));
 }
 
 #[test]
@@ -277,7 +277,7 @@ fn original_data_is_recoverable_after_two_interrupted_restores() {
     let switched = (0..100).find_map(|call| {
         let mut person = start.clone();
         person.does(Act::Restore, Some(call)).expect("a restore");
-        let has_switched = person.world.read().folders.in_use != "data";
+        let has_switched = person.world.read().data_dirs.in_use != "data";
         has_switched.then_some(person)
     });
     killed_anywhere(&switched.expect("the restore switches folders"), &[Act::Restore], &[]);

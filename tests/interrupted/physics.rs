@@ -47,8 +47,8 @@ impl Pvc {
             uid,
             data: None,
             recorded: None,
-            folder: None,
-            own_folder: None,
+            data_dir: None,
+            data_dir_prefix: None,
             patched: json!({}),
             terminating: false,
             prunable: false,
@@ -298,7 +298,7 @@ impl State {
             list: text("initial-cluster"),
             state: text("initial-cluster-state"),
             token: text("initial-cluster-token"),
-            folder: text("data-folder"),
+            data_dir: text("data-folder"),
         })
     }
 
@@ -306,8 +306,8 @@ impl State {
         self.note_started_version(ordinal);
         let finds_it = self.finds_its_data(ordinal);
         let ended = match self.data(ordinal) {
-            _ if self.is_path_blocked(ordinal, &env.folder) => {
-                Err(format!("open /var/lib/etcd/{}: not a directory", env.folder))
+            _ if self.is_path_blocked(ordinal, &env.data_dir) => {
+                Err(format!("open /var/lib/etcd/{}: not a directory", env.data_dir))
             }
             Some(_) if !finds_it => {
                 Err("couldn't find local name in the initial cluster configuration".into())
@@ -349,7 +349,7 @@ impl State {
         }
         self.foundings += 1;
         self.alarms.clear();
-        self.folders.copies.remove(&self.folders.in_use);
+        self.data_dirs.copies.remove(&self.data_dirs.in_use);
         self.watch_new_cluster();
         let id = id_of(&[&url, token]);
         let member = Listed { id, urls: vec![url], ordinal: Some(ordinal), name, role: Role::Voter };

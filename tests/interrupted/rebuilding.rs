@@ -17,15 +17,15 @@ use crate::{
 };
 
 /// The data directory that the simulated stack is bootstrapped in.
-const FIRST_FOLDER: &str = "data.ns.orders";
+const FIRST_DATA_DIR: &str = "data.ns.orders";
 
 /// The goal of a plain `apply`. The simulator only lets a run stop all members if `rollback` is set.
 fn rebuilt(members: usize) -> Goal {
     Goal { members, downtime: true, rollback: true, ..Goal::default() }
 }
 
-fn folder(world: &Simulator) -> String {
-    world.read().folders.in_use.clone()
+fn current_data_dir(world: &Simulator) -> String {
+    world.read().data_dirs.in_use.clone()
 }
 
 fn keys(world: &Simulator) -> Vec<u64> {
@@ -52,7 +52,7 @@ fn switched_back(members: usize) -> (Simulator, Vec<u64>) {
     world.write_a_key();
     let restored = keys(&world);
     completes(&world, &restoring(Restore::Previous, members).intent);
-    assert_eq!(folder(&world), FIRST_FOLDER);
+    assert_eq!(current_data_dir(&world), FIRST_DATA_DIR);
     // From here on, the simulator reports any write that clients lose.
     world.state.borrow_mut().clients.are_watched = true;
     (0..3).for_each(|_| world.write_a_key());
@@ -63,7 +63,7 @@ fn switched_back(members: usize) -> (Simulator, Vec<u64>) {
 #[track_caller]
 fn rebuilds_with(world: &Simulator, written: &[u64]) {
     rebuilt(world.desired.stack.members.into()).reached_from(world).expect("without faults");
-    assert_ne!(folder(world), FIRST_FOLDER);
+    assert_ne!(current_data_dir(world), FIRST_DATA_DIR);
     assert!(keys(world).starts_with(written));
     assert_eq!(world.read().clients.harm, None);
 }
@@ -112,7 +112,7 @@ fn postponed_rebuild_serves_the_earlier_data_and_keeps_later_writes_when_it_resu
     let (world, _) = switched_back(3);
     interrupted_after(&world, &Intent::default(), |action| matches!(action, Action::StopMembers { .. }));
     completes(&world, &Intent { postpones_rebuild: true, ..Intent::default() });
-    assert_eq!((folder(&world).as_str(), world.leader().is_some()), (FIRST_FOLDER, true));
+    assert_eq!((current_data_dir(&world).as_str(), world.leader().is_some()), (FIRST_DATA_DIR, true));
     world.write_a_key();
     rebuilds_with(&world, &keys(&world));
 }
@@ -127,7 +127,7 @@ fn rebuild_fails_rather_than_skip_a_volume_that_may_have_the_last_write() {
         panic!("{ended:?}")
     };
     assert_eq!(reason.text(), "the volume of orders-2 has no usable database: unusable");
-    assert_eq!(folder(&world), FIRST_FOLDER);
+    assert_eq!(current_data_dir(&world), FIRST_DATA_DIR);
 }
 
 #[test]
@@ -135,5 +135,5 @@ fn undo_of_a_restore_that_never_started_needs_no_rebuild() {
     let world = founded(3);
     half_restored(&world);
     restoring(Restore::Previous, 3).reached_from(&world).expect("without faults");
-    assert_eq!(folder(&world), FIRST_FOLDER);
+    assert_eq!(current_data_dir(&world), FIRST_DATA_DIR);
 }

@@ -14,7 +14,7 @@ use crate::{drive::founded, simulator::Simulator};
 fn store(world: &Simulator, object: &Object) {
     let mut state = world.state.borrow_mut();
     let object = &mut object.clone();
-    object.body["data"]["data-folder"] = json!(state.folders.in_use);
+    object.body["data"]["data-folder"] = json!(state.data_dirs.in_use);
     let uid = state.objects.get(&object.key).and_then(Object::uid).map(str::to_owned);
     state.store(object, uid.as_deref(), None).expect("stored");
 }

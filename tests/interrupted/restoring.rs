@@ -31,7 +31,7 @@ pub fn snapshot() -> Restore {
 pub fn save(world: &Simulator) -> usize {
     let keys = world.read().acknowledged.clone();
     let saved = keys.len();
-    world.state.borrow_mut().folders.kept = keys;
+    world.state.borrow_mut().data_dirs.kept = keys;
     saved
 }
 
@@ -68,8 +68,8 @@ fn snapshot_to_restore_is_uploaded_once_and_by_default_before_the_members_stop()
         goal.intent.stop_first = stop_first;
         save(&world);
         goal.reached_from(&world).expect("without faults");
-        let folders = world.read().folders.clone();
-        assert_eq!((folders.sent, folders.was_sent_early), (1, !stop_first));
+        let data_dirs = world.read().data_dirs.clone();
+        assert_eq!((data_dirs.sent, data_dirs.was_sent_early), (1, !stop_first));
     }
 }
 
@@ -232,7 +232,7 @@ fn interrupted_database_maintenance_completes() {
 #[test]
 fn new_cluster_is_bootstrapped_from_a_snapshot() {
     let world = Simulator::new(stack(3, ""));
-    world.state.borrow_mut().folders.kept = vec![1, 2, 3];
+    world.state.borrow_mut().data_dirs.kept = vec![1, 2, 3];
     let restored = all("found 3 from a snapshot", &world, &restoring(snapshot(), 3));
     assert_eq!(restored.read().acknowledged[..3], [1, 2, 3]);
 }

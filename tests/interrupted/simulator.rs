@@ -107,8 +107,8 @@ pub struct Pvc {
     /// The cluster ID in its annotation.
     pub recorded: Option<Id>,
     /// The data folder in its annotation.
-    pub folder: Option<String>,
-    pub own_folder: Option<String>,
+    pub data_dir: Option<String>,
+    pub data_dir_prefix: Option<String>,
     /// The labels and annotations that were patched onto it.
     pub patched: Value,
     pub terminating: bool,
@@ -131,7 +131,7 @@ pub struct Env {
     pub list: String,
     pub state: String,
     pub token: String,
-    pub folder: String,
+    pub data_dir: String,
 }
 
 /// The state of a pod's container.
@@ -221,7 +221,7 @@ pub struct State {
     pub stale: SignedDuration,
     pub counter: u64,
     pub format: crate::versions::Format,
-    pub folders: crate::folders::Folders,
+    pub data_dirs: crate::data_dirs::DataDirs,
     pub source: Option<crate::source::Source>,
     pub ailments: crate::ailments::Ailments,
     /// `None` if every PVC is bound at once and every pod template works.
@@ -301,7 +301,7 @@ impl Simulator {
             stale: SignedDuration::ZERO,
             counter: 0,
             format: Default::default(),
-            folders: Default::default(),
+            data_dirs: Default::default(),
             source: None,
             history: Default::default(),
             clients: Default::default(),

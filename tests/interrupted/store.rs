@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    desired::{CLUSTER_ID, FOLDER, MANAGED_BY, ORDINALS, STACK_LABEL},
+    desired::{CLUSTER_ID, DATA_DIR, MANAGED_BY, ORDINALS, STACK_LABEL},
     engine::execute::Failure,
     value::{
         certificate::{BACKDATED, Ca, Facts, Request, Serial, Side, Writes},
@@ -92,7 +92,7 @@ impl State {
             self.window_before = Some((live, self.now));
         }
         if is_window {
-            self.use_folder(&stored);
+            self.use_data_dir(&stored);
         }
         self.objects.insert(object.key.clone(), stored);
         Ok(())
@@ -237,8 +237,8 @@ impl State {
             Some(pvc) if uid.is_some_and(|uid| uid != pvc.uid) => Err(Failure::Stale("another uid".into())),
             Some(pvc) => {
                 pvc.recorded = id;
-                pvc.folder = object.annotation(FOLDER).map(str::to_owned);
-                pvc.own_folder = object.annotation("etcdctl-stack/own-folder").map(str::to_owned);
+                pvc.data_dir = object.annotation(DATA_DIR).map(str::to_owned);
+                pvc.data_dir_prefix = object.annotation("etcdctl-stack/own-folder").map(str::to_owned);
                 Ok(())
             }
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     desired::ORDINALS,
-    plan::{Intent, Plan, PlanInputs, adoptions, in_its_folder, plan, questions, to_compare},
+    plan::{Intent, Plan, PlanInputs, adoptions, plan, questions, to_compare, with_reconciled_journal},
     value::source::SourceError,
     value::{
         certificate::{Handshake, Refused, Side},
@@ -140,7 +140,7 @@ impl Simulator {
             journal: state.journal.clone().map_or(Lookup::Absent, Lookup::Found),
             ..Live::unread()
         };
-        in_its_folder(&self.desired, live)
+        with_reconciled_journal(&self.desired, live)
     }
 
     fn has_snapshot(&self) -> bool {
@@ -402,13 +402,13 @@ impl State {
             version: pvc.version().into(),
             phase: if pvc.is_bound { "Bound".into() } else { "Pending".into() },
             cluster_id: pvc.recorded,
-            own_folder: pvc.own_folder.clone(),
+            data_dir_prefix: pvc.data_dir_prefix.clone(),
             record: if self.hides_record {
                 None
             } else {
-                pvc.patched["annotations"][crate::folders::RECORD].as_str().map(str::to_owned)
+                pvc.patched["annotations"][crate::data_dirs::RECORD].as_str().map(str::to_owned)
             },
-            folder: pvc.folder.clone(),
+            data_dir: pvc.data_dir.clone(),
             terminating: pvc.terminating,
             owners: self.takes_pvcs_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),
             class: Some(pvc.class.clone()),

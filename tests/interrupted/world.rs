@@ -39,7 +39,7 @@ use serde_json::{Value, json};
 
 use crate::{
     api_server::UNREACHABLE,
-    folders::RECORD,
+    data_dirs::RECORD,
     simulator::{Fault, Pvc, Simulator, State},
 };
 
@@ -465,7 +465,7 @@ impl World for Simulator {
         self.call("save the source", |state| {
             let (source, name) = (state.running_source()?.clone(), state.fresh().to_string());
             state.snapshots.insert(name.clone(), source.keys);
-            state.folders.fences.insert(name.clone(), source.alarms);
+            state.data_dirs.fences.insert(name.clone(), source.alarms);
             Ok((SnapshotFile { sha256: name.clone(), path: name }, DataHash::default()))
         })
         .await

@@ -94,9 +94,9 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
     ];
     for command in commands {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-        let folder = file.parent().expect("a folder");
+        let dir = file.parent().expect("a folder");
         let ended =
-            tool.args(command).arg(&file).current_dir(folder).env("XDG_STATE_HOME", folder).output().unwrap();
+            tool.args(command).arg(&file).current_dir(dir).env("XDG_STATE_HOME", dir).output().unwrap();
         let said = String::from_utf8_lossy(&ended.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(ended.status.code(), Some(1), "{command:?}: {said}");
         says(&said, &["a newer version of etcdctl-stack", "has format 1.99", "upgrade etcdctl-stack"]);

@@ -107,7 +107,7 @@ fn printed(space: &Space, manager: &str) {
     let file =
         format!("[stack]\nname = \"orders\"\nnamespace = \"{}\"\n[cluster]\nmembers = 1\n", space.namespace);
     let file = space.file("orders.toml", &file);
-    let folder = file.parent().expect("a folder");
+    let dir = file.parent().expect("a folder");
     let adopt = "Secret/orders-peer-ca";
     let commands: [&[&str]; 13] = [
         &["plan", "--adopt", adopt],
@@ -126,14 +126,14 @@ fn printed(space: &Space, manager: &str) {
     ];
     for command in commands {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-        tool.arg(command[0]).arg("orders.toml").args(&command[1..]).current_dir(folder);
+        tool.arg(command[0]).arg("orders.toml").args(&command[1..]).current_dir(dir);
         let ended = tool.output().expect("it starts");
         let said = String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()).into_owned();
         assert!(!said.is_empty(), "{command:?}");
         unmarked(&format!("{manager}: {command:?}"), &said);
     }
     for file in ["plan.json", "state/orders.json"] {
-        unmarked(file, &fs::read_to_string(folder.join(file)).expect("it was written"));
+        unmarked(file, &fs::read_to_string(dir.join(file)).expect("it was written"));
     }
 }
 

@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 /// a failed test.
 pub struct Space {
     pub namespace: String,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     is_in_cluster: bool,
 }
 
@@ -42,7 +42,7 @@ impl Space {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let number = COUNTER.fetch_add(1, Ordering::Relaxed);
         let namespace = format!("api-{name}-{}-{number}", std::process::id());
-        Space { namespace, folder: tempfile::tempdir().expect("a temporary folder"), is_in_cluster: true }
+        Space { namespace, dir: tempfile::tempdir().expect("a temporary folder"), is_in_cluster: true }
     }
 
     /// For a test without a cluster: kubectl's default context must not be touched.
@@ -126,7 +126,7 @@ impl Space {
 
     /// A file of this test.
     pub fn file(&self, name: &str, text: &str) -> PathBuf {
-        let path = self.folder.path().join(name);
+        let path = self.dir.path().join(name);
         fs::write(&path, text).expect("a writable folder");
         path
     }

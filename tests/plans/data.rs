@@ -1,13 +1,13 @@
 //! Tests of plans that restore, recover, move or delete a stack's data.
 
 mod backup_keys;
+mod data_dir_prefix;
 mod destination;
 pub mod ending;
 pub mod kept;
 pub mod keys;
 pub mod moving;
-mod named_folder;
-mod own_folder;
+mod named_data_dir;
 pub mod pod_progress;
 mod rebuilding;
 pub mod recovering;

@@ -8,20 +8,20 @@ use crate::{
     scene::{self, Scene},
 };
 
-/// Plants text in the recordings below `folder`. The sample is every `step`th string.
-fn assert_strings_stay_text(folder: &str, step: usize) {
+/// Plants text in the recordings below `dir`. The sample is every `step`th string.
+fn assert_strings_stay_text(dir: &str, step: usize) {
     let mut leaks = Leaks::default();
-    for folder in scene::folders_with_recordings(folder) {
-        let scene = Scene::load(&folder);
+    for dir in scene::dirs_with_recordings(dir) {
+        let scene = Scene::load(&dir);
         for (path, original) in plant::strings(&scene.recording).iter().step_by(plant::sample_step(step)) {
             for text in plant::texts(original) {
                 if let Some(observed) = scene::observed(&plant::replaced(&scene.recording, path, &text)) {
-                    scene.check(observed, &format!("{}: {path}", folder.display()), &mut leaks);
+                    scene.check(observed, &format!("{}: {path}", dir.display()), &mut leaks);
                 }
             }
         }
     }
-    leaks.assert_none(folder);
+    leaks.assert_none(dir);
 }
 
 #[test]

@@ -44,9 +44,9 @@ pub struct Scene {
 
 impl Scene {
     /// Loads the scene in this directory of the repository.
-    pub fn load(folder: impl AsRef<Path>) -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-        let read = |name: &str| fs::read_to_string(folder.join(name)).expect("a fixture");
+    pub fn load(dir: impl AsRef<Path>) -> Self {
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+        let read = |name: &str| fs::read_to_string(dir.join(name)).expect("a fixture");
         let file = StackFile::of(FILE, &read("stack.toml")).expect("a valid stack file");
         let recording: Value = serde_json::from_str(&read("recording.json")).expect("JSON");
         let end = recording["journal"]["unfinished"]["intended"]["end"].clone();
@@ -136,12 +136,12 @@ fn status_messages(status: &ClusterStatus) -> Vec<Message> {
     messages
 }
 
-/// Returns the directories at or below `folder` that have a recording.
-pub fn folders_with_recordings(folder: impl AsRef<Path>) -> BTreeSet<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-    if folder.join("recording.json").exists() {
-        return [folder].into();
+/// Returns the directories at or below `dir` that have a recording.
+pub fn dirs_with_recordings(dir: impl AsRef<Path>) -> BTreeSet<PathBuf> {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+    if dir.join("recording.json").exists() {
+        return [dir].into();
     }
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    entries.flat_map(|entry| folders_with_recordings(entry.path())).collect()
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    entries.flat_map(|entry| dirs_with_recordings(entry.path())).collect()
 }

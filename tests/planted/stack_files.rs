@@ -21,24 +21,24 @@ const RECORDING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/releases/530
 
 /// Runs the binary in a temporary directory, and checks what it prints.
 struct Reviewer {
-    folder: TempDir,
+    dir: TempDir,
     leaks: Leaks,
 }
 
 impl Reviewer {
     fn new() -> Self {
-        Reviewer { folder: tempfile::tempdir().expect("a directory"), leaks: Leaks::default() }
+        Reviewer { dir: tempfile::tempdir().expect("a directory"), leaks: Leaks::default() }
     }
 
     fn write(&self, file: &str, text: &str) {
-        let path = self.folder.path().join(file);
+        let path = self.dir.path().join(file);
         fs::create_dir_all(path.parent().expect("a directory")).expect("a writable directory");
         fs::write(path, text).expect("a writable file");
     }
 
     /// Returns true if the command succeeds.
     fn run(&mut self, arguments: &[&str], place: &str) -> bool {
-        let output = run_in(self.folder.path(), arguments);
+        let output = run_in(self.dir.path(), arguments);
         for stream in [&output.stdout, &output.stderr] {
             self.leaks.check_document(&String::from_utf8_lossy(stream), &format!("{place}: {arguments:?}"));
         }
@@ -51,17 +51,17 @@ impl Reviewer {
         for format in ["text", "markdown", "html"] {
             self.run(&["show", "saved.plan", "--format", format], place);
         }
-        let json = run_in(self.folder.path(), &["show", "saved.plan", "--json"]).stdout;
+        let json = run_in(self.dir.path(), &["show", "saved.plan", "--json"]).stdout;
         self.leaks.check_plan_json(&serde_json::from_slice(&json).expect(place), place);
-        fs::remove_file(self.folder.path().join("saved.plan")).expect(place);
+        fs::remove_file(self.dir.path().join("saved.plan")).expect(place);
     }
 }
 
-fn run_in(folder: &Path, arguments: &[&str]) -> Output {
+fn run_in(dir: &Path, arguments: &[&str]) -> Output {
     let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    tool.args(arguments).current_dir(folder).stdin(Stdio::null());
+    tool.args(arguments).current_dir(dir).stdin(Stdio::null());
     // A wrapped line would hide which text is in quotes.
-    tool.env_clear().env("HOME", folder).env("COLUMNS", "10000");
+    tool.env_clear().env("HOME", dir).env("COLUMNS", "10000");
     let output = tool.output().expect("the tool starts");
     let errors = String::from_utf8_lossy(&output.stderr);
     // Exit code 3 means that the plan is blocked.

@@ -118,8 +118,8 @@ fn logged(message: &str) -> Vec<Line> {
 
 #[test]
 fn text_that_recordings_leave_out_stays_text() {
-    let folders = scene::folders_with_recordings("tests/releases/530aeec");
-    let mut scenes = Vec::from_iter(folders.iter().map(Scene::load));
+    let dirs = scene::dirs_with_recordings("tests/releases/530aeec");
+    let mut scenes = Vec::from_iter(dirs.iter().map(Scene::load));
     let mut guarded = Scene::load("tests/releases/530aeec/healthy");
     let text =
         include_str!("../releases/530aeec/healthy/stack.toml").to_owned() + "[guard]\nimage = \"tool:1\"\n";

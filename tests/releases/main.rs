@@ -33,10 +33,10 @@ fn in_later_releases(name: &str) -> Vec<PathBuf> {
 }
 
 /// What is in a folder, which must not be empty.
-fn entries(folder: &Path) -> Vec<PathBuf> {
-    let found = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+fn entries(dir: &Path) -> Vec<PathBuf> {
+    let found = fs::read_dir(dir).unwrap_or_else(|error| panic!("{}: {error}", dir.display()));
     let mut all: Vec<PathBuf> = found.map(|entry| entry.expect("an entry").path()).collect();
-    assert!(!all.is_empty(), "{} is empty", folder.display());
+    assert!(!all.is_empty(), "{} is empty", dir.display());
     all.sort();
     all
 }
@@ -50,15 +50,15 @@ fn json(file: &Path) -> Value {
 }
 
 /// Today's binary, without a kubeconfig or a home.
-fn run(folder: &Path, arguments: &[&str]) -> Output {
+fn run(dir: &Path, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    command.args(arguments).current_dir(folder).env_clear().stdin(Stdio::null());
+    command.args(arguments).current_dir(dir).env_clear().stdin(Stdio::null());
     command.output().expect("the tool starts")
 }
 
 /// What a command prints as JSON.
-fn answer(folder: &Path, arguments: &[&str]) -> Value {
-    let output = run(folder, arguments);
+fn answer(dir: &Path, arguments: &[&str]) -> Value {
+    let output = run(dir, arguments);
     serde_json::from_slice(&output.stdout)
         .unwrap_or_else(|_| panic!("{arguments:?}: {}", String::from_utf8_lossy(&output.stderr)))
 }
@@ -72,13 +72,10 @@ fn offline(state: &Path, command: &str, flags: &[&str]) -> Value {
 }
 
 fn offline_with(state: &Path, recording: &Value, command: &str, flags: &[&str]) -> Value {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::write(folder.path().join("recording.json"), recording.to_string()).expect("written");
-    fs::copy(state.join("stack.toml"), folder.path().join("stack.toml")).expect("copied");
-    answer(
-        folder.path(),
-        &[&[command, "stack.toml", "--against", "recording.json", "--json"], flags].concat(),
-    )
+    let dir = tempfile::tempdir().expect("a folder");
+    fs::write(dir.path().join("recording.json"), recording.to_string()).expect("written");
+    fs::copy(state.join("stack.toml"), dir.path().join("stack.toml")).expect("copied");
+    answer(dir.path(), &[&[command, "stack.toml", "--against", "recording.json", "--json"], flags].concat())
 }
 
 fn prolong(value: &mut Value) {

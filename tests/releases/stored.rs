@@ -9,7 +9,7 @@ use etcdctl_stack::{
     backup::snapshot,
     desired::desired,
     output::plan_file::Saved,
-    plan::in_its_folder,
+    plan::with_reconciled_journal,
     stack::parse_and_check,
     world::{
         observed::{Journal, Lookup, journal::Snapshot},
@@ -111,11 +111,12 @@ fn pvc_annotation_from_an_earlier_release_locates_previous_data_without_the_jour
             Recording::read(&text(&state.join("recording.json"))).expect("a recording").observed().live;
         let stored =
             std::mem::replace(&mut live.journal, Lookup::Absent).found().cloned().expect("a journal");
-        let rebuilt = in_its_folder(&desired(&stack), live).journal.found().cloned().expect("a record");
+        let rebuilt =
+            with_reconciled_journal(&desired(&stack), live).journal.found().cloned().expect("a record");
         assert!(stored.previous().is_some(), "{state:?}");
         assert_eq!(
-            (rebuilt.cluster_id, &rebuilt.folder, rebuilt.previous()),
-            (stored.cluster_id, &stored.folder, stored.previous())
+            (rebuilt.cluster_id, &rebuilt.data_dir, rebuilt.previous()),
+            (stored.cluster_id, &stored.data_dir, stored.previous())
         );
     }
 }
@@ -185,8 +186,8 @@ fn upgrading_the_tool_causes_no_extra_member_restarts() {
 
 #[test]
 fn snapshot_recorded_without_a_hash_is_accepted_only_if_the_file_is_complete() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("orders.db");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("orders.db");
     let recorded = json!({ "path": path, "revision": 7, "saved_at": "2026-11-22T02:12:08Z" });
     let recorded: Snapshot = serde_json::from_value(recorded).expect("as the first release wrote it");
     let database = vec![7; 4096];

@@ -9,13 +9,13 @@ use crate::judge::dialect;
 fn example_comments_render_as_html_pages_for_screenshots() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let style = fs::read_to_string(root.join("tests/pictures/page.css")).expect("a stylesheet");
-    let folder = std::env::var_os("PICTURES").map_or(root.join("tests/render/markdown"), Into::into);
+    let dir = std::env::var_os("PICTURES").map_or(root.join("tests/render/markdown"), Into::into);
     for (name, open) in [("create", true), ("shrink", true), ("conflict", false)] {
-        let text = fs::read_to_string(folder.join(format!("{name}.md"))).expect("kept");
+        let text = fs::read_to_string(dir.join(format!("{name}.md"))).expect("kept");
         let page = page(&text, &style, open);
         assert!(page.contains("</article>"));
-        if let Ok(folder) = std::env::var("PICTURES") {
-            fs::write(Path::new(&folder).join(format!("{name}.html")), page).expect("written");
+        if let Ok(dir) = std::env::var("PICTURES") {
+            fs::write(Path::new(&dir).join(format!("{name}.html")), page).expect("written");
         }
     }
 }

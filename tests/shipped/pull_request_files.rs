@@ -14,9 +14,9 @@ const ON_GITLAB: &str = "gitlab-ci.yaml plan";
 
 /// Runs shell commands in a folder of the runner, and returns their output.
 #[track_caller]
-fn shell(runner: &Runner, folder: &str, commands: &str) -> String {
+fn shell(runner: &Runner, dir: &str, commands: &str) -> String {
     let mut bash = Command::new("bash");
-    bash.args(["-ec", commands]).current_dir(runner.path(folder));
+    bash.args(["-ec", commands]).current_dir(runner.path(dir));
     let output = bash.env_clear().env("PATH", "/usr/bin:/bin").output().expect("bash is there");
     assert!(output.status.success(), "{commands}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).expect("text")

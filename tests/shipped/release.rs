@@ -13,22 +13,22 @@ use serde_json::Value;
 const PROJECT: &str = env!("CARGO_MANIFEST_DIR");
 const COMMIT: &str = "0123456789abcdef0123456789abcdef01234567";
 
-fn shell(folder: &Path, script: &str) -> Output {
+fn shell(dir: &Path, script: &str) -> Output {
     let mut bash = Command::new("bash");
-    bash.args(["-ec", script]).current_dir(folder).env("PROJECT", PROJECT).env("COMMIT", COMMIT);
+    bash.args(["-ec", script]).current_dir(dir).env("PROJECT", PROJECT).env("COMMIT", COMMIT);
     bash.env("TOOL", env!("CARGO_BIN_EXE_etcdctl-stack")).output().expect("bash is there")
 }
 
 #[track_caller]
-fn succeeds(folder: &Path, script: &str) -> String {
-    let output = shell(folder, script);
+fn succeeds(dir: &Path, script: &str) -> String {
+    let output = shell(dir, script);
     assert!(output.status.success(), "{script}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 /// A folder with a release in `dist`. Its program calls the binary, which would take long to compress.
 fn released() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let script = r#"
         mkdir dist
         for target in {x86_64,aarch64}-{unknown-linux-musl,apple-darwin}; do
@@ -37,17 +37,17 @@ fn released() -> tempfile::TempDir {
           "$PROJECT/tools/release/pack" "dist/etcdctl-stack-$target.tar.gz" ./program
         done
         "$PROJECT/tools/release/manifests" dist Acme/stack "$COMMIT" > notes.md"#;
-    succeeds(folder.path(), script);
-    folder
+    succeeds(dir.path(), script);
+    dir
 }
 
 const INSTALL: &str = r#"RELEASE="file://$PWD/dist" PREFIX="$PWD/my prefix" sh < dist/install.sh"#;
 
 #[test]
 fn installer_installs_the_binary_with_its_manual_and_shell_completions() {
-    let folder = released();
-    succeeds(folder.path(), INSTALL);
-    let prefix = folder.path().join("my prefix");
+    let dir = released();
+    succeeds(dir.path(), INSTALL);
+    let prefix = dir.path().join("my prefix");
     let version = succeeds(&prefix, "bin/etcdctl-stack --version");
     assert_eq!(version, concat!("etcdctl-stack ", env!("CARGO_PKG_VERSION"), "\n"));
     succeeds(&prefix, "grep -q expect share/man/man1/etcdctl-stack-apply.1");
@@ -56,27 +56,26 @@ fn installer_installs_the_binary_with_its_manual_and_shell_completions() {
 
 #[test]
 fn installer_rejects_a_modified_archive_or_a_missing_checksum() {
-    let folder = released();
+    let dir = released();
     for (damage, reason) in [
         ("for archive in dist/*.gz; do echo >> $archive; done", "but should be"),
         (": > dist/SHA256SUMS", "lists no checksum"),
         ("rm dist/*.gz", "cannot download"),
     ] {
-        let output = shell(folder.path(), &format!("{damage}; {INSTALL}"));
+        let output = shell(dir.path(), &format!("{damage}; {INSTALL}"));
         let said = String::from_utf8_lossy(&output.stderr);
         assert!(!output.status.success() && said.contains(reason), "{damage}: {said}");
-        assert!(!folder.path().join("my prefix").exists(), "{damage}");
+        assert!(!dir.path().join("my prefix").exists(), "{damage}");
     }
 }
 
 #[test]
 fn release_manifests_list_every_archive_checksum_and_have_no_placeholders() {
-    let folder = released();
-    let read =
-        |name: &str| fs::read_to_string(folder.path().join("dist").join(name)).expect("it was written");
-    let left = shell(folder.path(), "grep -rIE 'OWNER/etcdctl|SHA256-OF|0{40}' dist notes.md");
+    let dir = released();
+    let read = |name: &str| fs::read_to_string(dir.path().join("dist").join(name)).expect("it was written");
+    let left = shell(dir.path(), "grep -rIE 'OWNER/etcdctl|SHA256-OF|0{40}' dist notes.md");
     assert_eq!(String::from_utf8_lossy(&left.stdout), "");
-    succeeds(folder.path(), "cd dist; sha256sum --check --strict SHA256SUMS");
+    succeeds(dir.path(), "cd dist; sha256sum --check --strict SHA256SUMS");
     assert!(read("github-plan.yaml").contains(&format!("uses: Acme/stack@{COMMIT}")));
 
     let plugin: Value = serde_saphyr::from_str(&read("etcd-stack.yaml")).expect("YAML");
@@ -96,10 +95,10 @@ fn release_manifests_list_every_archive_checksum_and_have_no_placeholders() {
 
 #[test]
 fn missing_default_etcd_image_blocks_publishing_a_release() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let check = |missing: &str| {
         let skopeo = format!("skopeo() {{ [ \"${{*: -1}}\" != 'docker://{missing}' ]; }}; export -f skopeo");
-        shell(folder.path(), &format!(r#"{skopeo}; "$PROJECT/tools/release/etcd-images""#))
+        shell(dir.path(), &format!(r#"{skopeo}; "$PROJECT/tools/release/etcd-images""#))
     };
     assert!(check("none").status.success());
     let file = "[stack]\nname = \"a\"\nnamespace = \"a\"\n";

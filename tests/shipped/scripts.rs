@@ -133,7 +133,7 @@ fn environment(table: &Value) -> impl Iterator<Item = (String, String)> + '_ {
 
 /// A checkout, and programs that write down their arguments.
 pub struct Runner {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 /// How a script ended.
@@ -173,9 +173,9 @@ const APT_GET: &str = "#!/bin/bash\necho 'these tests need jq'\nexit 1\n";
 impl Runner {
     /// A checkout with these stack files.
     pub fn new(stacks: &[&str]) -> Runner {
-        let runner = Runner { folder: tempfile::tempdir().expect("a folder") };
-        for folder in ["work/stacks", "work/plans", "work/base/state", "work/state", "temp", "stubs"] {
-            fs::create_dir_all(runner.path(folder)).expect("a writable folder");
+        let runner = Runner { dir: tempfile::tempdir().expect("a folder") };
+        for dir in ["work/stacks", "work/plans", "work/base/state", "work/state", "temp", "stubs"] {
+            fs::create_dir_all(runner.path(dir)).expect("a writable folder");
         }
         for stack in stacks {
             fs::write(runner.path("work/stacks").join(stack), "").expect("a writable folder");
@@ -195,7 +195,7 @@ impl Runner {
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
     /// The SHA-256 of what curl brings.
@@ -236,13 +236,13 @@ impl Runner {
     /// Every file in this folder of the runner, at any depth.
     pub fn files(&self) -> Vec<String> {
         let mut all = Vec::new();
-        walk(self.folder.path(), &mut all);
+        walk(self.dir.path(), &mut all);
         all
     }
 }
 
-fn walk(folder: &Path, all: &mut Vec<String>) {
-    for entry in fs::read_dir(folder).expect("a folder").filter_map(Result::ok) {
+fn walk(dir: &Path, all: &mut Vec<String>) {
+    for entry in fs::read_dir(dir).expect("a folder").filter_map(Result::ok) {
         all.push(entry.file_name().to_string_lossy().into_owned());
         if entry.path().is_dir() {
             walk(&entry.path(), all);

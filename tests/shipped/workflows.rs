@@ -341,8 +341,8 @@ fn workflow_scripts_pass_shellcheck() {
         return;
     }
     for script in scripts::all() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let file = folder.path().join("script");
+        let dir = tempfile::tempdir().expect("a folder");
+        let file = dir.path().join("script");
         fs::write(&file, format!("#!/bin/bash\nset -eo pipefail\n{}\n", script.text)).expect("written");
         let output = Command::new("shellcheck").arg(&file).output().expect("shellcheck is there");
         assert!(output.status.success(), "{}: {}", script.name, String::from_utf8_lossy(&output.stdout));

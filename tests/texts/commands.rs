@@ -9,11 +9,11 @@ use crate::{quoted, sources, text_of};
 /// Returns true if clap rejects the arguments. The binary runs in an empty directory and has no cluster, so a command
 /// that parses fails soon after.
 pub fn is_refused(arguments: &[impl AsRef<OsStr>]) -> bool {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
     // A single word only names a command.
     tool.args(arguments).args((arguments.len() == 1).then_some("--help"));
-    tool.current_dir(&folder).env_clear().env("ESTACK_KUBECONFIG", "/dev/null/kubeconfig");
+    tool.current_dir(&dir).env_clear().env("ESTACK_KUBECONFIG", "/dev/null/kubeconfig");
     String::from_utf8_lossy(&tool.output().expect("the tool starts").stderr).contains("try '--help'")
 }
 

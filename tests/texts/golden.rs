@@ -57,8 +57,8 @@ fn printed_commands() -> BTreeMap<String, PathBuf> {
 
 /// Runs bash in an empty directory, because a command may redirect its output.
 fn bash(flags: &str, script: &str) -> Output {
-    let folder = tempfile::tempdir().expect("a folder");
-    Command::new("bash").args([flags, script]).current_dir(&folder).output().expect("bash starts")
+    let dir = tempfile::tempdir().expect("a folder");
+    Command::new("bash").args([flags, script]).current_dir(&dir).output().expect("bash starts")
 }
 
 /// Returns the arguments that bash passes to our program, or `None` if the line is not a single call of it.

@@ -28,7 +28,7 @@ use crate::{
         key::Key,
         message::{Message, message},
         point::Point,
-        route::{FolderFrom, Route, Saver},
+        route::{Route, Saver, SnapshotDirOrigin},
         shell::quoted,
         snapshot_name::is_compressed,
     },
@@ -42,8 +42,8 @@ use crate::{
 pub struct Finder<'a> {
     pub stack: &'a Stack,
     /// The local snapshot directory. The `from` field says how the directory was configured.
-    pub folder: Option<PathBuf>,
-    pub from: FolderFrom,
+    pub snapshot_dir: Option<PathBuf>,
+    pub from: SnapshotDirOrigin,
     pub now: Timestamp,
     /// Whether to accept a database without a checksum (`--skip-hash-check`).
     pub allows_bare: bool,
@@ -159,7 +159,8 @@ impl<'a> Finder<'a> {
         };
         // Ignore the choice of directory for a restore point. Building it locally would change the digest that the user
         // approved.
-        let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
+        let can_stay_in_bucket =
+            matches!(location, Location::Point(..)) || self.from == SnapshotDirOrigin::Default;
         match &location {
             Location::Local(file) => {
                 let plain = self.plain_copy(file).await?;
@@ -172,7 +173,7 @@ impl<'a> Finder<'a> {
                 describe_in_bucket(&location, stack).await
             }
             _ => {
-                let copy = location.fetch(stack, self.require_folder()?).await?;
+                let copy = location.fetch(stack, self.require_snapshot_dir()?).await?;
                 if location.needs_scratch_copy(stack) {
                     describe_in_bucket(&location, stack).await
                 } else {
@@ -184,17 +185,17 @@ impl<'a> Finder<'a> {
 
     /// Returns a local snapshot's own path, or that of a decrypted copy.
     async fn plain_copy(&self, file: &Path) -> Result<PathBuf, Error> {
-        Ok(Location::Local(file.to_owned()).fetch(self.stack, &self.folder_for_copies()).await?)
+        Ok(Location::Local(file.to_owned()).fetch(self.stack, &self.dir_for_copies()).await?)
     }
 
-    fn folder_for_copies(&self) -> PathBuf {
-        self.folder.clone().unwrap_or_else(std::env::temp_dir)
+    fn dir_for_copies(&self) -> PathBuf {
+        self.snapshot_dir.clone().unwrap_or_else(std::env::temp_dir)
     }
 
     /// Returns the directory in which to convert or build a snapshot. Pass the new file to [`Self::keep`].
-    fn work_folder(&self) -> Result<PathBuf, Error> {
-        let folder = self.folder_for_copies();
-        Ok(if self.stack.encrypts_backups() { scratch::within(&folder)? } else { folder })
+    fn work_dir(&self) -> Result<PathBuf, Error> {
+        let dir = self.dir_for_copies();
+        Ok(if self.stack.encrypts_backups() { scratch::within(&dir)? } else { dir })
     }
 
     /// Returns a path for a converted or built snapshot that a saved plan or a resumed run can still use. With
@@ -203,13 +204,13 @@ impl<'a> Finder<'a> {
         if !self.stack.encrypts_backups() {
             return Ok(made);
         }
-        let scratch = self.work_folder()?;
-        let subfolder = made.parent().and_then(|parent| parent.strip_prefix(&scratch).ok());
-        let folder = self.folder_for_copies().join(subfolder.unwrap_or(Path::new("")));
+        let scratch = self.work_dir()?;
+        let subdir = made.parent().and_then(|parent| parent.strip_prefix(&scratch).ok());
+        let dir = self.dir_for_copies().join(subdir.unwrap_or(Path::new("")));
         // `scratch::copy_of` does not search subdirectories.
         let plain = scratch.join(made.file_name().unwrap_or_default());
         fs::rename(&made, &plain).map_err(|error| Error::File { path: made, error })?;
-        Ok(encrypted::save(&plain, &folder, self.stack.backup_public_keys()).await?)
+        Ok(encrypted::save(&plain, &dir, self.stack.backup_public_keys()).await?)
     }
 
     /// Returns the location of a snapshot. A restore point in a bucket is located by its base snapshot and revision.
@@ -252,13 +253,13 @@ impl<'a> Finder<'a> {
     /// Returns the store that `backup` saves to.
     pub fn store(&self) -> Result<Store<'a>, store::Error> {
         match Store::in_bucket(self.stack) {
-            Some(store) if self.stack.snapshot_route(Saver::Backup(self.from)) != Route::Folder => Ok(store),
-            _ => Ok(Store::in_folder(self.stack, self.require_folder()?.to_owned())),
+            Some(store) if self.stack.snapshot_route(Saver::Backup(self.from)) != Route::Local => Ok(store),
+            _ => Ok(Store::in_dir(self.stack, self.require_snapshot_dir()?.to_owned())),
         }
     }
 
-    fn require_folder(&self) -> Result<&Path, store::Error> {
-        self.folder.as_deref().ok_or(store::Error::NoFolder)
+    fn require_snapshot_dir(&self) -> Result<&Path, store::Error> {
+        self.snapshot_dir.as_deref().ok_or(store::Error::NoSnapshotDir)
     }
 
     async fn locate_snapshot(
@@ -273,11 +274,11 @@ impl<'a> Finder<'a> {
                 if self.allows_bare || store::is_foreign_archive(address, self.stack).await? =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
-                let mut folder = self.require_folder()?.to_owned();
+                let mut dir = self.require_snapshot_dir()?.to_owned();
                 if Location::Bucket(address.clone()).needs_scratch_copy(self.stack) {
-                    folder = scratch::within(&folder)?;
+                    dir = scratch::within(&dir)?;
                 }
-                let name = std::path::absolute(folder.join("packed.db"));
+                let name = std::path::absolute(dir.join("packed.db"));
                 let copy =
                     name.and_then(|name| crate::backup::snapshot::partial::open(&name)).map_err(failed)?;
                 store::download(address, self.stack, copy.path()).await?;
@@ -296,8 +297,8 @@ impl<'a> Finder<'a> {
         }
         let checksum =
             if self.allows_bare { foreign::Checksum::Optional } else { foreign::Checksum::Required };
-        let folder = || self.work_folder().map_err(io::Error::other);
-        let plain = foreign::convert_to_snapshot(file, folder, checksum)
+        let dir = || self.work_dir().map_err(io::Error::other);
+        let plain = foreign::convert_to_snapshot(file, dir, checksum)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain == file {
             return Ok(Location::Local(plain));
@@ -365,7 +366,7 @@ impl<'a> Finder<'a> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
         let base = self.plain_copy(file).await?;
         let sha256 = snapshot::sha256(&base)?;
-        let built = recipe::file_in(&self.work_folder()?, &sha256[..16], revision);
+        let built = recipe::file_in(&self.work_dir()?, &sha256[..16], revision);
         let built = path::absolute(&built).map_err(|error| Error::File { path: built, error })?;
         if snapshot::sha256(&built).is_err() {
             build::snapshot(&base, &mut || None, revision, &built)

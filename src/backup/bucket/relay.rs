@@ -51,7 +51,8 @@ pub(super) enum Ask {
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Reply {
     pub objects: Vec<(String, u64)>,
-    pub folders: Vec<String>,
+    #[serde(rename = "folders")]
+    pub prefixes: Vec<String>,
     pub described: Option<Described>,
 }
 
@@ -169,10 +170,10 @@ impl ObjectStore for Relay {
     }
 
     async fn list_with_delimiter(&self, below: Option<&Key>) -> Result<ListResult> {
-        let (Reply { objects, folders, .. }, _) =
+        let (Reply { objects, prefixes, .. }, _) =
             self.send_request(Ask::Level, below.map_or("", Key::as_ref)).await?;
         let objects = objects.into_iter().map(object_meta).collect();
-        let common_prefixes = folders.into_iter().map(Key::from).collect();
+        let common_prefixes = prefixes.into_iter().map(Key::from).collect();
         Ok(ListResult { common_prefixes, objects, extensions: Default::default() })
     }
 

@@ -99,7 +99,7 @@ impl Bucket {
                     .map(|(object, size)| (object.path, size)),
             ),
             Ask::Level => {
-                (reply.folders, reply.objects) = self.list_one_level(address).await.map_err(to_message)?
+                (reply.prefixes, reply.objects) = self.list_one_level(address).await.map_err(to_message)?
             }
             Ask::Delete => self.delete(address).await.map_err(to_message)?,
             Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(to_message)?,

@@ -255,8 +255,8 @@ impl Bucket {
     /// # Errors
     ///
     /// Fails if the snapshot is missing or corrupt, or cannot be saved.
-    pub async fn fetch(&self, from: &Address, folder: &Path) -> Result<PathBuf, Error> {
-        let file = folder.join(plain_name(from));
+    pub async fn fetch(&self, from: &Address, dir: &Path) -> Result<PathBuf, Error> {
+        let file = dir.join(plain_name(from));
         let local_sha256 = snapshot::sha256(&file).ok();
         if local_sha256.is_some()
             && local_sha256 == Some(self.sha256(from, self.head(from).await?.size).await?)

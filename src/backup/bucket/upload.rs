@@ -55,9 +55,9 @@ impl Bucket {
     /// Uploads a file, and retries for as long as `purpose` allows.
     async fn put_for(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
         if to.cloud == Cloud::Pvc
-            && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
+            && let Some(dir) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
         {
-            delete_abandoned_uploads(folder);
+            delete_abandoned_uploads(dir);
         }
         match self.upload_file(purpose, Checksums::ForAmazon, file, to).await {
             Err(Error::Refused { reason, .. })
@@ -69,11 +69,11 @@ impl Bucket {
         }
     }
 
-    /// Uploads a tiny test object through the same code as a snapshot, using a temporary file in `folder`.
-    pub(crate) async fn upload_test_object(&self, folder: &Path, to: &Address) -> Result<(), Error> {
-        let in_folder = |reason| Error::File { path: folder.to_owned(), reason };
-        let sample = tempfile::NamedTempFile::new_in(folder).map_err(in_folder)?;
-        std::fs::write(&sample, "{}").map_err(in_folder)?;
+    /// Uploads a tiny test object through the same code as a snapshot, using a temporary file in `dir`.
+    pub(crate) async fn upload_test_object(&self, dir: &Path, to: &Address) -> Result<(), Error> {
+        let dir_error = |reason| Error::File { path: dir.to_owned(), reason };
+        let sample = tempfile::NamedTempFile::new_in(dir).map_err(dir_error)?;
+        std::fs::write(&sample, "{}").map_err(dir_error)?;
         // The user is waiting, and needs to see a lasting error such as a full bucket.
         self.put_for(Purpose::Request, sample.path(), to).await
     }
@@ -198,8 +198,8 @@ fn explain_full_pvc(to: &Address, error: Error) -> Error {
 
 /// Deletes temporary `NAME#1` files that are over an hour old. Killed uploads leave these files on a PVC, and bucket
 /// listings do not show them.
-fn delete_abandoned_uploads(folder: &Path) {
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+fn delete_abandoned_uploads(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let age =
             entry.metadata().and_then(|metadata| metadata.modified()).ok().and_then(|at| at.elapsed().ok());
@@ -247,13 +247,13 @@ mod tests {
 
     #[test]
     fn only_an_old_unfinished_upload_is_deleted() {
-        let folder = tempfile::tempdir().unwrap();
-        let files = ["a-1Z.db#1", "a-1Z.db", "notes#1", "a-2Z.db#1"].map(|name| folder.path().join(name));
+        let dir = tempfile::tempdir().unwrap();
+        let files = ["a-1Z.db#1", "a-1Z.db", "notes#1", "a-2Z.db#1"].map(|name| dir.path().join(name));
         for file in &files[..3] {
             fs::File::create(file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
         }
         fs::write(&files[3], "half").unwrap();
-        delete_abandoned_uploads(folder.path());
+        delete_abandoned_uploads(dir.path());
         assert_eq!(files.map(|file| file.exists()), [false, true, true, true]);
     }
 }

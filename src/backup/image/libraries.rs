@@ -76,20 +76,20 @@ fn image_layout(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
         .filter(|(name, file)| !name.contains('/') && file != loader)
         .collect();
     // With musl, the loader is also the C library, and it searches `/lib`.
-    let folder = libraries.get(GLIBC).and_then(|file| file.parent()).map(Path::to_owned);
-    if let Some(folder) = &folder {
-        let resolvers = RESOLVERS.map(|name| (name, folder.join(name)));
+    let dir = libraries.get(GLIBC).and_then(|file| file.parent()).map(Path::to_owned);
+    if let Some(dir) = &dir {
+        let resolvers = RESOLVERS.map(|name| (name, dir.join(name)));
         libraries.extend(resolvers.into_iter().filter(|(_, file)| file.exists()));
     }
-    let folder = folder.unwrap_or_else(|| "/lib".into());
-    let libraries = libraries.into_iter().map(|(name, file)| (folder.join(name), file));
+    let dir = dir.unwrap_or_else(|| "/lib".into());
+    let libraries = libraries.into_iter().map(|(name, file)| (dir.join(name), file));
     libraries.chain([(loader.to_owned(), loader.to_owned())]).collect()
 }
 
 /// Returns the baseline build of a library. A build in `glibc-hwcaps/LEVEL/` needs CPU features that a node may
 /// lack, and the baseline build is two directories up.
 fn baseline_library_path(library: &Path) -> PathBuf {
-    let levels = library.ancestors().nth(2).filter(|folder| folder.ends_with("glibc-hwcaps"));
+    let levels = library.ancestors().nth(2).filter(|dir| dir.ends_with("glibc-hwcaps"));
     match (levels, library.file_name()) {
         (Some(levels), Some(name)) => levels.with_file_name(name),
         _ => library.to_owned(),
@@ -107,10 +107,10 @@ mod tests {
 
     /// Compiles a C program with these flags, and returns the files that it needs.
     fn files_needed_by_c_program(source: &str, flags: &[&str]) -> Files {
-        let folder = tempfile::tempdir().unwrap();
-        fs::write(folder.path().join("a.c"), source).unwrap();
-        assert!(Command::new("cc").arg("a.c").args(flags).current_dir(&folder).status().unwrap().success());
-        let program = folder.path().join("a.out");
+        let dir = tempfile::tempdir().unwrap();
+        fs::write(dir.path().join("a.c"), source).unwrap();
+        assert!(Command::new("cc").arg("a.c").args(flags).current_dir(&dir).status().unwrap().success());
+        let program = dir.path().join("a.out");
         files_needed_by(&program, &fs::read(&program).unwrap()).unwrap()
     }
 
@@ -132,8 +132,8 @@ mod tests {
 
     #[test]
     fn libraries_and_existing_resolvers_go_into_the_glibc_directory() {
-        let folder = tempfile::tempdir().unwrap();
-        let beside = |name: &str| folder.path().join(name);
+        let dir = tempfile::tempdir().unwrap();
+        let beside = |name: &str| dir.path().join(name);
         fs::write(beside("libnss_dns.so.2"), "").unwrap();
         let listed = format!(
             "\tlinux-vdso.so.1 (0x1)\n\tlibgcc_s.so.1 => /opt/gcc (new)/libgcc_s.so.1 (0x2)\n\

@@ -40,7 +40,7 @@ pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
     let mut others = history.base.read_other_buckets().ok_or(snapshot::Error::Unreadable)?;
     let write_error = |reason| {
-        Error::from(snapshot::Error::Folder { folder: path.parent().unwrap_or(path).to_owned(), reason })
+        Error::from(snapshot::Error::Directory { dir: path.parent().unwrap_or(path).to_owned(), reason })
     };
     snapshot::write_atomically(path, |file| {
         let mut writer = Writer::new(file).map_err(write_error)?;

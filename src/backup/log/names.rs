@@ -98,7 +98,7 @@ impl fmt::Display for SegmentName {
 }
 
 /// Returns the folder name for segments closed at `time`. These names sort chronologically.
-pub fn hour_folder_name(time: Timestamp) -> String {
+pub fn hour_dir_name(time: Timestamp) -> String {
     time.strftime("%Y%m%dT%H").to_string()
 }
 

@@ -233,9 +233,9 @@ impl Recipe {
         Ok(Described { sha256: self.identity(&sha256), bytes, contents })
     }
 
-    /// Returns the path of the built snapshot in `folder`.
-    pub fn file_in(&self, folder: &Path) -> PathBuf {
-        file_in(folder, plain_name(&self.base), self.revision)
+    /// Returns the path of the built snapshot in `dir`.
+    pub fn file_in(&self, dir: &Path) -> PathBuf {
+        file_in(dir, plain_name(&self.base), self.revision)
     }
 
     /// Builds the snapshot at `path`. `base` is a local copy of the base snapshot.
@@ -292,9 +292,9 @@ impl Recipe {
     }
 }
 
-/// Returns the path in `folder` for a snapshot at `revision`, built from the snapshot named `base`.
-pub fn file_in(folder: &Path, base: &str, revision: i64) -> PathBuf {
-    folder.join(format!("{}@{revision}.db", base.trim_end_matches(".db")))
+/// Returns the path in `dir` for a snapshot at `revision`, built from the snapshot named `base`.
+pub fn file_in(dir: &Path, base: &str, revision: i64) -> PathBuf {
+    dir.join(format!("{}@{revision}.db", base.trim_end_matches(".db")))
 }
 
 /// Downloads and decodes a segment.

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use super::{
     Error, Log,
     catalog::Catalog,
-    names::hour_folder_name,
+    names::hour_dir_name,
     notes::Note,
     recipe::Recipe,
     retention::{MAX_CLOCK_SKEW, oldest_needed_snapshot, with_recorded_random_ids},
@@ -40,14 +40,14 @@ pub enum Verdict {
 impl Log<'_> {
     /// Verifies the log from the previous check up to the snapshot `new`, and records the result in a note.
     ///
-    /// `member` is a member's hash at the revision of `new`. The base for the replay is downloaded to `folder`.
-    pub async fn prove(&self, new: &Address, member: DataHash, folder: &Path) -> Result<Verdict, Error> {
+    /// `member` is a member's hash at the revision of `new`. The base for the replay is downloaded to `dir`.
+    pub async fn prove(&self, new: &Address, member: DataHash, dir: &Path) -> Result<Verdict, Error> {
         for _ in 0..CATCH_UP_ATTEMPTS {
             let catalog = self.catalog().await?;
             let path = new.to_string();
             let kept = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
             if let Some((kept, timeline)) = kept.zip(catalog.timelines_with_base(&path).first()) {
-                return self.verify_timeline(timeline, kept, member, folder).await;
+                return self.verify_timeline(timeline, kept, member, dir).await;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
@@ -62,7 +62,7 @@ impl Log<'_> {
         timeline: &Timeline,
         new: &Kept,
         member: DataHash,
-        folder: &Path,
+        dir: &Path,
     ) -> Result<Verdict, Error> {
         let compared = timeline.checked_ranges().iter().map(|range| range.to).max();
         let mut earlier = timeline
@@ -79,7 +79,7 @@ impl Log<'_> {
             };
         let hash = async {
             let recipe = Recipe::of(self.bucket, &base, new.revision).await?;
-            recipe.hash(self.bucket, &self.bucket.fetch(&base, folder).await?, member.compacted).await
+            recipe.hash(self.bucket, &self.bucket.fetch(&base, dir).await?, member.compacted).await
         };
         let verdict = hash
             .await
@@ -157,7 +157,7 @@ pub fn own_timelines<'a>(catalog: &'a Catalog, install: &Install) -> Vec<&'a Tim
 pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
     let first = oldest_needed_snapshot(&timeline.bases, since)
         .and_then(|oldest_needed| oldest_needed.saved_at.checked_sub(MAX_CLOCK_SKEW).ok());
-    match first.map(hour_folder_name) {
+    match first.map(hour_dir_name) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {
             // If the history has branched, keep the last hour. We need this timeline to tell which branch later

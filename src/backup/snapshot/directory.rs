@@ -12,7 +12,7 @@ use super::{
     Kept, Place,
     listing::{Entry, Identifier, Listing, files_to_delete, find_snapshots},
     marks,
-    partial::parent_folder,
+    partial::parent_dir,
 };
 use crate::{
     clients::input,
@@ -24,9 +24,9 @@ use crate::{
 /// # Errors
 ///
 /// If the folder exists and cannot be read.
-pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
-    let mut listing = find_snapshots(namespace, stack, &files_in(folder)?);
-    let snapshots = listing.snapshots.drain(..).map(|entry| read_entry(folder, entry)).collect();
+pub(crate) fn list(Place { dir, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
+    let mut listing = find_snapshots(namespace, stack, &files_in(dir)?);
+    let snapshots = listing.snapshots.drain(..).map(|entry| read_entry(dir, entry)).collect();
     Ok(listing.with_snapshots(snapshots))
 }
 
@@ -53,12 +53,12 @@ pub(crate) fn read_marks(file: &Path) -> io::Result<Vec<InstallMark>> {
 }
 
 fn files_beside(file: &Path) -> io::Result<BTreeMap<String, u64>> {
-    files_in(parent_folder(&std::path::absolute(file)?))
+    files_in(parent_dir(&std::path::absolute(file)?))
 }
 
 /// Returns the name and size of each file in a directory. A directory that does not exist has no files.
-pub(crate) fn files_in(folder: &Path) -> io::Result<BTreeMap<String, u64>> {
-    let entries = match fs::read_dir(folder) {
+pub(crate) fn files_in(dir: &Path) -> io::Result<BTreeMap<String, u64>> {
+    let entries = match fs::read_dir(dir) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(BTreeMap::new()),
         entries => entries?,
     };
@@ -71,15 +71,15 @@ pub(crate) fn files_in(folder: &Path) -> io::Result<BTreeMap<String, u64>> {
     Ok(files)
 }
 
-fn read_entry(folder: &Path, mut entry: Entry) -> Kept {
-    let path = folder.join(&entry.name);
+fn read_entry(dir: &Path, mut entry: Entry) -> Kept {
+    let path = dir.join(&entry.name);
     entry.kept.path.clone_from(&path);
     // Opening a pipe would block.
     if !path.is_file() {
         return entry.into_unreadable(format!("`{}` is not a regular file", path.display()));
     }
     let Some(identifier) = entry.identifier() else { return entry.kept };
-    let read_small_file = |name: &str| match input::file(folder.join(name), limit::PROOF) {
+    let read_small_file = |name: &str| match input::file(dir.join(name), limit::PROOF) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         read => read,
     };
@@ -114,8 +114,8 @@ mod tests {
 
     const NAME: &str = "shop_orders-9f1e-812-20261220T030000Z";
 
-    fn list_orders(folder: &Path) -> Listing<Kept> {
-        list(Place { folder, namespace: "shop", stack: "orders" }).unwrap()
+    fn list_orders(dir: &Path) -> Listing<Kept> {
+        list(Place { dir, namespace: "shop", stack: "orders" }).unwrap()
     }
 
     #[test]

@@ -18,7 +18,7 @@ use super::{
     foreign::{self, Checksum},
     listing::{DESCRIPTION, metadata_name},
     marks::names_after,
-    partial::{self, parent_folder},
+    partial::{self, parent_dir},
     proof_of, record_decryption, scratch,
 };
 use crate::{
@@ -30,38 +30,38 @@ use crate::{
     },
 };
 
-/// Saves an encrypted copy of `plain` in `folder`, with its marks and its proof, and returns the copy's absolute path.
+/// Saves an encrypted copy of `plain` in `dir`, with its marks and its proof, and returns the copy's absolute path.
 /// Replaces an earlier copy, which may be encrypted to other keys. A snapshot's name identifies its data.
-pub(crate) async fn save(plain: &Path, folder: &Path, public_keys: &[String]) -> Result<PathBuf, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+pub(crate) async fn save(plain: &Path, dir: &Path, public_keys: &[String]) -> Result<PathBuf, Error> {
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
     let name = plain.file_name().unwrap_or_default().to_string_lossy();
-    let to = path::absolute(folder).map_err(in_folder)?.join(format!("{name}{ENCRYPTED}"));
+    let to = path::absolute(dir).map_err(dir_error)?.join(format!("{name}{ENCRYPTED}"));
     // The metadata comes first, so that the snapshot is never listed without it.
-    write_metadata(plain, &Described::from_file(plain)?, &to).map_err(in_folder)?;
+    write_metadata(plain, &Described::from_file(plain)?, &to).map_err(dir_error)?;
     let plain = plain.to_owned();
     let public_keys = public_keys.to_vec();
     on_blocking_thread(move || {
-        let in_folder = |reason| Error::Folder { folder: parent_folder(&to).to_owned(), reason };
-        let partial = partial::open(&to).map_err(in_folder)?;
-        encrypt(&plain, partial.as_file(), &public_keys).map_err(in_folder)?;
-        partial::replace_with(partial, &to).map_err(in_folder)?;
+        let dir_error = |reason| Error::Directory { dir: parent_dir(&to).to_owned(), reason };
+        let partial = partial::open(&to).map_err(dir_error)?;
+        encrypt(&plain, partial.as_file(), &public_keys).map_err(dir_error)?;
+        partial::replace_with(partial, &to).map_err(dir_error)?;
         Ok(to)
     })
     .await
 }
 
 fn write_metadata(plain: &Path, described: &Described, to: &Path) -> io::Result<()> {
-    let folder = parent_folder(to);
-    partial::create_folder(folder)?;
+    let dir = parent_dir(to);
+    partial::create_private_dir(dir)?;
     if proof_of(plain).exists() {
         record_decryption(plain, Decryption::NotTested)?;
     }
     let name = plain.file_name().unwrap_or_default().to_string_lossy();
     let prefix = format!("{}.", stem(&name));
-    let files = directory::files_in(parent_folder(plain))?;
+    let files = directory::files_in(parent_dir(plain))?;
     let beside = names_after(prefix.clone(), &files).map(|rest| format!("{prefix}{rest}"));
     for other in beside.filter(|other| *other != name) {
-        fs::copy(plain.with_file_name(&other), folder.join(other))?;
+        fs::copy(plain.with_file_name(&other), dir.join(other))?;
     }
     partial::replace(&description_path(to), &serde_json::json!(described).to_string())
 }
@@ -86,13 +86,11 @@ pub(crate) async fn open(file: &Path, scratch: &Path, private_keys: String) -> R
         }
         let unpacked = foreign::save_unpacked(&mut decrypted, &scratch, None, Checksum::Required);
         let unpacked = unpacked.map_err(|why| match why {
-            foreign::Unfit::Disk(reason) => {
-                Error::Folder { folder: parent_folder(&scratch).to_owned(), reason }
-            }
+            foreign::Unfit::Disk(reason) => Error::Directory { dir: parent_dir(&scratch).to_owned(), reason },
             why => damaged_file_error(&file, format!("it {why}")),
         })?;
         let copy = scratch.join(snapshot_name::plain(&name));
-        fs::rename(unpacked, &copy).map_err(|reason| Error::Folder { folder: scratch, reason })?;
+        fs::rename(unpacked, &copy).map_err(|reason| Error::Directory { dir: scratch, reason })?;
         Ok(copy)
     })
     .await
@@ -153,9 +151,9 @@ mod tests {
 
     const COMPRESSED: &str = "tests/fixtures/snapshots/1.db.zst";
 
-    /// A snapshot that an earlier process has left in `folder`.
+    /// A snapshot that an earlier process has left in `dir`.
     struct Left {
-        folder: TempDir,
+        dir: TempDir,
         file: PathBuf,
         sha256: String,
         key: x25519::Identity,
@@ -164,17 +162,17 @@ mod tests {
     impl Left {
         /// Each test needs its own `revision`, because plain copies are found by name in the whole process.
         async fn new(revision: u8) -> Self {
-            let [elsewhere, folder] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+            let [elsewhere, dir] = [(); 2].map(|()| tempfile::tempdir().unwrap());
             let plain = elsewhere.path().join(format!("shop_orders-9f1e-{revision}-20261220T030000Z.db"));
             fs::write(&plain, database()).unwrap();
             super::super::marks::record_kubernetes_cluster(&plain, "uid").unwrap();
             let key = x25519::Identity::generate();
-            let file = save(&plain, folder.path(), &[key.to_public().to_string()]).await.unwrap();
-            Left { folder, file, sha256: sha256(&plain).unwrap(), key }
+            let file = save(&plain, dir.path(), &[key.to_public().to_string()]).await.unwrap();
+            Left { dir, file, sha256: sha256(&plain).unwrap(), key }
         }
 
         async fn open_with(&self, key: &x25519::Identity) -> Result<PathBuf, Error> {
-            let scratch = scratch::within(self.folder.path())?;
+            let scratch = scratch::within(self.dir.path())?;
             open(&self.file, &scratch, key.to_string().expose_secret().to_owned()).await
         }
     }
@@ -188,8 +186,7 @@ mod tests {
         let left = Left::new(1).await;
         assert!(fs::read(&left.file).unwrap().starts_with(b"age-encryption.org/v1"));
         assert!(is_there(&left.file, &left.sha256) && !is_there(&left.file, "5a"));
-        let listing =
-            directory::list(Place { folder: left.folder.path(), namespace: "shop", stack: "orders" });
+        let listing = directory::list(Place { dir: left.dir.path(), namespace: "shop", stack: "orders" });
         let listed = listing.unwrap().snapshots.into_iter().map(|kept| (kept.path, kept.kubernetes_cluster));
         assert_eq!(Vec::from_iter(listed), [(left.file.clone(), Some("uid".to_owned()))]);
 
@@ -202,7 +199,7 @@ mod tests {
     #[tokio::test]
     async fn missing_key_wrong_key_and_truncated_file_get_their_own_errors() {
         let left = Left::new(2).await;
-        let missing = open(&left.file, left.folder.path(), String::new()).await.unwrap_err();
+        let missing = open(&left.file, left.dir.path(), String::new()).await.unwrap_err();
         assert!(missing.to_string().ends_with("is encrypted, but ESTACK_AGE_KEY is not set"), "{missing}");
         let wrong = left.open_with(&x25519::Identity::generate()).await.unwrap_err();
         assert!(wrong.to_string().contains("was not encrypted to any of the keys"), "{wrong}");

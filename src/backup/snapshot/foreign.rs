@@ -63,11 +63,11 @@ pub(crate) enum Checksum {
     Optional,
 }
 
-/// Converts a file to a plain snapshot in `folder`, and returns the new path. Returns `path` unchanged if the file
-/// needs no conversion or is not recognised. `folder` is only called for a conversion, because it may create a directory.
+/// Converts a file to a plain snapshot in `dir`, and returns the new path. Returns `path` unchanged if the file
+/// needs no conversion or is not recognised. `dir` is only called for a conversion, because it may create a directory.
 pub fn convert_to_snapshot(
     path: &Path,
-    folder: impl Fn() -> io::Result<PathBuf>,
+    dir: impl Fn() -> io::Result<PathBuf>,
     checksum: Checksum,
 ) -> Result<PathBuf, Unfit> {
     // An unreadable file is reported later, when it is verified.
@@ -76,7 +76,7 @@ pub fn convert_to_snapshot(
     };
     let mut start = [0; 2];
     let name = path.file_name().and_then(|name| name.to_str()).filter(|name| is_compressed(name)).map(plain);
-    let save_unpacked = |from: &mut dyn Read| save_unpacked(from, &folder()?, name, checksum);
+    let save_unpacked = |from: &mut dyn Read| save_unpacked(from, &dir()?, name, checksum);
     match file.read_exact_at(&mut start, 0).map(|()| start) {
         Ok(GZIP) => save_unpacked(&mut flate2::read::MultiGzDecoder::new(file)),
         Ok(ZSTD) => save_unpacked(&mut zstd::Decoder::new(file)?),
@@ -127,12 +127,12 @@ fn check_length(file: &File) -> Result<(), Unfit> {
 /// file goes into a subdirectory, so that the snapshot is not listed twice.
 pub(super) fn save_unpacked(
     from: &mut dyn Read,
-    folder: &Path,
+    dir: &Path,
     name: Option<&str>,
     checksum: Checksum,
 ) -> Result<PathBuf, Unfit> {
-    let folder = path::absolute(folder)?;
-    let mut file = partial::open(&folder.join("unpacked.db"))?;
+    let dir = path::absolute(dir)?;
+    let mut file = partial::open(&dir.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];
     let mut hash = Sha256::new();
     let mut size_limit = SizeLimit::default();
@@ -153,9 +153,9 @@ pub(super) fn save_unpacked(
     }
     // Verify the file while it is still temporary, so that a damaged snapshot leaves nothing behind.
     let sha256 = super::sha256(file.path()).map_err(unpack_error)?;
-    let unpacked = folder.join(format!("unpacked-{}", &sha256[..16]));
+    let unpacked = dir.join(format!("unpacked-{}", &sha256[..16]));
     let path = name.map_or_else(|| unpacked.with_extension("db"), |name| unpacked.join(name));
-    fs::create_dir_all(partial::parent_folder(&path))?;
+    fs::create_dir_all(partial::parent_dir(&path))?;
     fs::rename(file.path(), &path)?;
     Ok(path)
 }
@@ -184,19 +184,19 @@ mod tests {
         for (padding, words) in
             [(1 << 20, "but the checksum stored in it"), (1 << 30, "its database declares")]
         {
-            let folder = tempfile::tempdir().unwrap();
+            let dir = tempfile::tempdir().unwrap();
             let mut padded = whole.chain(io::repeat(0).take(padding));
-            let error = save_unpacked(&mut padded, folder.path(), None, Checksum::Required).unwrap_err();
+            let error = save_unpacked(&mut padded, dir.path(), None, Checksum::Required).unwrap_err();
             assert!(error.to_string().contains(words), "{error}");
             assert!(padding - padded.get_ref().1.limit() < 20 << 20);
-            assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+            assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 0);
         }
     }
 
     #[test]
     fn supported_formats_unpack_and_invalid_files_get_specific_errors() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("x");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("x");
         let file = File::create_new(&path).unwrap();
         let mut writer = Writer::new(&file).unwrap();
         writer.add("key".into(), vec![7; 30_000].into()).and_then(|()| writer.end_bucket("key")).unwrap();
@@ -205,7 +205,7 @@ mod tests {
         let bare = &whole[..whole.len() - TRAILER];
         let read = |bytes: &[u8], checksum| {
             fs::write(&path, bytes).unwrap();
-            convert_to_snapshot(&path, || Ok(folder.path().to_owned()), checksum)
+            convert_to_snapshot(&path, || Ok(dir.path().to_owned()), checksum)
                 .map(|made| fs::read(made).unwrap() == whole)
         };
         let zstd = zstd::encode_all(&whole[..], 1).unwrap();

@@ -8,7 +8,7 @@
 
 use std::{collections::BTreeMap, fs, path::Path};
 
-use super::{Error, partial::parent_folder};
+use super::{Error, partial::parent_dir};
 use crate::value::{
     install::{Install, InstallMark},
     snapshot_name::stem,
@@ -61,6 +61,6 @@ pub(crate) fn record_kubernetes_cluster(file: &Path, uid: &str) -> Result<(), Er
 }
 
 fn write(path: &str) -> Result<(), Error> {
-    let folder = parent_folder(Path::new(path)).to_owned();
-    fs::write(path, CONTENTS).map_err(|reason| Error::Folder { folder, reason })
+    let dir = parent_dir(Path::new(path)).to_owned();
+    fs::write(path, CONTENTS).map_err(|reason| Error::Directory { dir, reason })
 }

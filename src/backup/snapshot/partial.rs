@@ -19,33 +19,33 @@ const SUFFIX: &str = ".partial";
 
 /// Creates a temporary file next to `path`, and any missing directories. The file is locked while it is open.
 pub fn open(path: &Path) -> io::Result<NamedTempFile> {
-    let folder = parent_folder(path);
-    create_folder(folder)?;
-    delete_abandoned_partial_files(folder);
+    let dir = parent_dir(path);
+    create_private_dir(dir)?;
+    delete_abandoned_partial_files(dir);
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut private = File::options();
     private.read(true).write(true).create_new(true).mode(0o600);
     let prefix = format!(".{name}.");
     let file =
-        tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(folder, |path| private.open(path))?;
+        tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(dir, |path| private.open(path))?;
     // If the file system does not support locks, `delete_abandoned_partial_files` cannot lock the file either and
     // leaves it alone.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
 }
 
-/// Creates a file without a name on the disk of `folder`, and any missing directories.
-pub fn open_unnamed(folder: &Path) -> io::Result<File> {
-    create_folder(folder)?;
-    delete_abandoned_partial_files(folder);
-    tempfile::tempfile_in(folder)
+/// Creates a file without a name on the disk of `dir`, and any missing directories.
+pub fn open_unnamed(dir: &Path) -> io::Result<File> {
+    create_private_dir(dir)?;
+    delete_abandoned_partial_files(dir);
+    tempfile::tempfile_in(dir)
 }
 
 /// Creates a directory and its missing parents, which only their owner can read.
-pub fn create_folder(folder: &Path) -> io::Result<()> {
-    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
-    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
-    missing.into_iter().try_for_each(|created| sync_folder(parent_folder(created)))
+pub fn create_private_dir(dir: &Path) -> io::Result<()> {
+    let missing: Vec<&Path> = dir.ancestors().take_while(|dir| !dir.exists()).collect();
+    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    missing.into_iter().try_for_each(|created| sync_dir(parent_dir(created)))
 }
 
 /// Checks that the disk has room for the database that starts with these bytes. The first page records the
@@ -61,11 +61,11 @@ pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
     }
 }
 
-/// Returns how many bytes a new snapshot in `folder` could take up, or `None` if that is unknown. Like saving a
+/// Returns how many bytes a new snapshot in `dir` could take up, or `None` if that is unknown. Like saving a
 /// snapshot, this first deletes abandoned temporary files.
-pub fn room_in(folder: &Path) -> Option<u64> {
-    delete_abandoned_partial_files(folder);
-    free_bytes(&File::open(folder).ok()?)
+pub fn room_in(dir: &Path) -> Option<u64> {
+    delete_abandoned_partial_files(dir);
+    free_bytes(&File::open(dir).ok()?)
 }
 
 fn free_bytes(file: &File) -> Option<u64> {
@@ -76,8 +76,8 @@ fn free_bytes(file: &File) -> Option<u64> {
 
 /// Deletes the temporary files that killed processes left behind. These files can take up gigabytes. Empty files are
 /// skipped, because a running process might be about to lock them.
-fn delete_abandoned_partial_files(folder: &Path) {
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+fn delete_abandoned_partial_files(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let name = entry.file_name();
         let is_partial = name
             .to_str()
@@ -91,36 +91,36 @@ fn delete_abandoned_partial_files(folder: &Path) {
 
 /// Renames the temporary file to `path` and syncs the directory. Never overwrites an existing file.
 pub fn rename_and_sync(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
-    let in_folder = |reason| Error::Folder { folder: parent_folder(path).to_owned(), reason };
+    let dir_error = |reason| Error::Directory { dir: parent_dir(path).to_owned(), reason };
     partial.persist_noclobber(path).map_err(|failed| match failed.error {
         error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
-        error => in_folder(error),
+        error => dir_error(error),
     })?;
-    sync_folder(parent_folder(path)).map_err(|error| {
+    sync_dir(parent_dir(path)).map_err(|error| {
         drop(fs::remove_file(path));
-        in_folder(error)
+        dir_error(error)
     })
 }
 
 /// Like [`rename_and_sync`], but replaces an existing file.
 pub fn replace_with(partial: NamedTempFile, path: &Path) -> io::Result<()> {
     partial.persist(path)?;
-    sync_folder(parent_folder(path))
+    sync_dir(parent_dir(path))
 }
 
 /// Creates or replaces a small file beside the snapshots. A crash or a full disk leaves the old contents intact.
 pub fn replace(path: &Path, text: &str) -> io::Result<()> {
     disk::write_atomically(path, text, Readers::Umask)?;
-    sync_folder(parent_folder(path))
+    sync_dir(parent_dir(path))
 }
 
 /// Returns the parent of an absolute path, or the path itself if it is the root.
-pub fn parent_folder(path: &Path) -> &Path {
+pub fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(path)
 }
 
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    File::open(folder)?.sync_all()
+fn sync_dir(dir: &Path) -> io::Result<()> {
+    File::open(dir)?.sync_all()
 }
 
 #[cfg(test)]
@@ -131,14 +131,14 @@ mod tests {
 
     #[test]
     fn replacing_a_file_never_modifies_the_old_file() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("choice.json");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("choice.json");
         replace(&path, "old").unwrap();
         let old = File::open(&path).unwrap();
         replace(&path, "new").unwrap();
         assert_eq!(io::read_to_string(old).unwrap(), "old");
         assert_eq!(fs::read_to_string(&path).unwrap(), "new");
-        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
     }
 
     #[test]
@@ -163,14 +163,14 @@ mod tests {
 
     #[test]
     fn open_deletes_only_unlocked_partial_snapshots() {
-        let folder = tempfile::tempdir().unwrap();
-        let [left, other] = [".a.db.Xy12ab.partial", ".notes.partial"].map(|name| folder.path().join(name));
-        let mut running = open(&folder.path().join("b.db")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let [left, other] = [".a.db.Xy12ab.partial", ".notes.partial"].map(|name| dir.path().join(name));
+        let mut running = open(&dir.path().join("b.db")).unwrap();
         running.write_all(b"half").unwrap();
         for file in [&left, &other] {
             fs::write(file, "half").unwrap();
         }
-        open(&folder.path().join("c.db")).unwrap();
+        open(&dir.path().join("c.db")).unwrap();
         assert_eq!([left.exists(), other.exists(), running.path().exists()], [false, true, true]);
     }
 }

@@ -33,17 +33,17 @@ const DELETE_AT_END_OF_INPUT: &str = r#"trap '' HUP INT TERM; read -r line; rm -
 /// This process's scratch directories, by the snapshot directory that contains each.
 static DIRECTORIES: Mutex<BTreeMap<PathBuf, Scratch>> = Mutex::new(BTreeMap::new());
 
-/// Returns the absolute path of this process's scratch directory in `folder`, and creates both if necessary.
-pub(crate) fn within(folder: &Path) -> Result<PathBuf, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
-    let folder = path::absolute(folder).map_err(in_folder)?;
+/// Returns the absolute path of this process's scratch directory in `dir`, and creates both if necessary.
+pub(crate) fn within(dir: &Path) -> Result<PathBuf, Error> {
+    let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
+    let dir = path::absolute(dir).map_err(dir_error)?;
     let mut directories = directories();
-    if let Some(scratch) = directories.get(&folder) {
+    if let Some(scratch) = directories.get(&dir) {
         return Ok(scratch.directory.path().to_owned());
     }
-    let scratch = Scratch::create(&folder).map_err(in_folder)?;
+    let scratch = Scratch::create(&dir).map_err(dir_error)?;
     let path = scratch.directory.path().to_owned();
-    directories.insert(folder, scratch);
+    directories.insert(dir, scratch);
     Ok(path)
 }
 
@@ -58,10 +58,10 @@ pub(crate) fn delete_all() {
     directories().clear();
 }
 
-/// Deletes the scratch directories in `folder` whose processes have ended. Empty directories are skipped, because a
+/// Deletes the scratch directories in `dir` whose processes have ended. Empty directories are skipped, because a
 /// running process might be about to lock them.
-pub(crate) fn delete_abandoned(folder: &Path) {
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+pub(crate) fn delete_abandoned(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let path = entry.path();
         let is_scratch = entry.file_name().to_string_lossy().starts_with(PREFIX);
         let has_files = || fs::read_dir(&path).is_ok_and(|mut files| files.next().is_some());
@@ -85,11 +85,11 @@ struct Scratch {
 }
 
 impl Scratch {
-    fn create(folder: &Path) -> io::Result<Self> {
-        partial::create_folder(folder)?;
-        delete_abandoned(folder);
+    fn create(dir: &Path) -> io::Result<Self> {
+        partial::create_private_dir(dir)?;
+        delete_abandoned(dir);
         let private = Permissions::from_mode(0o700);
-        let directory = tempfile::Builder::new().prefix(PREFIX).permissions(private).tempdir_in(folder)?;
+        let directory = tempfile::Builder::new().prefix(PREFIX).permissions(private).tempdir_in(dir)?;
         let lock = File::open(directory.path())?;
         // If the file system does not support locks, `delete_abandoned` cannot lock the directory either.
         let _unsupported = lock.try_lock();
@@ -120,8 +120,8 @@ mod tests {
 
     #[test]
     fn directory_is_private_and_is_deleted_once_its_process_is_gone() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut scratch = Scratch::create(&folder.path().join("new")).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let mut scratch = Scratch::create(&dir.path().join("new")).unwrap();
         let path = scratch.directory.path().to_owned();
         fs::write(path.join("a.db"), "data").unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o700);
@@ -133,15 +133,15 @@ mod tests {
 
     #[test]
     fn only_the_directories_of_ended_processes_are_deleted_later() {
-        let folder = tempfile::tempdir().unwrap();
-        let running = Scratch::create(folder.path()).unwrap();
-        let abandoned = folder.path().join(format!("{PREFIX}old"));
-        let all = [running.directory.path().to_owned(), abandoned, folder.path().join("moved")];
+        let dir = tempfile::tempdir().unwrap();
+        let running = Scratch::create(dir.path()).unwrap();
+        let abandoned = dir.path().join(format!("{PREFIX}old"));
+        let all = [running.directory.path().to_owned(), abandoned, dir.path().join("moved")];
         for directory in &all {
             fs::create_dir_all(directory).unwrap();
             fs::write(directory.join("a.db"), "data").unwrap();
         }
-        delete_abandoned(folder.path());
+        delete_abandoned(dir.path());
         assert_eq!(all.map(|directory| directory.exists()), [true, false, true]);
     }
 }

@@ -16,17 +16,17 @@ use crate::{
 pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
     let mut listing = directory::list(place)?;
     // Only a copy of a bucket or a PVC has this folder.
-    let log_folder = place.folder.join(log::folder_name(place.namespace, place.stack));
-    let log_files = directory::files_in(&log_folder)?;
+    let log_dir = place.dir.join(log::dir_name(place.namespace, place.stack));
+    let log_files = directory::files_in(&log_dir)?;
     let timelines = log_files.keys().filter_map(|name| TimelineName::parse(name));
     let clusters_with_unread_log = Vec::from_iter(timelines.map(|timeline| timeline.cluster_id));
     if !clusters_with_unread_log.is_empty() {
         listing.skipped.push(format!(
             "the change log in `{}` may have newer writes, but it can only be read from a bucket",
-            log_folder.display()
+            log_dir.display()
         ));
     }
-    let copied_choice = log::newest_choice(log_files.into_keys()).map(|name| log_folder.join(name));
+    let copied_choice = log::newest_choice(log_files.into_keys()).map(|name| log_dir.join(name));
     let choices = [choice_path(place)].into_iter().chain(copied_choice).filter_map(read_choice);
     Ok(Catalog {
         clusters_with_unread_log,
@@ -35,8 +35,8 @@ pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
 }
 
 /// Returns the file in which a stack without a bucket records the user's choice.
-pub fn choice_path(Place { folder, namespace, stack }: Place<'_>) -> PathBuf {
-    folder.join(format!("{namespace}_{stack}.choice.v1.json"))
+pub fn choice_path(Place { dir, namespace, stack }: Place<'_>) -> PathBuf {
+    dir.join(format!("{namespace}_{stack}.choice.v1.json"))
 }
 
 fn read_choice(path: PathBuf) -> Option<Choice> {
@@ -51,16 +51,16 @@ mod tests {
 
     #[test]
     fn destroy_mark_in_format_1_spares_later_snapshots_and_those_of_another_running_stack() {
-        let folder = Path::new("tests/fixtures/marks/destroyed-1");
-        let catalog = catalog(Place { folder, namespace: "shop", stack: "orders" }).unwrap();
+        let dir = Path::new("tests/fixtures/marks/destroyed-1");
+        let catalog = catalog(Place { dir, namespace: "shop", stack: "orders" }).unwrap();
         assert_eq!(
             Vec::from_iter(&catalog.known.ancestry.destroyed),
             ["shop_orders-9f1e-5-20270101T030000Z", "shop_orders-9f1e-6-20270102T030000Z"]
         );
         assert_eq!((catalog.known.ancestry.kubernetes_clusters.len(), catalog.skipped.len()), (3, 0));
 
-        let listing = directory::list(Place { folder, namespace: "shop", stack: "orders" }).unwrap();
+        let listing = directory::list(Place { dir, namespace: "shop", stack: "orders" }).unwrap();
         let mark = &listing.destroy_marks[0];
-        assert!(folder.join(mark.file_name("shop", "orders")).exists());
+        assert!(dir.join(mark.file_name("shop", "orders")).exists());
     }
 }

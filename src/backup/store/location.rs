@@ -53,22 +53,22 @@ impl Location {
         }
     }
 
-    /// Returns the snapshot as a plain local file. The file is downloaded, built or decrypted in `folder`, unless it is
+    /// Returns the snapshot as a plain local file. The file is downloaded, built or decrypted in `dir`, unless it is
     /// already there. If it [must not stay](Self::needs_scratch_copy), it goes into that folder's scratch directory.
-    pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
-        let scratch = self.needs_scratch_copy(stack).then(|| scratch::within(folder)).transpose()?;
-        let folder = scratch.as_deref().unwrap_or(folder);
+    pub async fn fetch(&self, stack: &Stack, dir: &Path) -> Result<PathBuf, Error> {
+        let scratch = self.needs_scratch_copy(stack).then(|| scratch::within(dir)).transpose()?;
+        let dir = scratch.as_deref().unwrap_or(dir);
         match self {
-            Location::Local(path) if is_encrypted(path) => decrypt(path, folder).await,
+            Location::Local(path) if is_encrypted(path) => decrypt(path, dir).await,
             Location::Local(path) => Ok(path.clone()),
             Location::Bucket(address) => {
-                with_stack_bucket(address, stack, async |bucket| bucket.fetch(address, folder).await).await
+                with_stack_bucket(address, stack, async |bucket| bucket.fetch(address, dir).await).await
             }
             Location::Point(base, revision) => {
                 let build = async |bucket: &Bucket, recipe: Recipe| {
-                    let file = recipe.file_in(folder);
+                    let file = recipe.file_in(dir);
                     if snapshot::sha256(&file).is_err() {
-                        recipe.build(bucket, &bucket.fetch(base, folder).await?, &file).await?;
+                        recipe.build(bucket, &bucket.fetch(base, dir).await?, &file).await?;
                     }
                     Ok(file)
                 };
@@ -98,14 +98,14 @@ impl Location {
     pub async fn fetch_as_planned(
         &self,
         stack: &Stack,
-        folder: &Path,
+        dir: &Path,
         sha256: &str,
     ) -> Result<(PathBuf, String), Error> {
         let is_point = matches!(self, Location::Point(..));
         if is_point && self.describe(stack).await?.sha256 != sha256 {
             return Err(Error::Log(snapshot::Error::Another(self.to_string().into()).into()));
         }
-        let file = self.fetch(stack, folder).await?;
+        let file = self.fetch(stack, dir).await?;
         let built = if is_point { snapshot::tail(&file).ok() } else { None };
         Ok((file, built.map_or(sha256.to_owned(), |tail| hex(&tail))))
     }

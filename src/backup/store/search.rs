@@ -29,14 +29,18 @@ pub async fn in_bucket(stack: &Stack, effort: Effort) -> Snapshots {
     Snapshots { is_thorough: effort == Effort::Thorough, ..found }
 }
 
-/// Adds the snapshots in `folder` to the backups in the bucket. If there is no backup at all, falls back to the newest
+/// Adds the snapshots in `snapshot_dir` to the backups in the bucket. If there is no backup at all, falls back to the newest
 /// snapshot that a move saved.
-pub async fn with_local_snapshots(in_bucket: Snapshots, stack: &Stack, folder: Option<&Path>) -> Snapshots {
-    let Some(folder) = folder else { return in_bucket };
-    let mut all = Store::in_folder(stack, folder.to_owned()).search(Effort::Quick).await;
+pub async fn with_local_snapshots(
+    in_bucket: Snapshots,
+    stack: &Stack,
+    snapshot_dir: Option<&Path>,
+) -> Snapshots {
+    let Some(snapshot_dir) = snapshot_dir else { return in_bucket };
+    let mut all = Store::in_dir(stack, snapshot_dir.to_owned()).search(Effort::Quick).await;
     all.add(in_bucket);
     if all.found.is_empty() {
-        let moved = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).search(Effort::Quick).await;
+        let moved = Store::in_dir(stack, snapshot_dir.join(KnownSnapshot::MOVED)).search(Effort::Quick).await;
         let newest = moved.found.into_iter().max_by_key(|snapshot| snapshot.saved_at);
         all.add(Snapshots {
             found: Vec::from_iter(newest),

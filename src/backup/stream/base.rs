@@ -69,10 +69,10 @@ impl Streamer<'_> {
     /// Takes a snapshot and uploads it. Retries the upload until it succeeds, so that the member does not have to
     /// send its database again.
     async fn save_snapshot(&self, timeline: TimelineName) -> Result<(), String> {
-        let folder = self.place.folder.join("snapshot");
+        let dir = self.place.dir.join("snapshot");
         let (_, client) = self.finder.find(None).await?;
-        let _ignored = fs::remove_dir_all(&folder);
-        let place = Place { folder: &folder, ..self.place };
+        let _ignored = fs::remove_dir_all(&dir);
+        let place = Place { dir: &dir, ..self.place };
         let saved = snapshot::save(&client, Confirmed::ByQuorum, place, self.clock.now()).await;
         let path = saved.map_err(|error| error.to_string())?.path;
         let bucket = self.log.bucket;
@@ -96,6 +96,6 @@ impl Streamer<'_> {
             sleep(RETRY_DELAY).await;
         }
         (self.say)(&format!("Stored {address}"));
-        fs::remove_dir_all(&folder).map_err(|error| disk_error_message(&folder, &error))
+        fs::remove_dir_all(&dir).map_err(|error| disk_error_message(&dir, &error))
     }
 }

@@ -55,7 +55,7 @@ pub struct Waiting {
 }
 
 pub struct Spool {
-    folder: PathBuf,
+    dir: PathBuf,
     pub position: Option<Position>,
     /// The open segment, and when it received its first revision.
     open: Option<(Encoder<File>, Instant)>,
@@ -68,8 +68,8 @@ pub struct Spool {
 
 impl Spool {
     /// Opens the spool, and recovers the closed segments that a previous container left.
-    pub fn open(folder: &Path) -> io::Result<Self> {
-        fs::create_dir_all(folder.join(NOTES_DIRECTORY))?;
+    pub fn open(dir: &Path) -> io::Result<Self> {
+        fs::create_dir_all(dir.join(NOTES_DIRECTORY))?;
         let read = |entry: fs::DirEntry| {
             let file = entry.file_name();
             let (timeline, name) = file.to_str()?.split_once('+')?;
@@ -83,7 +83,7 @@ impl Spool {
                 previous_complete: 0,
             })
         };
-        let mut waiting: Vec<Waiting> = fs::read_dir(folder)?.flatten().filter_map(read).collect();
+        let mut waiting: Vec<Waiting> = fs::read_dir(dir)?.flatten().filter_map(read).collect();
         waiting.sort_by_key(|segment| (segment.timeline, segment.name));
         // A power failure may leave truncated files. Delete the first damaged segment and all that follow it, because
         // they cannot be replayed across the gap.
@@ -100,7 +100,7 @@ impl Spool {
         }
         waiting.drain(intact..).try_for_each(|segment| fs::remove_file(segment.path))?;
         let mut spool = Spool {
-            folder: folder.to_owned(),
+            dir: dir.to_owned(),
             position: None,
             open: None,
             last_closed_at: Instant::now(),
@@ -130,7 +130,7 @@ impl Spool {
         let Some(Position { end, .. }) = &mut self.position else { return Ok(()) };
         let (encoder, _) = match &mut self.open {
             Some(open) => open,
-            none => none.insert((Encoder::new(File::create(self.folder.join("open"))?), Instant::now())),
+            none => none.insert((Encoder::new(File::create(self.dir.join("open"))?), Instant::now())),
         };
         // Round up, so that a restore to a given time never includes a later write.
         let arrived = now.as_millisecond() + 1;
@@ -157,7 +157,7 @@ impl Spool {
     /// Closes the open segment and queues it for upload. If none is open, queues an empty segment.
     pub fn close(&mut self, leases: &[Lease], now: Timestamp) -> io::Result<()> {
         let Some(Position { timeline, end }) = self.position.clone() else { return Ok(()) };
-        let open = self.folder.join("open");
+        let open = self.dir.join("open");
         let encoder = match self.open.take() {
             Some((encoder, _)) => encoder,
             None => Encoder::new(File::create(&open)?),
@@ -165,7 +165,7 @@ impl Spool {
         let bytes = encoder.finish(leases, &end)?.metadata()?.len();
         let closed = Timestamp::from_millisecond(now.as_millisecond() + 1).unwrap_or(now);
         let name = SegmentName::new(end.first, end.last, closed);
-        let path = self.folder.join(format!("{timeline}+{name}"));
+        let path = self.dir.join(format!("{timeline}+{name}"));
         fs::rename(open, &path)?;
         self.waiting.push_back(Waiting {
             path,
@@ -181,12 +181,12 @@ impl Spool {
 
     /// Queues a note for upload.
     pub fn queue_note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
-        fs::write(self.folder.join(NOTES_DIRECTORY).join(format!("{timeline}+{note}")), "")
+        fs::write(self.dir.join(NOTES_DIRECTORY).join(format!("{timeline}+{note}")), "")
     }
 
     /// Returns an arbitrary queued note, with its timeline and the path of its file.
     pub fn any_queued_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
-        fs::read_dir(self.folder.join(NOTES_DIRECTORY)).ok()?.flatten().find_map(|entry| {
+        fs::read_dir(self.dir.join(NOTES_DIRECTORY)).ok()?.flatten().find_map(|entry| {
             let file = entry.file_name();
             let (timeline, note) = file.to_str()?.split_once('+')?;
             Some((TimelineName::parse(timeline)?, Note::parse(note)?, entry.path()))

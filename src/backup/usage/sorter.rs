@@ -45,9 +45,9 @@ pub struct Sorter {
 }
 
 impl Sorter {
-    /// Creates a sorter whose file is on the disk of `folder`.
-    pub fn new(folder: &Path) -> io::Result<Self> {
-        let sorted = Sorted { file: tempfile::tempfile_in(folder)?, batches: Vec::new() };
+    /// Creates a sorter whose file is on the disk of `dir`.
+    pub fn new(dir: &Path) -> io::Result<Self> {
+        let sorted = Sorted { file: tempfile::tempfile_in(dir)?, batches: Vec::new() };
         Ok(Sorter { sorted, batch_bytes: BATCH_BYTES, batch: Batch::default(), writer: None })
     }
 
@@ -216,8 +216,8 @@ mod tests {
         expected.sort_by(|left, right| left.0.cmp(&right.0));
 
         for batch_bytes in [1, 300, BATCH_BYTES] {
-            let folder = tempfile::tempdir().unwrap();
-            let mut sorter = Sorter { batch_bytes, ..Sorter::new(folder.path()).unwrap() };
+            let dir = tempfile::tempdir().unwrap();
+            let mut sorter = Sorter { batch_bytes, ..Sorter::new(dir.path()).unwrap() };
             changes.iter().for_each(|(key, change)| sorter.add(key, *change).unwrap());
             let sorted = sorter.finish().unwrap();
             let meter = Meter::begin("merging", sorted.bytes());
@@ -225,7 +225,7 @@ mod tests {
             sorted.for_each(&meter, |key, change| merged.push((key.to_vec(), change))).unwrap();
             assert!(merged == expected, "batches of {batch_bytes} bytes");
             assert_eq!(meter.bytes(), sorted.bytes());
-            assert_eq!(folder.path().read_dir().unwrap().count(), 0);
+            assert_eq!(dir.path().read_dir().unwrap().count(), 0);
         }
     }
 }

@@ -130,8 +130,8 @@ impl Applies {
                 .iter()
                 .map(|flag| shell::split(flag).expect("`quoted` closes its quotes").join("=")),
         );
-        let folder = snapshot_dir.iter().flat_map(|folder| ["--snapshot-dir".into(), folder.into()]);
-        flags.into_iter().map(OsString::from).chain(folder).collect()
+        let dir = snapshot_dir.iter().flat_map(|dir| ["--snapshot-dir".into(), dir.into()]);
+        flags.into_iter().map(OsString::from).chain(dir).collect()
     }
 }
 

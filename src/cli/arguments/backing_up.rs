@@ -20,7 +20,7 @@ pub struct Backup {
     #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub folder: Folder,
+    pub folder: SnapshotDirOption,
     /// Skip the trial restore; the snapshot then does not count as proven
     #[arg(long)]
     pub no_drill: bool,
@@ -41,7 +41,7 @@ pub struct Drill {
     #[arg(long, requires = "snapshot")]
     pub skip_hash_check: bool,
     #[command(flatten)]
-    pub folder: Folder,
+    pub folder: SnapshotDirOption,
     #[command(flatten)]
     pub how: DrillOptions,
 }
@@ -52,7 +52,7 @@ pub struct Backups {
     #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub folder: Folder,
+    pub folder: SnapshotDirOption,
     /// Exit with 2 unless a proven backup is newer than this, such as 26h
     #[arg(long, value_name = "TIME", value_parser = parse_nonzero_duration)]
     pub max_age: Option<Duration>,
@@ -98,7 +98,7 @@ pub struct Changes {
 
 /// The location of snapshots.
 #[derive(Debug, Default, Args)]
-pub struct Folder {
+pub struct SnapshotDirOption {
     /// Use the snapshots in this folder, not those in the stack file's bucket
     ///
     /// Without this flag or a bucket, the folder is ESTACK_SNAPSHOT_DIR, or else

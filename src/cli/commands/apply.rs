@@ -12,10 +12,10 @@ use crate::{
     backup::snapshot::scratch,
     cli::{
         approval::Approving,
-        arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
+        arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_dir},
         exit::Exit,
         files::{
-            applied, destination, folders, plan_file, recording,
+            applied, destination, directories, plan_file, recording,
             snapshots::{self, Resolved},
             stacks,
         },
@@ -66,7 +66,7 @@ pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Ou
     }
     arguments.files = stacks::paths_or_default(arguments.files, output)?;
     match arguments.files.as_slice() {
-        [file] if !folders::is_folder_path(file) && !arguments.approved => {
+        [file] if !directories::is_dir_path(file) && !arguments.approved => {
             let file = file.clone();
             match chart::read_helm_release(&file) {
                 Some(release) => {
@@ -132,16 +132,16 @@ async fn plan_and_apply(
     let events = Events::of(arguments, output);
     events.print_event(&render::version_json(output.now()));
     let how = &arguments.how;
-    let folder = arguments.how.snapshot_dir.as_deref();
-    snapshot_folder::folder(folder).iter().for_each(|folder| scratch::delete_abandoned(folder));
+    let dir = arguments.how.snapshot_dir.as_deref();
+    snapshot_dir::choose_snapshot_dir(dir).iter().for_each(|dir| scratch::delete_abandoned(dir));
     let Resolved { intent, warnings, mut listed } = match &saved {
         Some(made) => Resolved { intent: made.intent.clone(), ..Resolved::default() },
-        None => snapshots::resolve_restore(&arguments.intents, &loaded, folder, Some(global), output)
+        None => snapshots::resolve_restore(&arguments.intents, &loaded, dir, Some(global), output)
             .await
             .map_err(|error| snapshots::report_backup_not_found(&error, output))?,
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.report_cluster_error(&error))?;
-    let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
+    let cluster = &cluster.with_snapshots_in(snapshot_dir::choose_snapshot_dir(dir));
     let stack = &loaded.checked.stack;
     // The loop below calls this each time, because another run may fill the chart's PVC in the meantime.
     let mut caller = |destination| Caller {
@@ -155,7 +155,7 @@ async fn plan_and_apply(
     let started = Instant::now();
     let mut upload_error = None;
     let proposal = loop {
-        let destination = destination::for_run(stack, folder, how.strict_snapshot, upload_error.clone());
+        let destination = destination::for_run(stack, dir, how.strict_snapshot, upload_error.clone());
         let proposal =
             cluster.propose(&loaded, intent.clone(), caller(destination.clone()), approval.as_ref()).await;
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;

@@ -8,8 +8,8 @@ use crate::{
     backup::{Failure, Source, Stored, Taken, Work, snapshot, store::Location},
     cli::{
         arguments::{
-            Backup, Drill, Folder, Global,
-            snapshot_folder::{folder, folder_origin},
+            Backup, Drill, Global, SnapshotDirOption,
+            snapshot_dir::{choose_snapshot_dir, snapshot_dir_origin},
         },
         exit::Exit,
         files::{applied, snapshots},
@@ -29,15 +29,16 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
     let given = arguments.folder.snapshot_dir.as_deref();
     let should_drill = !arguments.no_drill;
-    let route = desired.stack.snapshot_route(Saver::Backup(folder_origin(given)));
-    let folder = folder(given);
+    let route = desired.stack.snapshot_route(Saver::Backup(snapshot_dir_origin(given)));
+    let snapshot_dir = choose_snapshot_dir(given);
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
-    let taken =
-        runner.run(async |work| work.take(&observed, route, folder.as_deref(), should_drill).await).await?;
+    let taken = runner
+        .run(async |work| work.take(&observed, route, snapshot_dir.as_deref(), should_drill).await)
+        .await?;
     announce_snapshot(&taken, &observed, output);
     let stored = runner
         .run(async |work| {
-            work.keep(taken, route, folder.as_deref(), should_drill, |text| output.say(text)).await
+            work.keep(taken, route, snapshot_dir.as_deref(), should_drill, |text| output.say(text)).await
         })
         .await?;
     if stored.proven_at.is_some() {
@@ -128,7 +129,11 @@ async fn run_drill(
     )))
 }
 
-async fn newest_snapshot_path(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
+async fn newest_snapshot_path(
+    loaded: &StackFile,
+    given: &SnapshotDirOption,
+    output: &Output,
+) -> Result<String, Exit> {
     let (all, place) =
         snapshots::list_backups(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
     all.snapshots.first().map(|snapshot| snapshot.path.display().to_string()).ok_or_else(|| {

@@ -272,8 +272,8 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
 }
 
 /// Formats a heading, followed by one paragraph per snapshot.
-fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style: Style) -> String {
-    let parts = [style.bold(&count(all.len(), "snapshot")), escaped(folder)];
+fn format_snapshots(all: &[SnapshotRow<'_>], location: &str, now: Timestamp, style: Style) -> String {
+    let parts = [style.bold(&count(all.len(), "snapshot")), escaped(location)];
     let mut text = format!("{}\n", style.join(2, &parts));
     let installs: BTreeSet<&str> = all.iter().filter_map(|row| row.install).collect();
     for SnapshotRow { snapshot, install, other_cluster, kept_for } in all {
@@ -306,7 +306,7 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
             let _infallible = writeln!(text, "{}", style.wrap("  ", 4, describe_reasons(reasons)));
         }
     }
-    if all.is_empty() && Cloud::of(folder).is_none() {
+    if all.is_empty() && Cloud::of(location).is_none() {
         let help = "Snapshots are stored on the machine that saved them. Run this command on that machine, \
                     or choose another folder with --snapshot-dir.";
         let _infallible = writeln!(text, "\n{}", style.wrap("", 0, help));

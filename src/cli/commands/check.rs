@@ -7,7 +7,7 @@ use crate::{
         arguments::{Check, Document},
         exit::Exit,
         files::{
-            folders::{self, Kind},
+            directories::{self, Kind},
             stacks::{self, Reported, Wanted},
         },
         fleet::{Refusal, clashes, contexts},
@@ -25,7 +25,7 @@ use crate::{
 /// Validates stack files and reports all their problems, including conflicts between files.
 pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::paths_or_default(arguments.files.clone(), output)?;
-    let files = folders::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
+    let files = directories::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
     let style = if arguments.print { output.progress } else { output.answer };
     let mut exit = Exit::Success;
     let mut reported = Reported::default();

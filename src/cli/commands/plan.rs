@@ -10,7 +10,7 @@ use crate::{
         exit::Exit,
         files::{
             applied,
-            folders::{self, Found, Kind},
+            directories::{self, Found, Kind},
             plan_file::Out,
             release, stacks,
         },
@@ -65,11 +65,11 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         None => {
             let named = stacks::paths_or_default(arguments.files.clone(), output)?;
             let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
-            let files = folders::collect_files(&named, kind, arguments.depth, output)?;
+            let files = directories::collect_files(&named, kind, arguments.depth, output)?;
             (named, files, None)
         }
     };
-    let only = folders::single_named_file(&files, &named).cloned();
+    let only = directories::single_named_file(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
         return Err(output
             .error("`--drift` supports only text and JSON output", Some(message!("leave out `--format`"))));
@@ -82,7 +82,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         };
         return super::drift::drift(entries, only.is_none(), arguments, global, output).await;
     }
-    let out = if only.is_some() { Out::File } else { Out::Folder };
+    let out = if only.is_some() { Out::File } else { Out::Directory };
     let options = PlanOptions {
         against: arguments.against.against.as_deref(),
         format: arguments.printed.format(),

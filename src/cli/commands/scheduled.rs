@@ -140,7 +140,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
         Scheduled::Save { of, no_quorum } => {
             let credentials = load_credentials(of, output)?;
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
-            let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
+            let place = Place { dir: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
             let confirmed = if *no_quorum { Confirmed::No } else { Confirmed::ByQuorum };
             members.wait_until_reachable(say).await;
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;

@@ -11,7 +11,7 @@ use crate::{
         exit::Exit,
         files::{
             applied,
-            folders::{self, Found, Kind},
+            directories::{self, Found, Kind},
             recording, stacks,
         },
         fleet::{
@@ -78,8 +78,8 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
         (None, _) => {}
     }
     let named = stacks::paths_or_default(arguments.files.clone(), output)?;
-    let files = folders::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
-    match folders::single_named_file(&files, &named) {
+    let files = directories::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
+    match directories::single_named_file(&files, &named) {
         Some(Found { path, .. }) => {
             let loaded = applied::load(path, global, output).await;
             let loaded = loaded.inspect_err(|_| {

@@ -6,7 +6,7 @@ use serde_json::json;
 use crate::{
     backup::{self, Source, snapshot},
     cli::{
-        arguments::{Global, Usage as Arguments, snapshot_folder},
+        arguments::{Global, Usage as Arguments, snapshot_dir},
         exit::Exit,
         files::applied,
         terminal::{commands, output::Output, signal::Signals, transfers::with_progress},
@@ -42,8 +42,8 @@ pub async fn usage(arguments: &Arguments, global: &Global, output: &Output) -> R
     let observed =
         glance(&cluster.reader(), desired).await.map_err(|error| output.report_cluster_error(&error))?;
     let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
-    let folder = snapshot_folder::folder(None).unwrap_or_else(std::env::temp_dir);
-    let measure = source.measure_usage(&observed, &folder, scope(arguments, global), output.now());
+    let dir = snapshot_dir::choose_snapshot_dir(None).unwrap_or_else(std::env::temp_dir);
+    let measure = source.measure_usage(&observed, &dir, scope(arguments, global), output.now());
     let mut signals = Signals::listen();
     let (member, usage) = tokio::select! {
         measured = with_progress(measure, output) => measured.map_err(|error| report_failure(&error, output))?,
@@ -71,10 +71,10 @@ fn scope(arguments: &Arguments, global: &Global) -> Scope {
 
 fn report_failure(error: &backup::Error, output: &Output) -> Exit {
     let help = match error {
-        backup::Error::Snapshot(snapshot::Error::Folder { .. }) => {
+        backup::Error::Snapshot(snapshot::Error::Directory { .. }) => {
             message!(
                 "set {variable} to a writable folder with room for the database",
-                variable = snapshot_folder::VARIABLE
+                variable = snapshot_dir::VARIABLE
             )
         }
         backup::Error::Snapshot(error) => error.help().into(),

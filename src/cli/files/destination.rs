@@ -6,10 +6,10 @@ use rustix::fs::{Access, access};
 
 use crate::{
     backup::{bucket::require_safe_for_snapshots, snapshot::partial, store},
-    cli::arguments::snapshot_folder::{folder, folder_origin},
+    cli::arguments::snapshot_dir::{choose_snapshot_dir, snapshot_dir_origin},
     plan::destination::{ChartPvc, Database, Destination, Lifetime, Obstacles},
     stack::Stack,
-    value::route::FolderFrom,
+    value::route::SnapshotDirOrigin,
 };
 
 /// The variable in which the chart names the PVC that is mounted at the snapshot directory.
@@ -20,11 +20,11 @@ const BUCKET_TIMEOUT: Duration = Duration::from_secs(30);
 /// Returns the destination for a plan that is only shown. Nothing is checked, because another machine may apply the
 /// plan. `snapshot_dir` and `is_strict` are the values of `--snapshot-dir` and `--strict-snapshot`.
 pub fn for_preview(snapshot_dir: Option<&Path>, is_strict: bool) -> Destination {
-    let folder = folder(snapshot_dir);
-    let from = folder_origin(snapshot_dir);
-    let is_on_ci_runner = crate::cli::is_automated() && from == FolderFrom::Default;
-    let lifetime = folder.as_deref().map(|folder| lifetime_of(folder, is_on_ci_runner)).unwrap_or_default();
-    Destination { folder, from, lifetime, is_strict, obstacles: None }
+    let dir = choose_snapshot_dir(snapshot_dir);
+    let from = snapshot_dir_origin(snapshot_dir);
+    let is_on_ci_runner = crate::cli::is_automated() && from == SnapshotDirOrigin::Default;
+    let lifetime = dir.as_deref().map(|dir| lifetime_of(dir, is_on_ci_runner)).unwrap_or_default();
+    Destination { snapshot_dir: dir, from, lifetime, is_strict, obstacles: None }
 }
 
 /// Returns the destination for a run on this machine. `upload_error` is the error of [`require_bucket_access`].
@@ -35,10 +35,10 @@ pub fn for_run(
     upload_error: Option<String>,
 ) -> Destination {
     let destination = for_preview(snapshot_dir, is_strict);
-    let folder_error = destination.folder.as_deref().and_then(|folder| require_writable(folder).err());
+    let dir_error = destination.snapshot_dir.as_deref().and_then(|dir| require_writable(dir).err());
     let bucket_error = stack.backup.as_ref().and_then(|backup| require_safe_for_snapshots(backup).err());
     let obstacles = Obstacles {
-        folder: folder_error.map(|error| error.to_string()),
+        snapshot_dir: dir_error.map(|error| error.to_string()),
         bucket: bucket_error.map(|error| error.to_string()),
         upload: upload_error,
     };
@@ -58,14 +58,14 @@ pub async fn require_bucket_access(stack: &Stack) -> Result<(), String> {
 /// Returns the PVC for snapshots, or `None` outside the Helm chart's Jobs or if its free space is unknown.
 pub fn chart_pvc(must_fit: Database) -> Option<ChartPvc> {
     let name = env::var(CHART_PVC_VARIABLE).ok()?;
-    let mount = folder(None)?;
+    let mount = choose_snapshot_dir(None)?;
     Some(ChartPvc { name, free: partial::room_in(&mount)?, mount, must_fit })
 }
 
-fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {
+fn lifetime_of(dir: &Path, is_on_ci_runner: bool) -> Lifetime {
     if is_on_ci_runner {
         Lifetime::CiRunner
-    } else if folder.starts_with(env::temp_dir()) {
+    } else if dir.starts_with(env::temp_dir()) {
         Lifetime::Temporary
     } else {
         Lifetime::Persistent
@@ -73,8 +73,8 @@ fn lifetime_of(folder: &Path, is_on_ci_runner: bool) -> Lifetime {
 }
 
 /// Fails unless a folder can be written, or created.
-fn require_writable(folder: &Path) -> io::Result<()> {
-    let nearest_existing = folder.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
+fn require_writable(dir: &Path) -> io::Result<()> {
+    let nearest_existing = dir.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
     Ok(access(nearest_existing.join("."), Access::WRITE_OK)?)
 }
 
@@ -83,9 +83,9 @@ mod tests {
     use super::{Lifetime::*, *};
 
     #[test]
-    fn temporary_and_ci_runner_folders_do_not_last() {
+    fn temporary_and_ci_runner_directories_do_not_last() {
         let on_runner_and_elsewhere =
-            |folder: &Path| [true, false].map(|is_on_ci_runner| lifetime_of(folder, is_on_ci_runner));
+            |dir: &Path| [true, false].map(|is_on_ci_runner| lifetime_of(dir, is_on_ci_runner));
         assert_eq!(on_runner_and_elsewhere(Path::new("/backups")), [CiRunner, Persistent]);
         assert_eq!(on_runner_and_elsewhere(&env::temp_dir().join("x")), [CiRunner, Temporary]);
     }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use super::{
-    folders::{self, Found, Kind},
+    directories::{self, Found, Kind},
     stacks::{self, Reported, Wanted},
 };
 use crate::{
@@ -27,7 +27,7 @@ pub enum Out {
     /// The file for a single stack's plan.
     File(PathBuf),
     /// A folder with one plan per stack, each named after its stack file.
-    Folder(PathBuf),
+    Directory(PathBuf),
 }
 
 impl Out {
@@ -35,13 +35,13 @@ impl Out {
     pub fn path_for(&self, stack_file: &Found) -> PathBuf {
         match self {
             Out::File(file) => file.clone(),
-            Out::Folder(folder) => folder.join(relative_plan_path(stack_file)),
+            Out::Directory(dir) => dir.join(relative_plan_path(stack_file)),
         }
     }
 
     /// Creates the output folders before planning starts. Fails if two plans would be saved to the same path.
-    pub fn prepare_folders(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
-        let Out::Folder(folder) = self else { return Ok(()) };
+    pub fn prepare_dirs(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
+        let Out::Directory(dir) = self else { return Ok(()) };
         let mut sources: BTreeMap<PathBuf, &Found> = BTreeMap::new();
         for file in stack_files {
             if let Some(other) = sources.insert(relative_plan_path(file), file) {
@@ -57,10 +57,10 @@ impl Out {
                 );
             }
         }
-        let subfolders = stack_files.iter().map(|file| folder.join(&file.below));
-        std::iter::once(folder.clone()).chain(subfolders).try_for_each(|folder| {
-            fs::create_dir_all(&folder).map_err(|error| {
-                let what = format!("cannot create folder `{}`: {error}", folder.display());
+        let subdirs = stack_files.iter().map(|file| dir.join(&file.below));
+        std::iter::once(dir.clone()).chain(subdirs).try_for_each(|dir| {
+            fs::create_dir_all(&dir).map_err(|error| {
+                let what = format!("cannot create folder `{}`: {error}", dir.display());
                 output.error(what, Some(message!("for several files or a folder, --out must name a folder")))
             })
         })
@@ -85,7 +85,7 @@ pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
 
 /// Reads the given saved plans and the `*.json` files in the given folders, skipping duplicates.
 pub fn read_plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
-    folders::collect_files(named, Kind::Plans, depth, output)?
+    directories::collect_files(named, Kind::Plans, depth, output)?
         .iter()
         .map(|file| read(&file.path, output))
         .collect()

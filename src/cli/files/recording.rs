@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use super::{applied, folders::is_folder_path};
+use super::{applied, directories::is_dir_path};
 use crate::{
     cli::{
         arguments::{Global, Record},
@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// Where recordings are kept by default.
-pub const DEFAULT_FOLDER: &str = "state";
+pub const DEFAULT_DIR: &str = "state";
 
 /// A failure to read or write a recording.
 struct FileError {
@@ -86,12 +86,12 @@ pub async fn record_after_apply(
 
 /// Returns the default path of a stack's recording, relative to the current folder.
 fn default_path(loaded: &StackFile) -> PathBuf {
-    path_in_folder(Path::new(DEFAULT_FOLDER), Path::new(""), loaded)
+    path_in_dir(Path::new(DEFAULT_DIR), Path::new(""), loaded)
 }
 
-/// Returns the path of a stack's recording in `folder`. `below` is the subfolder in which the stack file was found.
-pub fn path_in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
-    folder.join(below).join(format!("{}.json", loaded.checked.stack.name))
+/// Returns the path of a stack's recording in `dir`. `below` is the subfolder in which the stack file was found.
+pub fn path_in_dir(dir: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
+    dir.join(below).join(format!("{}.json", loaded.checked.stack.name))
 }
 
 /// Records the live state. Fails if any of it cannot be read.
@@ -132,7 +132,7 @@ fn write_recording(recording: &Recording, file: &Path) -> Result<String, FileErr
         Err(error) if error.kind() == ErrorKind::NotFound => {}
         Err(error) => return not_written(&error.to_string(), "choose another file name"),
     }
-    match disk::create_parent_folders(file).and_then(|()| disk::write_atomically(file, &text, Readers::All)) {
+    match disk::create_parent_dirs(file).and_then(|()| disk::write_atomically(file, &text, Readers::All)) {
         Ok(()) => Ok(format!("Recorded: {shown}.")),
         Err(error) => not_written(&error.to_string(), "choose another file name"),
     }
@@ -157,7 +157,7 @@ pub fn plan(
     caller: Caller,
     output: &Output,
 ) -> Result<Planned, String> {
-    let file = if is_folder_path(path) { path_in_folder(path, below, loaded) } else { path.to_owned() };
+    let file = if is_dir_path(path) { path_in_dir(path, below, loaded) } else { path.to_owned() };
     let recording = read_recording(loaded, &file).map_err(|FileError { reason, help }| {
         output.error(&reason, Some(help));
         reason
@@ -169,8 +169,7 @@ pub fn plan(
 /// Helm's `global` values can supply some settings. Returns those settings from the recording, as TOML. Errors are
 /// ignored here, because [`plan`] reports them.
 pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> {
-    let file =
-        if is_folder_path(path) { path_in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
+    let file = if is_dir_path(path) { path_in_dir(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read_recording(loaded, &file).ok()?.observed().live;
     Some(crate::stack::helm::global_settings_from_stateful_set(live.object(&loaded.names().stateful_set())?))
 }

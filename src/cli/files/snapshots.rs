@@ -14,7 +14,7 @@ use crate::{
     cli::{
         arguments::{
             Global, Intents,
-            snapshot_folder::{folder, folder_origin},
+            snapshot_dir::{choose_snapshot_dir, snapshot_dir_origin},
         },
         exit::Exit,
         terminal::{output::Output, transfers::with_progress},
@@ -84,8 +84,8 @@ pub fn report_store_error(error: &store::Error, output: &Output) -> Exit {
 pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output) -> Finder<'a> {
     Finder {
         stack,
-        folder: folder(snapshot_dir),
-        from: folder_origin(snapshot_dir),
+        snapshot_dir: choose_snapshot_dir(snapshot_dir),
+        from: snapshot_dir_origin(snapshot_dir),
         now: output.now(),
         allows_bare: false,
         rescued: None,

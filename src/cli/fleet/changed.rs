@@ -10,7 +10,7 @@ use super::{Entry, Refusal, clashes, git::Base};
 use crate::{
     cli::{
         arguments::Depth,
-        files::folders::{self, is_hidden},
+        files::directories::{self, is_hidden},
         terminal::output::Output,
     },
     clients::input,
@@ -40,9 +40,10 @@ impl<'a> Changes<'a> {
         let places: Vec<PathBuf> = paths.iter().map(|path| absolute_git_path(path)).collect();
         let base_files = base.files(&places)?;
         match paths {
-            [only] if base_files.is_empty() && folders::is_missing_folder(only) => {
-                Err(Refusal { what: folders::missing_folder_message(only), help: folders::CHECK_THE_NAME })
-            }
+            [only] if base_files.is_empty() && directories::is_missing_dir(only) => Err(Refusal {
+                what: directories::missing_dir_message(only),
+                help: directories::CHECK_THE_NAME,
+            }),
             _ => Ok(Changes { changed: base.changed_files()?, base_files, base, paths }),
         }
     }
@@ -64,9 +65,9 @@ impl<'a> Changes<'a> {
             !entries.iter().filter_map(Entry::stack).any(|current| clashes::is_same_stack(current, stack))
         };
         for file in self.base_files.intersection(&self.changed).filter(|file| !file.exists()) {
-            let typed = self.paths.iter().find_map(|folder| {
-                let rest = file.strip_prefix(absolute_git_path(folder)).ok()?;
-                rest.parent().filter(is_searched).map(|_| folder.join(rest))
+            let typed = self.paths.iter().find_map(|dir| {
+                let rest = file.strip_prefix(absolute_git_path(dir)).ok()?;
+                rest.parent().filter(is_searched).map(|_| dir.join(rest))
             });
             if let Some((typed, stack)) =
                 typed.zip(stack_of_deleted_file(&self.base, file).filter(is_orphaned))

@@ -27,12 +27,12 @@ pub struct Base {
 }
 
 impl Base {
-    /// Finds the merge base of `HEAD` and `other`, in the repository that contains `folder`.
-    pub fn find(folder: &Path, other: &str) -> Result<Self, Refusal> {
+    /// Finds the merge base of `HEAD` and `other`, in the repository that contains `dir`.
+    pub fn find(dir: &Path, other: &str) -> Result<Self, Refusal> {
         let refusal =
             |help| move |why: String| Refusal { what: format!("cannot compare with `{other}`: {why}"), help };
         let no_repository = refusal("--changed-since needs `git`, and stack files in a Git repository");
-        let root = git_output_line(folder, &["rev-parse", "--show-toplevel"]).map_err(no_repository)?;
+        let root = git_output_line(dir, &["rev-parse", "--show-toplevel"]).map_err(no_repository)?;
         let root = fs::canonicalize(root).map_err(|error| no_repository(error.to_string()))?;
         if git_output_line(&root, &["rev-parse", "--is-shallow-repository"]).map_err(no_repository)? == "true"
         {
@@ -91,11 +91,11 @@ impl Base {
 /// own copy of the file.
 pub fn commit_of(loaded: &StackFile) -> Option<Commit> {
     let path = fs::canonicalize(&loaded.file).ok()?;
-    let folder = path.parent()?;
-    folder.ancestors().find(|above| above.join(".git").exists())?;
-    let id = git_output_line(folder, &["rev-parse", "--verify", "--quiet", "HEAD"]).ok()?;
+    let dir = path.parent()?;
+    dir.ancestors().find(|above| above.join(".git").exists())?;
+    let id = git_output_line(dir, &["rev-parse", "--verify", "--quiet", "HEAD"]).ok()?;
     let read = |path: &str| {
-        input::decode(&run_git(folder, &["cat-file", "blob", &format!("{id}:./{path}")]).ok()?).ok()
+        input::decode(&run_git(dir, &["cat-file", "blob", &format!("{id}:./{path}")]).ok()?).ok()
     };
     let read_shared = |path: &str| {
         let name = normalized(&parent_directory(Path::new(&loaded.file)).join(path)).display().to_string();
@@ -108,17 +108,17 @@ pub fn commit_of(loaded: &StackFile) -> Option<Commit> {
     Some(Commit { id, has_uncommitted_changes: !is_committed })
 }
 
-fn git_output_line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
-    run_git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
+fn git_output_line(dir: &Path, arguments: &[&str]) -> Result<String, String> {
+    run_git(dir, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
 }
 
 /// Runs `git` and returns its standard output. On failure, the error quotes the first line of standard error.
-fn run_git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
+fn run_git(dir: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
     let cannot_run = |error: io::Error| format!("cannot run `git`: {error}");
     // Send standard error to a file. A pipe could fill up and block Git while we read standard output.
     let errors = tempfile::NamedTempFile::new().map_err(cannot_run)?;
     let mut command = Command::new("git");
-    command.arg("--literal-pathspecs").args(arguments).current_dir(folder);
+    command.arg("--literal-pathspecs").args(arguments).current_dir(dir);
     let mut child = command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())

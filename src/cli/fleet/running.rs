@@ -11,7 +11,7 @@ use crate::{
         exit::Exit,
         files::{
             applied::{connect_reader, list_stacks, read_last_applied},
-            folders::Found,
+            directories::Found,
             stacks,
         },
         terminal::output::Output,

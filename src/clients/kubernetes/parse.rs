@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::parse_expansion;
 use crate::{
-    desired::{CLUSTER_ID, FOLDER, OWN_FOLDER, STACK_LABEL, VOLUME_RECORD, missing_protection},
+    desired::{CLUSTER_ID, DATA_DIR, DATA_DIR_PREFIX, STACK_LABEL, VOLUME_RECORD, missing_protection},
     value::{
         certificate::Side,
         hook::{program, redact_container_status},
@@ -339,8 +339,8 @@ pub fn pvc(value: &Value) -> Pvc {
         version: metadata_field(value, "resourceVersion").to_owned(),
         phase: string_at(value, "/status/phase").unwrap_or_default(),
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
-        folder: annotation(FOLDER).map(str::to_owned),
-        own_folder: annotation(OWN_FOLDER).map(str::to_owned),
+        data_dir: annotation(DATA_DIR).map(str::to_owned),
+        data_dir_prefix: annotation(DATA_DIR_PREFIX).map(str::to_owned),
         record: annotation(VOLUME_RECORD).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         owners: owners(value).map(describe_owner).collect(),

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     clients::pki,
-    desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, MISSING_KEYS, PROTECTION, STACK_LABEL},
+    desired::{CLUSTER_ID, DATA_DIR, KEPT_FROM_HELM, MISSING_KEYS, PROTECTION, STACK_LABEL},
     value::{
         access::SecretVersion,
         certificate::{Ca, Credentials, Pair, Usage},
@@ -272,7 +272,7 @@ pub fn redact_command_line(command: &str) -> String {
 const HARMLESS_ANNOTATIONS: [(&str, &str); 13] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
-    (FOLDER, "a name"),
+    (DATA_DIR, "a name"),
     (crate::desired::EDITION_ANNOTATION, "a number"),
     (MISSING_KEYS, "the place of a snapshot"),
     (crate::desired::TEMPLATE_RECORD, "hashes, names and a time"),

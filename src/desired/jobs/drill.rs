@@ -54,7 +54,7 @@ pub struct RestoredCluster {
 
 /// Builds the containers that restore `file` into the shared directory and serve it.
 pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
-    let folder = format!("{SHARED}/copy");
+    let data_dir = format!("{SHARED}/copy");
     let peers = "http://127.0.0.1:2580";
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
@@ -70,12 +70,12 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
         mounts.push(mount);
         log_flag = Some(flag);
     }
-    let mut arguments = restore_arguments(file, &folder, "copy", peers);
+    let mut arguments = restore_arguments(file, &data_dir, "copy", peers);
     arguments.extend(log_flag.clone());
     let restore = container(stack, "restore", "etcdutl", json!(arguments), json!(mounts));
     let mut arguments = vec![
         "--name=copy".to_owned(),
-        format!("--data-dir={folder}"),
+        format!("--data-dir={data_dir}"),
         format!("--listen-client-urls={clients}"),
         format!("--advertise-client-urls={clients}"),
         format!("--listen-peer-urls={peers}"),

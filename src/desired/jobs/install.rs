@@ -21,7 +21,7 @@ pub const ID_VARIABLE: &str = "ESTACK_INSTALL";
 /// The first member's peer URL, the cluster token and the data directory. They show whether the cluster ID is random.
 pub const PEER_URL_VARIABLE: &str = "ESTACK_FIRST_PEER_URL";
 pub const TOKEN_VARIABLE: &str = "ESTACK_CLUSTER_TOKEN";
-pub const FOLDER_VARIABLE: &str = "ESTACK_DATA_FOLDER";
+pub const DATA_DIR_VARIABLE: &str = "ESTACK_DATA_FOLDER";
 /// The client Service's name, and the cluster IP that the Service had when the CronJob was applied.
 pub const SERVICE_VARIABLE: &str = "ESTACK_SERVICE";
 pub const SERVICE_IP_VARIABLE: &str = "ESTACK_SERVICE_IP";
@@ -43,7 +43,7 @@ pub fn add_variables(container: &mut Value, stack: &Stack, names: &Names) {
     let mut variables = vec![
         json!({ "name": ID_VARIABLE }),
         json!({ "name": PEER_URL_VARIABLE, "value": names.peer_url(0) }),
-        from_bootstrap(FOLDER_VARIABLE, "data-folder"),
+        from_bootstrap(DATA_DIR_VARIABLE, "data-folder"),
     ];
     // A token from the stack file is not random, whatever it looks like.
     if stack.token.is_none() {

@@ -27,17 +27,17 @@ pub fn volume_reader_key(names: &Names) -> ObjectKey {
     key(names, "read")
 }
 
-/// Builds a pod that serves the database in the data directory `folder`. Set `is_mounted` if the member's pod has
+/// Builds a pod that serves the database in the data directory `data_dir`. Set `is_mounted` if the member's pod has
 /// the volume mounted, so that both pods run on the same node.
 pub fn volume_reader_pod(
     stack: &Stack,
     names: &Names,
     ordinal: usize,
-    folder: &str,
+    data_dir: &str,
     is_mounted: bool,
 ) -> Object {
     let RestoredCluster { mut restore, mut serve, volumes } =
-        copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), folder)));
+        copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), data_dir)));
     // Unlike a snapshot, a database file has no trailing hash.
     append(&mut restore["args"], [json!("--skip-hash-check")]);
     append(

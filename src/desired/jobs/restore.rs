@@ -24,13 +24,13 @@ use crate::{
 };
 
 /// The data directory that the pod with this UID restores into.
-pub fn restored_folder(pod_uid: &str) -> String {
+pub fn restored_data_dir(pod_uid: &str) -> String {
     format!("data-{pod_uid}")
 }
 
 /// Returns the UID of the pod that restored into this data directory, or `None` if no restore created the directory.
-pub(crate) fn restore_pod_uid(folder: &str) -> Option<&str> {
-    folder.strip_prefix("data-").filter(|uid| uid.len() == 36)
+pub(crate) fn restore_pod_uid(data_dir: &str) -> Option<&str> {
+    data_dir.strip_prefix("data-").filter(|uid| uid.len() == 36)
 }
 
 /// The key of the restore pod.
@@ -67,7 +67,7 @@ fn restore_pod_with_flags(stack: &Stack, names: &Names, flags: &[&str]) -> Objec
     let url = names.peer_url(0);
     let mut arguments = restore_arguments(
         &received_snapshot_path(),
-        &names.data_path(&first, &restored_folder("$(POD_UID)")),
+        &names.data_path(&first, &restored_data_dir("$(POD_UID)")),
         &first,
         &url,
     );
@@ -116,13 +116,13 @@ fn split_member_resources(stack: &Stack) -> (Value, Value) {
     (json!({ "requests": requests, "limits": limits }), json!(rest))
 }
 
-/// Returns the etcdutl arguments that restore `file` into `folder` as a one-member cluster.
-pub fn restore_arguments(file: &str, folder: &str, member: &str, url: &str) -> Vec<String> {
+/// Returns the etcdutl arguments that restore `file` into `data_dir` as a one-member cluster.
+pub fn restore_arguments(file: &str, data_dir: &str, member: &str, url: &str) -> Vec<String> {
     vec![
         "snapshot".to_owned(),
         "restore".to_owned(),
         file.to_owned(),
-        format!("--data-dir={folder}"),
+        format!("--data-dir={data_dir}"),
         format!("--name={member}"),
         format!("--initial-cluster={member}={url}"),
         format!("--initial-advertise-peer-urls={url}"),

@@ -112,7 +112,7 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     let is_overridden = stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT);
     let heap = if is_overridden { None } else { stack.heap_limit().map(go_memory_limit) };
     let extra = stack.etcd.extra_env.iter().map(|(name, text)| value(name, text));
-    let log = names.inherited.wal_dir.as_ref().map(|_| key("ETCD_WAL_DIR", crate::desired::LOG_FOLDER));
+    let log = names.inherited.wal_dir.as_ref().map(|_| key("ETCD_WAL_DIR", crate::desired::WAL_DIR));
     ours.into_iter().chain(log).chain(endpoints).chain(heap).chain(extra).collect()
 }
 

@@ -91,10 +91,18 @@ impl<'a> Locked<'a> {
         // All attempts share one writer, because the writer tracks how long the lock has gone without renewal.
         let writer = handle.writer();
         let lock = async || {
-            let folder =
-                approved.caller.destination.as_ref().and_then(|destination| destination.folder.clone());
-            LiveWorld::locked(handle.reader(), writer.clone(), names.clone(), who, clock, is_dead, folder)
-                .await
+            let snapshot_dir =
+                approved.caller.destination.as_ref().and_then(|destination| destination.snapshot_dir.clone());
+            LiveWorld::locked(
+                handle.reader(),
+                writer.clone(),
+                names.clone(),
+                who,
+                clock,
+                is_dead,
+                snapshot_dir,
+            )
+            .await
         };
         let wait = LockWait {
             guard_timeout: lock_timeout.max(step_timeout),

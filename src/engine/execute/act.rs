@@ -12,7 +12,7 @@ use super::{
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
-    desired::{CLUSTER_ID, STACK_LABEL, data_folder, expiry, install, set_data_dir},
+    desired::{CLUSTER_ID, STACK_LABEL, bootstrap_data_dir, expiry, install, set_data_dir},
     plan::{Action, Expects, Fill},
     value::{
         certificate::{Usage, Writes},
@@ -274,8 +274,8 @@ impl<W: World> Run<'_, W> {
         .await?;
         self.narrow_replica_precondition(object);
         if object.key == self.names.bootstrap() {
-            let folder = self.read_bootstrap_data_dir().await?;
-            self.switch_journal_data_dir(folder);
+            let data_dir = self.read_bootstrap_data_dir().await?;
+            self.switch_journal_data_dir(data_dir);
         }
         Ok(())
     }
@@ -316,17 +316,17 @@ impl<W: World> Run<'_, W> {
                     return Err(Halt::because(format!("`{}` has no cluster token", object.key)));
                 }
                 (Fill::Expiry | Fill::Install, _) => {}
-                (Fill::DataFolder, _) => {
-                    let folder = self
+                (Fill::DataDir, _) => {
+                    let data_dir = self
                         .data_dir_to_use(live)
                         .ok_or_else(|| Halt::because("no snapshot was restored"))?;
-                    set_data_dir(&mut body.body["data"], self.names, &folder);
+                    set_data_dir(&mut body.body["data"], self.names, &data_dir);
                 }
-                (Fill::LiveFolder, _) => {
-                    let folder = live
-                        .and_then(data_folder)
+                (Fill::LiveDataDir, _) => {
+                    let data_dir = live
+                        .and_then(bootstrap_data_dir)
                         .ok_or_else(|| Halt::because(format!("`{}` names no data directory", object.key)))?;
-                    set_data_dir(&mut body.body["data"], self.names, folder);
+                    set_data_dir(&mut body.body["data"], self.names, data_dir);
                 }
                 (Fill::ClusterId, _) => {
                     let id =

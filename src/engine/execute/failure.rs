@@ -100,7 +100,7 @@ impl From<snapshot::Error> for Failure {
             | snapshot::Error::Damaged { .. }
             | snapshot::Error::NoTrailer { .. }
             | snapshot::Error::Exists(_) => Failure::NotNow(text),
-            snapshot::Error::Folder { .. }
+            snapshot::Error::Directory { .. }
             | snapshot::Error::File { .. }
             | snapshot::Error::Key(_)
             | snapshot::Error::Another(_)

@@ -589,9 +589,8 @@ impl World for LiveWorld {
     }
 
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
-        let folder = self.snapshot_folder()?;
-        self.download_database(via, async |client| snapshot::marked_removed(&client, folder, among).await)
-            .await
+        let dir = self.snapshot_dir()?;
+        self.download_database(via, async |client| snapshot::marked_removed(&client, dir, among).await).await
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {

@@ -48,7 +48,7 @@ impl<W: World> Run<'_, W> {
         }
         let active = self.active_data_dir();
         let has_left_served_data = self.volumes.record.served.directories_other_than(active).next().is_some();
-        let has_switched = self.journal.folder.is_some() && instead_of != Some(active);
+        let has_switched = self.journal.data_dir.is_some() && instead_of != Some(active);
         let way_back = match instead_of {
             None => lacks_image.then_some(WayBack::Revert),
             // `--restore previous` would resume this run.

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
 use crate::{
-    desired::{CLUSTER_ID, FOLDER},
+    desired::{CLUSTER_ID, DATA_DIR},
     plan::{
         Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, rollback::RollbackPlan,
         settings_after_success, settings_before,
@@ -212,8 +212,8 @@ impl<W: World> Run<'_, W> {
             self.protect_pvc_from_pruning(ordinal).await?;
         }
         let mut take = Vec::new();
-        if let Some(folder) = &self.journal.folder {
-            pvc.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
+        if let Some(data_dir) = &self.journal.data_dir {
+            pvc.body["metadata"]["annotations"][DATA_DIR] = data_dir.as_str().into();
             take.extend(self.read_live_object(&pvc.key).await?.iter().flat_map(foreign_annotation_conflicts));
         }
         self.apply(&pvc, &Expects::Uid(live_pvc.uid), &[Fill::ClusterId], &take).await
@@ -246,7 +246,7 @@ impl<W: World> Run<'_, W> {
 /// Returns the conflicts on a PVC's cluster ID and data directory annotations. Forcing these conflicts takes the
 /// annotations from other field managers, such as a backup tool that has restored the PVC.
 fn foreign_annotation_conflicts(pvc: &Object) -> Vec<Conflict> {
-    let annotations = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
+    let annotations = [CLUSTER_ID, DATA_DIR].map(|name| Path::of(&["metadata", "annotations", name]));
     let owners = field::owners(&pvc.body);
     let conflicts_with = |owner: &field::Owner| {
         let owned = annotations.iter().filter(|path| !owner.is_us() && owner.fields.contains(*path));

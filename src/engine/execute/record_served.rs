@@ -58,21 +58,21 @@ pub(super) struct Volumes {
 impl<W: World> Run<'_, W> {
     /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, in the same way as the planner.
     pub(super) async fn reconcile_data_dirs(&mut self) -> Result<(), Halt> {
-        let bootstrap_folder = self.read_bootstrap_data_dir().await?;
+        let bootstrap_data_dir = self.read_bootstrap_data_dir().await?;
         let pvcs = self.member_pvcs().await?;
         let sources = Sources {
             journal: std::mem::take(&mut self.journal),
-            bootstrap_folder: bootstrap_folder.as_deref(),
+            bootstrap_data_dir: bootstrap_data_dir.as_deref(),
             pvcs: &pvcs,
         };
         let Reconciled { journal, record, unreadable } = reconcile(self.names, sources);
         self.journal = journal;
         self.volumes = Volumes { record, written: None, is_stored_unreadable: unreadable.is_some() };
         // If both the journal and the ConfigMap were deleted, only the PVCs know a named directory.
-        let annotated = pvcs.into_iter().find_map(|pvc| pvc.folder);
-        let named =
-            annotated.filter(|folder| self.journal.folder.is_none() && data_directory::is_named(folder));
-        self.switch_journal_data_dir(bootstrap_folder.or(named));
+        let annotated = pvcs.into_iter().find_map(|pvc| pvc.data_dir);
+        let named = annotated
+            .filter(|data_dir| self.journal.data_dir.is_none() && data_directory::is_named(data_dir));
+        self.switch_journal_data_dir(bootstrap_data_dir.or(named));
         Ok(())
     }
 
@@ -189,19 +189,19 @@ impl<W: World> Run<'_, W> {
 
     /// Updates the volume record from the journal and `update`, and writes it to each PVC whose copy is outdated.
     pub(super) async fn update_volume_record(&mut self, update: RecordUpdate) -> Result<(), Halt> {
-        let folder = self.active_data_dir().to_owned();
+        let data_dir = self.active_data_dir().to_owned();
         let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;
         if record.predates_cluster_of(&self.journal) {
-            record.served = Served::seen_serving_from(&folder);
+            record.served = Served::seen_serving_from(&data_dir);
         }
         record.copy_from(&self.journal);
         match update {
             RecordUpdate::Journal => {}
             RecordUpdate::MayServe => {
-                record.served.mark_possibly_served(&folder);
+                record.served.mark_possibly_served(&data_dir);
                 *is_stored_unreadable = false;
             }
-            RecordUpdate::Serves => record.served = Served::seen_serving_from(&folder),
+            RecordUpdate::Serves => record.served = Served::seen_serving_from(&data_dir),
             RecordUpdate::Source(demands) => record.demands = Some(demands),
         }
         // The guard never switches data directories, and may lack permission to patch PVCs.
@@ -212,7 +212,7 @@ impl<W: World> Run<'_, W> {
         self.retry_transient_failures(SOON, async |run| {
             let pvcs = run.member_pvcs().await?;
             let record = &run.volumes.record;
-            if pvcs.is_empty() || !record.should_be_written(&run.journal, &folder, &pvcs) {
+            if pvcs.is_empty() || !record.should_be_written(&run.journal, &data_dir, &pvcs) {
                 return Ok(Ok(()));
             }
             let text = record.text();
@@ -230,7 +230,7 @@ impl<W: World> Run<'_, W> {
     }
 
     pub(super) fn active_data_dir(&self) -> &str {
-        self.journal.folder.as_deref().unwrap_or(self.names.data_folder())
+        self.journal.data_dir.as_deref().unwrap_or(self.names.default_data_dir())
     }
 }
 

@@ -14,8 +14,8 @@
 use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{
-        ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, holder, is_job_of, restored_folder, restorer,
-        snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
+        ORDINALS, SNAPSHOT_LABEL, bootstrap_data_dir, for_snapshot, holder, is_job_of, restored_data_dir,
+        restorer, snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
     },
     plan::{Expects, Plan, SnapshotFile},
     value::{
@@ -181,7 +181,7 @@ impl<W: World> Run<'_, W> {
                 self.delete_helper_pod(&holder(self.names)).await?;
             }
             let uid = restored?;
-            self.record_restored_data_dir(restored_folder(&uid), &file.sha256, pvc_uid).await?;
+            self.record_restored_data_dir(restored_data_dir(&uid), &file.sha256, pvc_uid).await?;
         }
         // Neither pod writes to the restored data directory any more, so the first member need not wait until they
         // are gone.
@@ -206,7 +206,7 @@ impl<W: World> Run<'_, W> {
                     && founding.pvc_uid.as_ref() == Some(&pvc.uid)
             })
         };
-        Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
+        Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(data_dir, _)| data_dir.clone()))
     }
 
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes
@@ -238,7 +238,7 @@ impl<W: World> Run<'_, W> {
     /// dropped from the journal. Fails if the first member's PVC no longer has `pvc_uid`.
     async fn record_restored_data_dir(
         &mut self,
-        folder: String,
+        data_dir: String,
         sha256: &str,
         pvc_uid: Option<String>,
     ) -> Result<(), Halt> {
@@ -256,12 +256,12 @@ impl<W: World> Run<'_, W> {
         // Also record the current data directory, or no run could roll back to it. A destroyed stack has no bootstrap
         // ConfigMap, but its PVC annotations may still name the directory.
         let live = self.read_live_object(&self.names.bootstrap()).await?;
-        let in_use = live.as_ref().and_then(data_folder).or_else(|| pvc.as_ref()?.folder.as_deref());
+        let in_use = live.as_ref().and_then(bootstrap_data_dir).or_else(|| pvc.as_ref()?.data_dir.as_deref());
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
-        let in_use = in_use.or(was_used.then(|| self.names.data_folder()));
-        self.journal.folder = self.journal.folder.take().or(in_use.map(str::to_owned));
+        let in_use = in_use.or(was_used.then(|| self.names.default_data_dir()));
+        self.journal.data_dir = self.journal.data_dir.take().or(in_use.map(str::to_owned));
         self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
-        self.journal.set_aside.insert(folder, restored);
+        self.journal.set_aside.insert(data_dir, restored);
         self.write_journal().await
     }
 
@@ -273,26 +273,26 @@ impl<W: World> Run<'_, W> {
             .set_aside
             .iter()
             .find(|(_, dormant)| dormant.is_new)
-            .map(|(folder, _)| folder.clone());
-        new.or_else(|| live.and_then(data_folder).map(str::to_owned))
+            .map(|(data_dir, _)| data_dir.clone());
+        new.or_else(|| live.and_then(bootstrap_data_dir).map(str::to_owned))
     }
 
     /// Switches the journal to the data directory named in the bootstrap ConfigMap. If that directory holds a dormant
     /// cluster, that cluster becomes active and the previously active cluster becomes dormant. The caller writes the
     /// journal.
-    pub(super) fn switch_journal_data_dir(&mut self, bootstrap_folder: Option<String>) {
-        let Some(folder) = bootstrap_folder else { return };
-        self.journal.follow_bootstrap(&folder);
-        self.journal.use_folder(&folder);
+    pub(super) fn switch_journal_data_dir(&mut self, bootstrap_data_dir: Option<String>) {
+        let Some(data_dir) = bootstrap_data_dir else { return };
+        self.journal.follow_bootstrap(&data_dir);
+        self.journal.use_data_dir(&data_dir);
         self.journal.set_previous_to_last_served_directory(&self.volumes.record.served);
         // A recreated journal has no record of the directory.
-        if self.journal.folder.is_none() && folder != self.names.data_folder() {
-            self.journal.folder = Some(folder);
+        if self.journal.data_dir.is_none() && data_dir != self.names.default_data_dir() {
+            self.journal.data_dir = Some(data_dir);
         }
     }
 
     pub(super) async fn read_bootstrap_data_dir(&mut self) -> Result<Option<String>, Halt> {
         let bootstrap = self.read_live_object(&self.names.bootstrap()).await?;
-        Ok(bootstrap.and_then(|live| data_folder(&live).map(str::to_owned)))
+        Ok(bootstrap.and_then(|live| bootstrap_data_dir(&live).map(str::to_owned)))
     }
 }

@@ -6,7 +6,7 @@
 
 use super::{Halt, Run, World, restart::has_exited};
 use crate::{
-    desired::{data_folder, set_data_dir},
+    desired::{bootstrap_data_dir, set_data_dir},
     plan::Expects,
     value::{
         data_directory::{self, SHARED},
@@ -26,7 +26,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         let Some(live) = self.read_live_object(&self.names.bootstrap()).await? else { return Ok(()) };
-        let (Some(uid), Some(named)) = (live.uid(), data_folder(&live)) else { return Ok(()) };
+        let (Some(uid), Some(named)) = (live.uid(), bootstrap_data_dir(&live)) else { return Ok(()) };
         self.note(format!(
             "the volume of {} already has etcd data in the directory `{SHARED}`, so the members use that \
              directory instead of `{named}`",

@@ -84,7 +84,7 @@ impl Guard<'_> {
         let reader = self.reader.clone();
         let writer = self.writer.clone();
         let clock = self.handle.machine_clock();
-        let folder = Some(SNAPSHOTS.into());
+        let snapshot_dir = Some(SNAPSHOTS.into());
         let locked = LiveWorld::locked(
             reader,
             writer,
@@ -92,7 +92,7 @@ impl Guard<'_> {
             &self.who,
             clock,
             identity::is_dead,
-            folder,
+            snapshot_dir,
         );
         let world = match locked.await {
             Ok(world) => world.with_stack(&desired, STEP_TIMEOUT),

@@ -20,7 +20,7 @@ use crate::{
 #[derive(Default)]
 pub struct Backups<'a> {
     /// Where this machine keeps snapshots.
-    pub folder: Option<&'a Path>,
+    pub snapshot_dir: Option<&'a Path>,
     /// The backups in the bucket, if the command has already listed them.
     pub in_bucket: Option<Snapshots>,
 }
@@ -33,7 +33,7 @@ impl Backups<'_> {
             Some(listed) => Snapshots { is_thorough: true, ..listed.clone() },
             None => Box::pin(search::in_bucket(stack, effort)).await,
         };
-        Box::pin(search::with_local_snapshots(in_bucket, stack, self.folder)).await
+        Box::pin(search::with_local_snapshots(in_bucket, stack, self.snapshot_dir)).await
     }
 }
 

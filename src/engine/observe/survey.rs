@@ -34,9 +34,9 @@ use crate::{
     },
     desired::{Desired, ORDINALS, holder, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key},
     plan::{
-        Draft, Intent, Restore, adoptions, draft, in_its_folder, questions,
+        Draft, Intent, Restore, adoptions, draft, questions,
         reads::{self, Milestone, Read, Reads},
-        recovering_pod, settle, snapshot_objects_to_dry_run, to_compare,
+        recovering_pod, settle, snapshot_objects_to_dry_run, to_compare, with_reconciled_journal,
     },
     value::{
         object::{Kind, ObjectKey},
@@ -124,7 +124,7 @@ impl<'a> Survey<'a> {
             let first = reads::reads_due_at(set, Milestone::File, wanted, &observed, intent);
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
             let (live, updates) = try_join(live, self.fetch_all(first, wanted, &observed)).await?;
-            observed.live = in_its_folder(wanted, live);
+            observed.live = with_reconciled_journal(wanted, live);
             drop(journal_sender.send(observed.live.journal.found().cloned()));
             updates.into_iter().for_each(|update| update(&mut observed));
             self.read(
@@ -372,7 +372,7 @@ impl<'a> Survey<'a> {
                 deferred_update(
                     snapshots::compare_restored_keys(
                         asked,
-                        Sources { member, stack, folder: backups.folder },
+                        Sources { member, stack, dir: backups.snapshot_dir },
                     )
                     .await,
                     |to, value| to.live.keys = Some(value),

@@ -34,9 +34,9 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
 fn resolve_path(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
     let name = normalized(&parent_directory(stack_file).join(path)).display().to_string();
     let unreadable = |error: io::Error| unreadable_file_error(&name, &error);
-    let folder = fs::canonicalize(parent_directory(stack_file)).map_err(unreadable)?;
-    let found = normalized(&folder.join(path));
-    let (root, outside) = allowed_root(&folder);
+    let dir = fs::canonicalize(parent_directory(stack_file)).map_err(unreadable)?;
+    let found = normalized(&dir.join(path));
+    let (root, outside) = allowed_root(&dir);
     if !found.starts_with(&root) {
         return Err(outside);
     }
@@ -52,15 +52,15 @@ fn resolve_path(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unus
 }
 
 /// Returns the directory that must contain all shared files, and the error to report for a file outside it.
-fn allowed_root(folder: &Path) -> (PathBuf, Unusable) {
-    if let Some(repository) = folder.ancestors().find(|above| above.join(".git").exists()) {
+fn allowed_root(dir: &Path) -> (PathBuf, Unusable) {
+    if let Some(repository) = dir.ancestors().find(|above| above.join(".git").exists()) {
         let outside = Unusable::new("it is outside the repository", "move it into the repository");
         return (repository.to_owned(), outside);
     }
-    let here = fs::canonicalize(".").ok().filter(|here| folder.starts_with(here));
+    let here = fs::canonicalize(".").ok().filter(|here| dir.starts_with(here));
     let help =
         "if the files are not in a Git repository, run the command in a folder that contains both files";
-    (here.unwrap_or_else(|| folder.to_owned()), Unusable::new("it is outside the current folder", help))
+    (here.unwrap_or_else(|| dir.to_owned()), Unusable::new("it is outside the current folder", help))
 }
 
 fn unreadable_file_error(name: &str, error: &io::Error) -> Unusable {

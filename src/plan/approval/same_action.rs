@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{CLUSTER_ID, LOG_FOLDER, install},
+    desired::{CLUSTER_ID, WAL_DIR, install},
     plan::{Action, Draft, FieldChange, Foreign, Source, Step},
     value::{
         canonical::sha256,
@@ -94,7 +94,7 @@ fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
 pub(crate) fn destroys_different_data(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
     let replaced = |intended: &Intended| Some(intended.restore.as_ref()?.instead_of.clone());
     removed(now.0).any(|id| !removed(earlier.0).any(|shown| shown == id))
-        || replaced(now.1).is_some_and(|folder| Some(folder) != replaced(earlier.1))
+        || replaced(now.1).is_some_and(|data_dir| Some(data_dir) != replaced(earlier.1))
 }
 
 fn kind_and_name(key: &ObjectKey) -> String {
@@ -180,7 +180,7 @@ fn action_hash(action: &Action) -> String {
         remove_key_and_empty_parent(body, "/metadata/annotations", CLUSTER_ID);
         remove_key_and_empty_parent(body, "/data", "initial-cluster-token");
         remove_key_and_empty_parent(body, "/data", "data-folder");
-        remove_key_and_empty_parent(body, "/data", LOG_FOLDER);
+        remove_key_and_empty_parent(body, "/data", WAL_DIR);
         remove_key_and_empty_parent(body, "/spec", "minAvailable");
         install::set_id(body, None);
         install::set_service_ip(body, None);
@@ -347,8 +347,8 @@ mod tests {
                 vec![Action::RemoveMember { name, peer_url, id: Some(Id(id)), hand_over: vec![] }],
             )]
         };
-        let restores = |folder: &str| -> Intended {
-            serde_json::from_value(json!({ "restore": { "source": "survivors", "instead_of": folder } }))
+        let restores = |data_dir: &str| -> Intended {
+            serde_json::from_value(json!({ "restore": { "source": "survivors", "instead_of": data_dir } }))
                 .unwrap()
         };
         let nothing = Intended::default();

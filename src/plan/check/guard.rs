@@ -10,7 +10,7 @@ use crate::{
         Desired,
         guard::{describe_grant_commands, repairs_needing_cluster_view},
     },
-    plan::{Warning, WarningCode, model::facts::data_folder},
+    plan::{Warning, WarningCode, model::facts::current_data_dir},
     value::{
         command::Command,
         message::message,
@@ -65,7 +65,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<Warning> {
 pub fn enables_limited_volume_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
-    desired.names.has_unique_data_path(&data_folder(desired, live))
+    desired.names.has_unique_data_path(&current_data_dir(desired, live))
         && desired.pvc.is_some()
         && repairs_in_mandate(&mandate.body).contains(&Repair::LostVolume)
         && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])

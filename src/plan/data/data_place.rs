@@ -5,13 +5,13 @@
 //! draws no conclusions about the data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and
 //! the bootstrap list.
 //!
-//! `own_folder` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after the
+//! `data_dir_prefix` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after the
 //! member's pod.
 //!
 //! For example, the journal records that the members keep their data on volumes, and someone changes `storage.kind`
 //! to keep the data in the pods instead. The plan is blocked, and says to set the key back to `"volume"`.
 
-use super::folders::has_unrecorded_cluster;
+use super::data_dirs::has_unrecorded_cluster;
 use crate::{
     desired::{Desired, VOLUME_RECORD},
     plan::{Blocked, Code},
@@ -36,18 +36,18 @@ pub fn check_location_unchanged(desired: &Desired, live: &Live) -> Option<Blocke
             if has_unrecorded_cluster(desired, live) {
                 return check_data_folder(
                     desired,
-                    parse_data_folder(&live.journal.found()?.place.as_ref()?.folder),
+                    parse_data_folder(&live.journal.found()?.place.as_ref()?.data_dir),
                 );
             }
             let annotated_pvc = live.pvcs.found()?.iter().find(|pvc| pvc.cluster_id.is_some())?;
-            return check_data_folder(desired, annotated_pvc.own_folder.as_deref());
+            return check_data_folder(desired, annotated_pvc.data_dir_prefix.as_deref());
         };
         let etcd = set.etcd()?;
         let flag_prefix = format!("--data-dir={DATA_MOUNT}/");
         let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&flag_prefix));
         return check_data_folder(desired, path.and_then(parse_data_folder));
     };
-    let mut blocked = check_recorded_location(desired, recorded, journal?.folder.as_ref())?;
+    let mut blocked = check_recorded_location(desired, recorded, journal?.data_dir.as_ref())?;
     if !live.has_journal_or_lock() {
         blocked.reason.push(format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs"));
     }
@@ -63,7 +63,7 @@ fn check_recorded_location(
 ) -> Option<Blocked> {
     let wanted = desired.names.data_place();
     if recorded.pvc == wanted.pvc
-        && let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.folder))
+        && let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.data_dir))
     {
         return Some(reason);
     }
@@ -74,16 +74,16 @@ fn check_recorded_location(
         (Some(pvc), Some(wanted_pvc)) if pvc != wanted_pvc => {
             ("inherited.claim", format!("on the PVCs `{pvc}-{}-*`", desired.names.stack), quoted(pvc))
         }
-        _ if recorded.folder != wanted.folder => {
+        _ if recorded.data_dir != wanted.data_dir => {
             let place = match active {
                 Some(named) if data_directory::is_named(named) => format!("in the directory `{named}`"),
-                Some(restored) if *restored != recorded.folder => format!(
+                Some(restored) if *restored != recorded.data_dir => format!(
                     "in the directory `{restored}`, which a restore created to replace `{}`",
-                    recorded.folder
+                    recorded.data_dir
                 ),
-                _ => format!("in the directory `{}`", recorded.folder),
+                _ => format!("in the directory `{}`", recorded.data_dir),
             };
-            ("inherited.data_dir", place, quoted(&recorded.folder))
+            ("inherited.data_dir", place, quoted(&recorded.data_dir))
         }
         _ if recorded.log != wanted.log => match &recorded.log {
             Some(log) => (
@@ -108,7 +108,7 @@ fn parse_data_folder(path: &str) -> Option<&str> {
 
 /// Blocks the plan if `cluster.data_folder` differs from `actual`, the value that the members use.
 fn check_data_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
-    (actual != desired.names.own_folder.as_deref()).then(|| match actual {
+    (actual != desired.names.data_dir_prefix.as_deref()).then(|| match actual {
         Some(own) => immutable_key_error(
             "cluster.data_folder",
             &format!("below the directory `{own}`"),

@@ -5,9 +5,9 @@
 
 use serde_json::json;
 
-use super::folders;
+use super::data_dirs;
 use crate::{
-    desired::{Desired, data_folder, set_data_dir},
+    desired::{Desired, bootstrap_data_dir, set_data_dir},
     plan::{Blocked, Code, Command},
     value::message::message,
     world::{
@@ -31,11 +31,11 @@ impl Misdirected {
         let roster = Roster::of(&desired.names, observed);
         let mut statuses = roster.members().filter_map(Known::answer);
         let is_running = statuses.any(|status| Some(status.cluster_id) == cluster.cluster_id);
-        if !is_running || !folders::may_have_newer_directory(desired, live) {
+        if !is_running || !data_dirs::may_have_newer_directory(desired, live) {
             return None;
         }
         let bootstrap = desired.names.bootstrap();
-        let named = live.object(&bootstrap).and_then(data_folder).filter(|named| *named != running)?;
+        let named = live.object(&bootstrap).and_then(bootstrap_data_dir).filter(|named| *named != running)?;
         let mut patch = json!({ "data": {} });
         set_data_dir(&mut patch["data"], &desired.names, running);
         let patch = patch.to_string();
@@ -60,6 +60,6 @@ impl Misdirected {
 
     pub fn into_blocked(self) -> Blocked {
         let help = message!("{patch} corrects it", patch = Command::kubectl(self.patch));
-        Blocked::because(Code::OtherDataFolder, self.reason, help)
+        Blocked::because(Code::OtherDataDir, self.reason, help)
     }
 }

@@ -15,8 +15,8 @@
 //! `Stopped`, `--abandon` is refused, and the help says how to finish the move or return to the source.
 
 use super::{
-    folders,
-    restore::{active_folder, check_database_quota, check_snapshot_compatibility},
+    data_dirs,
+    restore::{active_data_dir, check_database_quota, check_snapshot_compatibility},
 };
 use crate::{
     desired::{Desired, move_in_restore_pod},
@@ -145,7 +145,7 @@ pub fn planning_override(
 /// Implements `planning_override` when the journal records no fence. Either the source has not been fenced yet, or the new
 /// cluster already exists and an ordinary plan can finish the run.
 fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
-    if active_folder(desired, live).is_some() && has_unfinished_move_run(live) {
+    if active_data_dir(desired, live).is_some() && has_unfinished_move_run(live) {
         None
     } else if is_move_requested(live, intent) {
         require_ready_to_move(desired, live).err().map(Err)
@@ -159,7 +159,7 @@ fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option
 /// Checks that a move can begin. The stack must use volumes, and have no data and no PVCs except those that this move
 /// created. The source must be safe to move, and its data must be compatible with the stack file.
 fn require_ready_to_move(desired: &Desired, live: &Live) -> Result<(), Blocked> {
-    let has_data = active_folder(desired, live).is_some();
+    let has_data = active_data_dir(desired, live).is_some();
     let has_started_move = recorded_move(live).is_some() || has_unfinished_move_run(live);
     if has_data || !has_started_move && live.pvcs.found().is_some_and(|pvcs| !pvcs.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
@@ -223,7 +223,7 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     {
         return Err(cannot_move(reason, help));
     }
-    let recorded = || folders::reconciled_volume_record(desired, live).ok()?.demands;
+    let recorded = || data_dirs::reconciled_volume_record(desired, live).ok()?.demands;
     unfinished
         .source
         .map(SourceReading::stack_requirements)

@@ -12,7 +12,7 @@ use super::{
 use crate::{
     plan::{
         Blocked, Code, Command,
-        model::{facts::data_folder, given::Given},
+        model::{facts::current_data_dir, given::Given},
     },
     value::message::{Message, message},
     world::observed::Journal,
@@ -24,13 +24,13 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let live = &observed.live;
     let journal = live.journal.found()?;
-    let folder = data_folder(desired, live);
+    let data_dir = current_data_dir(desired, live);
     let (code, reason) = if has_lost_restored_volume(live, roster) {
         let pvc = desired.names.pvc(0).name;
         (
             Code::BootstrapPvc,
             format!(
-                "the restored data in the directory `{folder}` was only on PVC `{pvc}`, which was deleted \
+                "the restored data in the directory `{data_dir}` was only on PVC `{pvc}`, which was deleted \
                  or replaced"
             ),
         )
@@ -38,9 +38,9 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
         let (recorded, _) = journal.previous()?;
         let bootstrap = desired.names.bootstrap();
         (
-            Code::OtherDataFolder,
+            Code::OtherDataDir,
             format!(
-                "`data-folder` in `{bootstrap}` points the members at the directory `{folder}`, but the \
+                "`data-folder` in `{bootstrap}` points the members at the directory `{data_dir}`, but the \
                  journal records that their data is in the directory `{recorded}`"
             ),
         )

@@ -17,7 +17,7 @@
 //! `data-7` may have writes that `data` lacks.
 
 use crate::{
-    desired::{Names, VOLUME_RECORD, restored_folder},
+    desired::{Names, VOLUME_RECORD, restored_data_dir},
     value::{member::Id, source::Phase},
     world::observed::{DormantCluster, Journal, Pvc, Served, VolumeRecord, journal::Source},
 };
@@ -27,7 +27,7 @@ pub(crate) struct Sources<'a> {
     /// Empty if the journal was deleted.
     pub journal: Journal,
     /// The data directory that the bootstrap ConfigMap names, or `None` if there is no ConfigMap.
-    pub bootstrap_folder: Option<&'a str>,
+    pub bootstrap_data_dir: Option<&'a str>,
     /// The members' PVCs, ordered by ordinal.
     pub pvcs: &'a [Pvc],
 }
@@ -44,11 +44,13 @@ pub(crate) struct Reconciled {
 /// Resolves disagreements between the journal, the bootstrap ConfigMap and the PVCs. Both plans and runs use the
 /// result.
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
-    let Sources { mut journal, bootstrap_folder, pvcs } = sources;
-    match bootstrap_folder {
-        Some(folder) => journal.follow_bootstrap(folder),
+    let Sources { mut journal, bootstrap_data_dir, pvcs } = sources;
+    match bootstrap_data_dir {
+        Some(data_dir) => journal.follow_bootstrap(data_dir),
         // The bootstrap has put nothing on a volume yet, so it can start as a new one would.
-        None if pvcs.is_empty() => names.named_folder().iter().for_each(|new| journal.follow_bootstrap(new)),
+        None if pvcs.is_empty() => {
+            names.named_data_dir().iter().for_each(|new| journal.follow_bootstrap(new))
+        }
         None => {}
     }
     let annotations = PvcAnnotations::of(names, pvcs);
@@ -63,7 +65,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     match freshness {
         Freshness::Agree => {}
         Freshness::JournalIsNewer => {
-            record.served = Served::infer_from_journal(&journal, annotations.active_folder(&journal))
+            record.served = Served::infer_from_journal(&journal, annotations.active_data_dir(&journal))
         }
         Freshness::RecordIsNewer => {
             let Journal { run, history, inventory, guard, auth, expect_required_since, .. } = journal;
@@ -74,23 +76,23 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
                 guard,
                 auth,
                 expect_required_since,
-                ..record.to_journal(pvcs, bootstrap_folder)
+                ..record.to_journal(pvcs, bootstrap_data_dir)
             };
-            accept_inherited_folder(names, &mut journal);
+            accept_inherited_data_dir(names, &mut journal);
         }
-        Freshness::Unknown => record.served.mark_possibly_served(annotations.active_folder(&journal)),
+        Freshness::Unknown => record.served.mark_possibly_served(annotations.active_data_dir(&journal)),
     }
-    if let Some(folder) = bootstrap_folder {
-        add_unknown_folder(&mut journal, folder, &annotations);
-        switch_to_configmap_folder(&mut journal, &mut record.served, folder);
+    if let Some(data_dir) = bootstrap_data_dir {
+        add_unknown_data_dir(&mut journal, data_dir, &annotations);
+        switch_to_configmap_data_dir(&mut journal, &mut record.served, data_dir);
     }
     // Every release of this tool updates the journal. So if the journal agrees with the volume record, the PVCs'
     // annotations cannot be newer.
     if freshness != Freshness::Agree
-        && let Some(folder) = annotations.cluster_id.and_then(|id| journal.data_directory_of(id))
-        && !is_rolling_back_to(&journal, folder)
+        && let Some(data_dir) = annotations.cluster_id.and_then(|id| journal.data_directory_of(id))
+        && !is_rolling_back_to(&journal, data_dir)
     {
-        record.served.mark_possibly_served(folder);
+        record.served.mark_possibly_served(data_dir);
     }
     journal.set_previous_to_last_served_directory(&record.served);
     record.copy_from(&journal);
@@ -111,10 +113,10 @@ fn newest_volume_record(pvcs: &[Pvc]) -> Result<Option<VolumeRecord>, String> {
 /// The annotations of the first PVC that has a cluster ID. Runs annotate the PVCs in order, so those are the newest.
 struct PvcAnnotations<'a> {
     cluster_id: Option<Id>,
-    /// The data directory. Not set if it is `default_folder`.
-    folder: Option<&'a str>,
+    /// The data directory. Not set if it is `default_data_dir`.
+    data_dir: Option<&'a str>,
     /// The directory of a cluster for which no other is recorded.
-    default_folder: &'a str,
+    default_data_dir: &'a str,
 }
 
 impl<'a> PvcAnnotations<'a> {
@@ -122,15 +124,15 @@ impl<'a> PvcAnnotations<'a> {
         let pvc = pvcs.iter().find(|pvc| pvc.cluster_id.is_some());
         PvcAnnotations {
             cluster_id: pvc.and_then(|pvc| pvc.cluster_id),
-            folder: pvc.and_then(|pvc| pvc.folder.as_deref()),
-            default_folder: names.data_folder(),
+            data_dir: pvc.and_then(|pvc| pvc.data_dir.as_deref()),
+            default_data_dir: names.default_data_dir(),
         }
     }
 
     /// Returns the data directory of the journal's current cluster. Falls back on the PVC's annotation, because a
     /// journal that was recreated after a restore does not name the directory.
-    fn active_folder(&self, journal: &'a Journal) -> &'a str {
-        journal.folder.as_deref().or(self.folder).unwrap_or(self.default_folder)
+    fn active_data_dir(&self, journal: &'a Journal) -> &'a str {
+        journal.data_dir.as_deref().or(self.data_dir).unwrap_or(self.default_data_dir)
     }
 }
 
@@ -170,20 +172,20 @@ fn compare_freshness(
     // A journal that names no data directory predates every restore, even if the annotations now name a restored
     // directory.
     let has_dormant_cluster = journal.cluster_id.is_some_and(|id| record.journal.is_dormant(id));
-    let recorded_folder = annotations.active_folder(&record.journal);
-    if annotations.active_folder(journal) == recorded_folder && !has_dormant_cluster {
+    let recorded_data_dir = annotations.active_data_dir(&record.journal);
+    if annotations.active_data_dir(journal) == recorded_data_dir && !has_dormant_cluster {
         return Freshness::Agree;
     }
     // A finished run has switched data directories and annotated the PVCs.
     let is_annotated = journal.cluster_id.is_some() && journal.cluster_id == annotations.cluster_id;
     if is_annotated
-        && journal.set_aside.contains_key(recorded_folder)
+        && journal.set_aside.contains_key(recorded_data_dir)
         && journal.unfinished_restore().is_none()
     {
         return Freshness::JournalIsNewer;
     }
     // The volume record includes a restore that is missing from the journal.
-    if has_dormant_cluster && !journal.set_aside.contains_key(recorded_folder) {
+    if has_dormant_cluster && !journal.set_aside.contains_key(recorded_data_dir) {
         return Freshness::RecordIsNewer;
     }
     Freshness::Unknown
@@ -193,43 +195,44 @@ fn compare_freshness(
 ///
 /// The volume record survives a `release`. A stack file that adopts the cluster afterwards names the restored
 /// directory, which differs from the location recorded for the original stack file.
-fn accept_inherited_folder(names: &Names, journal: &mut Journal) {
+fn accept_inherited_data_dir(names: &Names, journal: &mut Journal) {
     let inherited = names.inherited.data_dir.as_deref();
-    if inherited.is_some() && inherited == journal.folder.as_deref() {
+    if inherited.is_some() && inherited == journal.data_dir.as_deref() {
         journal.place = None;
     }
 }
 
 /// Handles a ConfigMap that names a directory that the journal does not know. If the cluster is known to be in
-/// another directory, adds `folder` to the journal with unknown contents. This happens if both the journal and the
+/// another directory, adds `data_dir` to the journal with unknown contents. This happens if both the journal and the
 /// record of a restore are lost, but the ConfigMap remains.
-fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &PvcAnnotations<'_>) {
-    let active = annotations.active_folder(journal).to_owned();
+fn add_unknown_data_dir(journal: &mut Journal, data_dir: &str, annotations: &PvcAnnotations<'_>) {
+    let active = annotations.active_data_dir(journal).to_owned();
     // If there was never a restore, the directories can only differ because `inherited.data_dir` has changed.
-    let was_restored =
-        journal.folder.is_some() || annotations.folder.is_some() || folder.starts_with(&restored_folder(""));
-    if folder == active || journal.set_aside.contains_key(folder) || !was_restored {
+    let was_restored = journal.data_dir.is_some()
+        || annotations.data_dir.is_some()
+        || data_dir.starts_with(&restored_data_dir(""));
+    if data_dir == active || journal.set_aside.contains_key(data_dir) || !was_restored {
         return;
     }
-    if journal.folder.is_none() {
+    if journal.data_dir.is_none() {
         if annotations.cluster_id.is_none()
             || has_cluster(journal) && journal.cluster_id != annotations.cluster_id
         {
             return;
         }
         journal.cluster_id = annotations.cluster_id;
-        journal.folder = Some(active);
+        journal.data_dir = Some(active);
     }
-    journal.set_aside.insert(folder.to_owned(), DormantCluster::default());
+    journal.set_aside.insert(data_dir.to_owned(), DormantCluster::default());
 }
 
 /// Makes the cluster in the ConfigMap's directory the journal's current cluster, because that is the data that
 /// members start on.
-fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder: &str) {
-    let Some(target) = journal.set_aside.get(folder) else { return };
-    let is_switched_by_run = target.is_new || is_rolling_back_to(journal, folder);
+fn switch_to_configmap_data_dir(journal: &mut Journal, served: &mut Served, data_dir: &str) {
+    let Some(target) = journal.set_aside.get(data_dir) else { return };
+    let is_switched_by_run = target.is_new || is_rolling_back_to(journal, data_dir);
     if !is_switched_by_run {
-        if let Some(left) = &journal.folder {
+        if let Some(left) = &journal.data_dir {
             served.mark_possibly_served(left);
         }
         // The unfinished restore was approved for a different data directory, so it must not resume.
@@ -242,12 +245,12 @@ fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder
     if let Some(moving) = journal.moving.as_mut().filter(|moving| moving.phase > Phase::Open) {
         moving.phase = Phase::Stopped;
     }
-    journal.use_folder(folder);
+    journal.use_data_dir(data_dir);
 }
 
 /// Whether the unfinished run is a `--restore previous` to this directory.
-fn is_rolling_back_to(journal: &Journal, folder: &str) -> bool {
+fn is_rolling_back_to(journal: &Journal, data_dir: &str) -> bool {
     journal
         .unfinished_restore()
-        .is_some_and(|restore| matches!(&restore.source, Source::Folder(target) if target == folder))
+        .is_some_and(|restore| matches!(&restore.source, Source::DataDir(target) if target == data_dir))
 }

@@ -22,9 +22,9 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code, Command, Help, Intent, OPERATIONS, Restore, Warning, WarningCode,
-        data::folders,
+        data::data_dirs,
         model::{
-            facts::{can_log_in, data_folder, recorded_cluster},
+            facts::{can_log_in, current_data_dir, recorded_cluster},
             given::Given,
         },
         ownership::adopt_cluster,
@@ -148,21 +148,22 @@ fn requested_restore(
         // switch.
         Some(Restore::Previous) if is_returning => return (begun, blocked),
         Some(Restore::Previous) => match previous::previous_data_directory(desired, live, roster) {
-            Ok(folder) => Source::Folder(folder),
+            Ok(data_dir) => Source::DataDir(data_dir),
             Err(reason) => return (None, vec![reason]),
         },
     };
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
-    let folder = active_folder(desired, live);
+    let data_dir = active_data_dir(desired, live);
     // Once the members have switched directories, the restore only starts over if the restored data is lost too.
 
-    let continues = |begun: &Restored| begun.instead_of == folder || !is_beyond_repair(desired, live, roster);
+    let continues =
+        |begun: &Restored| begun.instead_of == data_dir || !is_beyond_repair(desired, live, roster);
     let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
         Some(begun) => Restored { source, ..begun },
         None => {
             let old_version =
                 version_for_data(desired, live, roster.reading).map(|version| version.to_string());
-            Restored { source, instead_of: folder, old_version }
+            Restored { source, instead_of: data_dir, old_version }
         }
     };
     (Some(restored), blocked)
@@ -256,16 +257,16 @@ pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &In
 
 /// Returns the intended restore, unless the members have already been switched to the restored data directory.
 pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
-    intended.restore.as_ref().filter(|restored| restored.instead_of == active_folder(desired, live))
+    intended.restore.as_ref().filter(|restored| restored.instead_of == active_data_dir(desired, live))
 }
 
 /// Returns the members' data directory, or `None` if the stack has never had a cluster. A destroyed cluster still
 /// counts if its PVCs were kept.
-pub(super) fn active_folder(desired: &Desired, live: &Live) -> Option<String> {
+pub(super) fn active_data_dir(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
-    (is_there || was_there || folders::has_unrecorded_cluster(desired, live))
-        .then(|| data_folder(desired, live))
+    (is_there || was_there || data_dirs::has_unrecorded_cluster(desired, live))
+        .then(|| current_data_dir(desired, live))
 }
 
 /// Returns the cluster ID after the restore. It is only known for `--restore previous`, because every other restore
@@ -273,7 +274,7 @@ pub(super) fn active_folder(desired: &Desired, live: &Live) -> Option<String> {
 pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
         Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_) => None,
-        Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
+        Source::DataDir(data_dir) => live.journal.found()?.set_aside.get(data_dir)?.cluster_id,
     }
 }
 
@@ -285,7 +286,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
     let live = &given.observed.live;
     let roster = given.roster;
     let restored = given.restore?;
-    let folder = restored.instead_of.as_ref()?;
+    let data_dir = restored.instead_of.as_ref()?;
     let journal = live.journal.found()?;
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
@@ -317,7 +318,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
         {
             return None;
         }
-        Source::Folder(_) | Source::Cluster(_) => return None,
+        Source::DataDir(_) | Source::Cluster(_) => return None,
         Source::Survivors => {
             let lost = match may_revive(given.desired, live, roster) {
                 true => "writes will be lost unless at least one member has saved them to its database",
@@ -328,7 +329,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
                     starts, the saved snapshot is the only copy of the data"
                     .to_owned(),
                 false => format!(
-                    "The remaining members' current data stays on their volumes, in the directory `{folder}`"
+                    "The remaining members' current data stays on their volumes, in the directory `{data_dir}`"
                 ),
             };
             WarningCode::RecoveryLosesWrites.warning(format!(
@@ -351,24 +352,24 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
         {
             WarningCode::RestoreUndoUncertain.warning(format!(
                 "you may not be able to undo this restore, because not every member still has its data. \
-                 The remaining data stays on the volumes, in the directory `{folder}`"
+                 The remaining data stays on the volumes, in the directory `{data_dir}`"
             ))
         }
         Source::Snapshot { .. } if changes_version(given) => {
             WarningCode::RestoreUndoImpossible.warning(format!(
                 "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
-                 The current data stays on the members' volumes, in the directory `{folder}`"
+                 The current data stays on the members' volumes, in the directory `{data_dir}`"
             ))
         }
         Source::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
-            "the members' current data stays on their volumes, in the directory `{folder}`, so you can undo \
+            "the members' current data stays on their volumes, in the directory `{data_dir}`, so you can undo \
              this restore with `--restore previous`. {}",
             room::describe_databases_on_volumes(live)
         )),
         Source::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
             "this plan finishes `--restore previous`: it raises the revision, so that clients' watches fail \
              instead of missing changes. No write is lost, and the cluster gets a new ID. The members' \
-             current data also stays on their volumes, in the directory `{folder}`"
+             current data also stays on their volumes, in the directory `{data_dir}`"
         )),
     })
 }

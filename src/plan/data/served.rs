@@ -11,14 +11,15 @@
 //! quorum.
 
 use super::{
-    folders::{self, reconciled_volume_record},
+    data_dirs::{self, reconciled_volume_record},
     missing_keys, move_in,
     restore::{self, previous, rebuild},
 };
 use crate::{
     desired::Desired,
     plan::{
-        Action, Command, Cost, Draft, Expects, Intent, Step, Warning, WarningCode, model::facts::data_folder,
+        Action, Command, Cost, Draft, Expects, Intent, Step, Warning, WarningCode,
+        model::facts::current_data_dir,
     },
     value::message::{Message, message},
     world::{
@@ -61,38 +62,38 @@ pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<Gap
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
     }
-    missing_writes_in_active_folder(desired, &observed.live)
+    missing_writes_in_active_data_dir(desired, &observed.live)
 }
 
 /// Describes the missing writes if the members are already serving older data without the user's approval. This
 /// happens if they restart after someone has restored an old bootstrap ConfigMap.
 fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let live = &observed.live;
-    if !folders::has_unapproved_directory_switch(desired, live) {
+    if !data_dirs::has_unapproved_directory_switch(desired, live) {
         return None;
     }
     let roster = Roster::of(&desired.names, observed);
     let is_serving = roster.has_quorum()
         && live.journal.found()?.cluster_id == Some(roster.reading?.membership.cluster_id);
-    if is_serving { missing_writes_in_active_folder(desired, live) } else { None }
+    if is_serving { missing_writes_in_active_data_dir(desired, live) } else { None }
 }
 
-fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
-    let folder = data_folder(desired, live);
+fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<Gap> {
+    let data_dir = current_data_dir(desired, live);
     let record = match reconciled_volume_record(desired, live) {
         Ok(record) => record,
         Err(why) => {
             let what = format!(
-                "the data in the directory `{folder}`, which may be older than the data that clients last \
+                "the data in the directory `{data_dir}`, which may be older than the data that clients last \
                  used: {why}"
             );
             return Some(Gap { what, way_back: None });
         }
     };
     let journal = live.journal.found()?;
-    let left_out = describe_omitted_data(journal, &record, &folder)?;
+    let left_out = describe_omitted_data(journal, &record, &data_dir)?;
     Some(Gap {
-        what: format!("{}, and not {left_out}", describe_folder_contents(journal, &record, &folder)),
+        what: format!("{}, and not {left_out}", describe_data_dir_contents(journal, &record, &data_dir)),
         way_back: previous::switch_back_intent(desired, live),
     })
 }
@@ -133,7 +134,7 @@ pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
     let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.intended).is_some());
     is_pending
         && !reconciled_volume_record(desired, live)
-            .is_ok_and(|record| record.served.has_last_served_elsewhere(&data_folder(desired, live)))
+            .is_ok_and(|record| record.served.has_last_served_elsewhere(&current_data_dir(desired, live)))
 }
 
 /// Describes the writes that a plan discards, as in "discards any writes that the snapshot lacks". This accompanies
@@ -152,8 +153,11 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
             (Some(Source::Cluster(_)), _) => {
                 "any writes that were not copied from the source cluster".to_owned()
             }
-            (Some(Source::Folder(_) | Source::Rebuild), _) => {
-                format!("any writes that are only in the data directory `{}`", data_folder(desired, live))
+            (Some(Source::DataDir(_) | Source::Rebuild), _) => {
+                format!(
+                    "any writes that are only in the data directory `{}`",
+                    current_data_dir(desired, live)
+                )
             }
             _ if missing_keys::snapshot_argument(desired, live).is_some() => {
                 "the keys that have not been restored yet (the snapshot still has them)".to_owned()
@@ -162,15 +166,15 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
                 format!("the newer values of the keys{}", keys.prefix.under_prefix_phrase())
             }
             (None, None) => {
-                format!("any writes that are only in {}", describe_other_served_folders(desired, live))
+                format!("any writes that are only in {}", describe_other_served_data_dirs(desired, live))
             }
         };
     Some(format!("discards {writes}"))
 }
 
-fn describe_other_served_folders(desired: &Desired, live: &Live) -> String {
+fn describe_other_served_data_dirs(desired: &Desired, live: &Live) -> String {
     let served = reconciled_volume_record(desired, live).map(|record| record.served).unwrap_or_default();
-    let active = data_folder(desired, live);
+    let active = current_data_dir(desired, live);
     let others = Vec::from_iter(served.directories_other_than(&active).map(|other| format!("`{other}`")));
     if others.is_empty() {
         "another data directory on the volumes".to_owned()
@@ -183,13 +187,13 @@ fn describe_other_served_folders(desired: &Desired, live: &Live) -> String {
 /// none.
 fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
-    let descriptions = record.served.directories_other_than(started).map(|folder| {
-        let verb = match (last.as_deref() == Some(folder), since.is_empty()) {
+    let descriptions = record.served.directories_other_than(started).map(|data_dir| {
+        let verb = match (last.as_deref() == Some(data_dir), since.is_empty()) {
             (true, true) => "were last",
             (true, false) => "were earlier",
             (false, _) => "may have been",
         };
-        format!("{}, which clients {verb} served", describe_folder_contents(journal, record, folder))
+        format!("{}, which clients {verb} served", describe_data_dir_contents(journal, record, data_dir))
     });
     let doubt =
         if since.contains(started) { ". Either data directory may have the newest writes" } else { "" };
@@ -198,8 +202,8 @@ fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str
 
 /// Describes a data directory by its cluster ID. If the ID is unknown, names the snapshot that was restored into the
 /// directory.
-fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
-    let (founding, cluster) = match journal.set_aside.get(folder) {
+fn describe_data_dir_contents(journal: &Journal, record: &VolumeRecord, data_dir: &str) -> String {
+    let (founding, cluster) = match journal.set_aside.get(data_dir) {
         Some(dormant) => (&dormant.founding, dormant.cluster_id),
         None => (&journal.founding, journal.cluster_id),
     };
@@ -210,7 +214,7 @@ fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &s
         (None, Some(None)) => "a restored snapshot".to_owned(),
         (None, None) => "the data".to_owned(),
     };
-    format!("{what} in the directory `{folder}`")
+    format!("{what} in the directory `{data_dir}`")
 }
 
 /// Adds a warning and requires `--allow-rollback` if the members would serve data that could lack recent writes. There
@@ -319,7 +323,7 @@ fn omitted_data_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<
     let journal = live.journal.found()?;
     let record = reconciled_volume_record(desired, live).ok()?;
     let started = match &plan.intended.restore.as_ref()?.source {
-        Source::Folder(folder) => folder.as_str(),
+        Source::DataDir(data_dir) => data_dir.as_str(),
         _ => "",
     };
     Some(WarningCode::RestoreOmitsData.warning(format!(

@@ -9,7 +9,7 @@ use crate::{
     desired::{Desired, Window},
     plan::{
         Change, Command, Draft, Verb, Warning, WarningCode,
-        data::{folders, served},
+        data::{data_dirs, served},
         model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
         ownership::{inventory::recorded_inventory, prune::delete},
@@ -79,7 +79,7 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
     let is_annotated = live.pvcs.found().into_iter().flatten().any(|pvc| pvc.cluster_id.is_some());
-    let has_restored_data = live.is_restored() && folders::has_unrecorded_cluster(desired, live);
+    let has_restored_data = live.is_restored() && data_dirs::has_unrecorded_cluster(desired, live);
     // An adoption annotates the PVCs only after it has restarted the members.
     let should_be_annotated =
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);

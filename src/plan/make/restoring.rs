@@ -18,7 +18,7 @@ use crate::{
         actions::Inputs,
         compare::Comparison,
         data::{
-            folders, keys, move_in,
+            data_dirs, keys, move_in,
             restore::{self, Delivery, Remains, previous, rebuild},
             snapshot::Snapshot,
             way_back,
@@ -67,7 +67,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
     if given.roster.has_quorum() {
-        members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
+        members.to_return = if matches!(restored.source, Source::DataDir(_)) { 0..ORDINALS } else { 0..1 };
     }
     findings.add_to(&mut comparison);
     let budget = budget::schedule(given, &members.moves, &mut comparison);
@@ -131,11 +131,11 @@ fn build_restore_state(
     }
     let mut earlier = None;
     let mut lost = BTreeSet::new();
-    if let Source::Folder(folder) = &restored.source {
+    if let Source::DataDir(data_dir) = &restored.source {
         let cluster = live
             .journal
             .found()
-            .and_then(|journal| journal.set_aside.get(folder))
+            .and_then(|journal| journal.set_aside.get(data_dir))
             .cloned()
             .unwrap_or_default();
         // Check again that the data directory is usable, because an unfinished run could have chosen it long ago.
@@ -171,7 +171,8 @@ fn build_restore_state(
         to_move: move_in::parts(given),
         to_copy: rebuild::volumes_to_copy(given),
         is_rollback: !restored.is_rebuild()
-            && (folders::would_replace_used_data(desired, live) || way_back::leaves_out_later_writes(given)),
+            && (data_dirs::would_replace_used_data(desired, live)
+                || way_back::leaves_out_later_writes(given)),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

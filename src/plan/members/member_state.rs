@@ -20,7 +20,7 @@ use crate::{
         },
         data::{lost_in_pods, nothing_to_start, restore, snapshot::Snapshot},
         model::{
-            facts::{data_folder, recorded_cluster, replicas},
+            facts::{current_data_dir, recorded_cluster, replicas},
             given::Given,
         },
         ownership::adopt_cluster,
@@ -397,10 +397,10 @@ fn pending_replacements(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -
 /// Returns the voters that must be recorded. A voter qualifies if its journal entry is missing or has a different ID or
 /// peer URL. It also qualifies if its PVC is not annotated with the current cluster ID and data directory.
 fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
-    let folder = data_folder(given.desired, &given.observed.live);
+    let data_dir = current_data_dir(given.desired, &given.observed.live);
     let has_wrong_annotations = |pvc: &Pvc| {
         let names_cluster = given.desired.names.data_in_pods || pvc.cluster_id == given.recorded;
-        !names_cluster || pvc.folder.as_ref().is_some_and(|named| *named != folder)
+        !names_cluster || pvc.data_dir.as_ref().is_some_and(|named| *named != data_dir)
     };
     let is_known = |known: &Known<'_>, id: Id| {
         let url = given.desired.names.peer_url(known.ordinal);

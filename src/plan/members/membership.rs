@@ -277,13 +277,13 @@ fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let windows = if opens { found(bootstrap).map(|live| contested(bootstrap, live, &window)) } else { None };
     let switches = moves.iter().any(|moved| moved.before.restore.is_some());
     let switched =
-        with_data_directory(bootstrap.clone(), &given.desired.names, given.data_folder().as_deref());
+        with_data_directory(bootstrap.clone(), &given.desired.names, given.planned_data_dir().as_deref());
     // An open window gives a named directory by its checked path.
-    let checks_path = opens && given.data_folder().as_deref().is_some_and(data_directory::is_named);
-    let folders = if switches || checks_path {
-        found(bootstrap).map(|live| contested(&switched, live, &facts::folder_fields()))
+    let checks_path = opens && given.planned_data_dir().as_deref().is_some_and(data_directory::is_named);
+    let data_dir_conflicts = if switches || checks_path {
+        found(bootstrap).map(|live| contested(&switched, live, &facts::data_dir_fields()))
     } else {
         None
     };
-    sizes.into_iter().chain(windows).chain(folders).flatten().collect()
+    sizes.into_iter().chain(windows).chain(data_dir_conflicts).flatten().collect()
 }

@@ -51,7 +51,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     }
     // Drop the plan's other blocking reasons, which would wrongly describe these members as dead. But without
     // `cluster.data_folder`, a volume that looks empty is no other member's, so those reasons may well be right.
-    let may_all_be_empty = names.own_folder.is_none()
+    let may_all_be_empty = names.data_dir_prefix.is_none()
         && roster.members().filter_map(Known::mixup).all(|mixup| *mixup == Mixup::Unseen);
     if may_all_be_empty {
         reasons.append(&mut plan.blocked);

@@ -19,7 +19,7 @@ use crate::{
         compare::Comparison,
         data::snapshot::Snapshot,
         model::{
-            facts::{data_folder, running_version},
+            facts::{current_data_dir, running_version},
             given::Given,
         },
         objects::versions::FROM,
@@ -340,9 +340,9 @@ const WRITE_A_KEY_WARNING: &str = "etcd 3.5 can wrongly mark the newest member a
 fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warning {
     let path = match stateful_set_to_adopt(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
-        None => {
-            Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
-        }
+        None => Some(
+            desired.names.data_path(&desired.names.member(0), &current_data_dir(desired, &observed.live)),
+        ),
     };
     let check = Command::kubectl(["exec", "-n", &desired.names.namespace, &desired.names.member(0)])
         .syntax("-- etcdutl check v2store")

@@ -76,7 +76,7 @@ codes! {
     OnlyMember: "plan::only_member",
     OtherCluster: "plan::other_cluster",
     CopyRefused: "plan::copy_refused",
-    OtherDataFolder: "plan::other_data_folder",
+    OtherDataDir: "plan::other_data_folder",
     OthersGoAlong: "plan::others_go_along",
     PeerTls: "plan::peer_tls",
     PodRefused: "plan::pod_refused",

@@ -25,19 +25,19 @@ use crate::{
 /// journal can be deleted, and `destroy` deletes the bootstrap ConfigMap.
 ///
 /// For a stack that does not exist yet, returns the directory that its cluster will be bootstrapped in.
-pub fn data_folder(desired: &Desired, live: &Live) -> String {
-    let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
-    let from_pvcs = || live.pvcs.found()?.iter().find_map(|pvc| pvc.folder.as_deref());
+pub fn current_data_dir(desired: &Desired, live: &Live) -> String {
+    let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::bootstrap_data_dir);
+    let from_pvcs = || live.pvcs.found()?.iter().find_map(|pvc| pvc.data_dir.as_deref());
     let known = match live.journal.found() {
-        Some(journal) => journal.folder.as_deref(),
+        Some(journal) => journal.data_dir.as_deref(),
         None => from_config_map(),
     };
-    let named = || from_config_map().filter(|folder| data_directory::is_named(folder));
-    if let Some(folder) = known.or_else(from_pvcs).or_else(named) {
-        return folder.to_owned();
+    let named = || from_config_map().filter(|data_dir| data_directory::is_named(data_dir));
+    if let Some(data_dir) = known.or_else(from_pvcs).or_else(named) {
+        return data_dir.to_owned();
     }
-    let new = desired.names.named_folder().filter(|_| has_no_trace_of_a_cluster(desired, live));
-    new.unwrap_or_else(|| desired.names.data_folder().to_owned())
+    let new = desired.names.named_data_dir().filter(|_| has_no_trace_of_a_cluster(desired, live));
+    new.unwrap_or_else(|| desired.names.default_data_dir().to_owned())
 }
 
 /// Returns true if the stack is known to have no StatefulSet, bootstrap ConfigMap or recorded cluster. A PVC without
@@ -129,14 +129,14 @@ pub fn foreign_replica_owners(stateful_set: &Object) -> Vec<Owned> {
 }
 
 /// Returns the fields of the bootstrap ConfigMap that change when the members switch data directories.
-pub fn folder_fields() -> [Path; 2] {
-    ["data-folder", desired::LOG_FOLDER].map(|key| Path::of(&["data", key]))
+pub fn data_dir_fields() -> [Path; 2] {
+    ["data-folder", desired::WAL_DIR].map(|key| Path::of(&["data", key]))
 }
 
-/// Returns an entry for each of the `folder_fields` that another field manager owns. This happens when someone
+/// Returns an entry for each of the `data_dir_fields` that another field manager owns. This happens when someone
 /// edits the bootstrap ConfigMap or restores a copy of it.
-pub fn foreign_folder_field_owners(bootstrap: &Object) -> Vec<Owned> {
-    folder_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
+pub fn foreign_data_dir_field_owners(bootstrap: &Object) -> Vec<Owned> {
+    data_dir_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
 }
 
 /// Returns an entry for each field of the revocation list that another field manager owns.

@@ -91,10 +91,10 @@ impl<'a> Given<'a> {
     }
 
     /// Returns the data directory that the members will use, or `None` if the run has yet to create it.
-    pub fn data_folder(self) -> Option<String> {
+    pub fn planned_data_dir(self) -> Option<String> {
         match self.restore.map(|restored| &restored.source) {
-            None => Some(facts::data_folder(self.desired, &self.observed.live)),
-            Some(Source::Folder(folder)) => Some(folder.clone()),
+            None => Some(facts::current_data_dir(self.desired, &self.observed.live)),
+            Some(Source::DataDir(data_dir)) => Some(data_dir.clone()),
             Some(Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_)) => None,
         }
     }

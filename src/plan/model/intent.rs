@@ -42,7 +42,7 @@ impl Restore {
     pub fn is(&self, source: &Source) -> bool {
         match (self, source) {
             (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
-            (Restore::Previous, Source::Folder(_) | Source::Rebuild)
+            (Restore::Previous, Source::DataDir(_) | Source::Rebuild)
             | (Restore::Survivors, Source::Survivors)
             | (Restore::Moved, Source::Cluster(_)) => true,
             _ => false,

@@ -51,10 +51,10 @@ fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
     match fill {
         Fill::NewToken => unknown["data"]["initial-cluster-token"] = json!(true),
         Fill::Expiry => unknown["spec"]["groups"] = json!(true),
-        Fill::DataFolder => unknown["data"]["data-folder"] = json!(true),
+        Fill::DataDir => unknown["data"]["data-folder"] = json!(true),
         Fill::ClusterId if !is_bootstrapped => {
             unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
         }
-        Fill::ClusterId | Fill::LiveToken | Fill::LiveFolder | Fill::Install => {}
+        Fill::ClusterId | Fill::LiveToken | Fill::LiveDataDir | Fill::Install => {}
     }
 }

@@ -143,11 +143,11 @@ pub const OPERATIONS: &[Operation] = &[
         recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
             None => to_strings(run.put_back.iter().map(|keys| keys.origin.argument_and_identity().1)),
-            other => description_if(matches!(other, Some(Source::Folder(_) | Source::Rebuild)), "previous"),
+            other => description_if(matches!(other, Some(Source::DataDir(_) | Source::Rebuild)), "previous"),
         },
         describe: |run| match restore_source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
-            Some(Source::Folder(folder)) => vec![format!("switch back to data directory {folder}")],
+            Some(Source::DataDir(data_dir)) => vec![format!("switch back to data directory {data_dir}")],
             Some(Source::Rebuild) => vec!["raise the revision after `--restore previous`".to_owned()],
             Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
         },

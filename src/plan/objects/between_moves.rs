@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::immutable;
 use crate::{
     desired::{self, CLUSTER_ID, Desired, Names, Window, with_replicas},
-    plan::model::facts::{data_folder, recorded_cluster},
+    plan::model::facts::{current_data_dir, recorded_cluster},
     value::{member::Id, object::Object},
     world::observed::Live,
 };
@@ -35,7 +35,7 @@ pub fn with_live_membership(desired: &Desired, live: &Live, object: &Object) -> 
         let window = with_data_directory(
             desired::window(stack, names, &open),
             names,
-            Some(&data_folder(desired, live)),
+            Some(&current_data_dir(desired, live)),
         );
         return with_live_cluster_token(window, found);
     }
@@ -61,13 +61,11 @@ pub fn with_cluster_id(mut object: Object, cluster_id: Option<Id>) -> Object {
     object
 }
 
-/// Sets the data directory in the bootstrap ConfigMap. If `folder` is `None`, removes the data and log directories.
-pub fn with_data_directory(mut object: Object, names: &Names, folder: Option<&str>) -> Object {
-    match (folder, &mut object.body["data"]) {
-        (Some(folder), data) => desired::set_data_dir(data, names, folder),
-        (None, Value::Object(data)) => {
-            data.retain(|key, _| key != "data-folder" && key != desired::LOG_FOLDER)
-        }
+/// Sets the data directory in the bootstrap ConfigMap. If `data_dir` is `None`, removes the data and log directories.
+pub fn with_data_directory(mut object: Object, names: &Names, data_dir: Option<&str>) -> Object {
+    match (data_dir, &mut object.body["data"]) {
+        (Some(data_dir), data) => desired::set_data_dir(data, names, data_dir),
+        (None, Value::Object(data)) => data.retain(|key, _| key != "data-folder" && key != desired::WAL_DIR),
         (None, _) => {}
     }
     object

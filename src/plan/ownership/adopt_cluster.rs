@@ -24,7 +24,7 @@ use crate::{
         member::{Id, quorum},
         message::{Message, message},
         object::{Object, other_containers},
-        options::{data_folder, has_self_signed_peers},
+        options::{data_dir_on_volume, has_self_signed_peers},
         service_ports,
     },
     world::{
@@ -248,12 +248,12 @@ pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
             "the members' data directory cannot be determined from the StatefulSet. Check now that the \
              directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
              cannot be corrected after the adoption",
-            given.desired.names.data_folder()
+            given.desired.names.default_data_dir()
         ))
     })
 }
 
 /// Returns the data directory relative to the volume, or `None` if the StatefulSet does not show it.
 fn data_dir_of(set: &Object) -> Option<String> {
-    data_folder(set.etcd()?, set.pvc_template()?)
+    data_dir_on_volume(set.etcd()?, set.pvc_template()?)
 }

@@ -283,7 +283,7 @@ fn was_never_applied(applied: &Desired, observed: &Observed, difference: &Differ
         .all(|live| !missing_protection(&live.body).is_empty());
     is_from_before_protection
         && is_protection(&difference.path, difference.after.as_ref().map(|part| &part.value))
-        || difference.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataFolder)
+        || difference.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataDir)
         || difference.before.is_none() && difference.path.contains(".initContainers[serve].env")
 }
 

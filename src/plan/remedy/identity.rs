@@ -56,7 +56,7 @@ fn may_wait_for_other_fault(Given { desired, roster, .. }: Given<'_>, mixed_up: 
     let is_down =
         |known: &Known<'_>| known.record.is_some() && known.mixup().is_none() && known.answer().is_none();
     mixed_up.iter().all(|known| known.mixup() == Some(&Mixup::Unseen))
-        && (desired.names.own_folder.is_none() || roster.has_quorum() || roster.members().any(is_down))
+        && (desired.names.data_dir_prefix.is_none() || roster.has_quorum() || roster.members().any(is_down))
 }
 
 fn member_names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {

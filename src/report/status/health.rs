@@ -59,13 +59,13 @@ pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'
     }
     let first = desired.names.pvc(0).name;
     let names = live.pvcs.found().into_iter().flatten().map(|pvc| pvc.name.as_str());
-    names.filter(|name| *name != first || plan::folders::would_replace_used_data(desired, live)).collect()
+    names.filter(|name| *name != first || plan::data_dirs::would_replace_used_data(desired, live)).collect()
 }
 
 /// Whether a cluster is recorded, or its data is on the first member's volume.
 fn has_cluster_record_or_data(desired: &Desired, live: &Live) -> bool {
     !matches!(recorded_cluster(desired, live), Ok(None))
-        || plan::folders::has_unrecorded_cluster(desired, live)
+        || plan::data_dirs::has_unrecorded_cluster(desired, live)
 }
 
 /// Returns the cluster-wide problems, excluding those of individual members.

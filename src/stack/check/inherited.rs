@@ -28,7 +28,7 @@ pub(super) fn validate_inherited_section(
         "a folder on the volume",
         require_path_in_volume,
     );
-    if let Some(folder) = &wal_dir {
+    if let Some(dir) = &wal_dir {
         let require_separate_from_data = |value: &str| {
             let has_data = directory_contains(value, data_dir.as_deref().unwrap_or("data"));
             syntax::require(
@@ -38,7 +38,7 @@ pub(super) fn validate_inherited_section(
             )?;
             require_path_in_volume(value)
         };
-        check_syntax(f, "inherited.wal_dir", folder, "a folder on the volume", require_separate_from_data);
+        check_syntax(f, "inherited.wal_dir", dir, "a folder on the volume", require_separate_from_data);
     }
     let what = "a reference to a key in a Secret";
     check_optional_syntax(f, "inherited.root_password", &root_password, what, require_secret_key_ref);
@@ -87,12 +87,12 @@ fn require_secret_key_ref(reference: &str) -> Result<(), String> {
 }
 
 /// Accepts a path inside the volume, such as `default.etcd`, `a/b`, or `.` for its root.
-fn require_path_in_volume(folder: &str) -> Result<(), String> {
+fn require_path_in_volume(dir: &str) -> Result<(), String> {
     let is_valid_segment = |part: &str| {
         !part.is_empty()
             && part != ".."
             && part.chars().all(|c| c.is_ascii_alphanumeric() || ['.', '_', '-'].contains(&c))
     };
-    let stays_inside = folder.split('/').all(is_valid_segment);
+    let stays_inside = dir.split('/').all(is_valid_segment);
     syntax::require(stays_inside, "must be relative to the volume, such as \"default.etcd\"")
 }

@@ -17,7 +17,7 @@ use crate::{
 
 pub(super) fn check_storage_section(
     section: StorageSection,
-    folder: Option<String>,
+    data_dir_prefix: Option<String>,
     f: &mut Finder,
 ) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy, labels, annotations } =
@@ -48,12 +48,12 @@ pub(super) fn check_storage_section(
     if kind != StorageKind::Volume {
         reject_pvc_settings(f);
     }
-    let folder = check_data_directory_name(f, folder);
+    let data_dir_prefix = check_data_directory_name(f, data_dir_prefix);
     Storage {
         kind,
         size: given.unwrap_or(default),
         class,
-        folder: if kind == StorageKind::Volume { folder } else { None },
+        data_dir_prefix: if kind == StorageKind::Volume { data_dir_prefix } else { None },
         access_mode: access_mode.unwrap_or_else(|| "ReadWriteOnce".to_owned()),
         on_scale_down: on_scale_down.unwrap_or(OnScaleDown::Retain),
         on_destroy: on_destroy.unwrap_or(OnScaleDown::Retain),
@@ -61,17 +61,17 @@ pub(super) fn check_storage_section(
     }
 }
 
-fn check_data_directory_name(f: &mut Finder, folder: Option<String>) -> Option<String> {
+fn check_data_directory_name(f: &mut Finder, data_dir_prefix: Option<String>) -> Option<String> {
     let key = "cluster.data_folder";
-    super::check_optional_syntax(f, key, &folder, "a valid name", |name| {
+    super::check_optional_syntax(f, key, &data_dir_prefix, "a valid name", |name| {
         syntax::validate_dns_label(name, 63)
     });
-    if folder.is_some() && f.is_key_set("inherited") {
+    if data_dir_prefix.is_some() && f.is_key_set("inherited") {
         f.report_disallowed_key(key, format!("`{key}` is only for a new cluster"))
             .label("cannot be used with `[inherited]`")
             .help("remove it: an adopted cluster keeps its data where it is");
     }
-    folder
+    data_dir_prefix
 }
 
 /// Reports PVC settings in a stack whose members have no PVCs.

@@ -21,7 +21,7 @@ use crate::{
         git_ops::is_tracking_metadata,
         object::{MANAGED_BY, NOT_SHOWN, Object},
         options::{
-            LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, option, port_of, variable,
+            LIMITS_ON_ACCESS, OF_GO, all_options, data_dir_on_volume, option, port_of, variable,
             wal_directory_on_volume,
         },
         quantity::Quantity,
@@ -382,7 +382,7 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let client =
         client.or_else(|| candidates.into_iter().find(is_free)).unwrap_or(format!("{}-etcd", set.key.name));
     let pvc = set.pvc_template();
-    let directory = pvc.and_then(|pvc| data_folder(etcd, pvc));
+    let directory = pvc.and_then(|pvc| data_dir_on_volume(etcd, pvc));
     let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
     let labels = Value::Object(labels.collect());
     let client_note = if theirs.client_service.is_some() { "" } else { "this Service will be created" };

@@ -13,12 +13,12 @@ use super::{
 use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
 
 impl Journal {
-    /// Makes the dormant cluster in `folder` current, and the current cluster dormant. Does nothing if no dormant
+    /// Makes the dormant cluster in `data_dir` current, and the current cluster dormant. Does nothing if no dormant
     /// cluster is recorded for that data directory.
-    pub fn use_folder(&mut self, folder: &str) {
-        let Some(next) = self.set_aside.remove(folder) else { return };
+    pub fn use_data_dir(&mut self, data_dir: &str) {
+        let Some(next) = self.set_aside.remove(data_dir) else { return };
         let auth = if next.is_new { self.auth_after_restore() } else { next.auth };
-        let old_version = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
+        let old_version = self.data_dir.as_deref().and_then(|data_dir| self.version_being_replaced(data_dir));
         let old_version = old_version.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` only applies to the data in the old directory.
         self.from_version = None;
@@ -31,7 +31,7 @@ impl Journal {
             version: old_version,
             auth: mem::replace(&mut self.auth, auth),
         };
-        let Some(before) = self.folder.replace(folder.to_owned()) else { return };
+        let Some(before) = self.data_dir.replace(data_dir.to_owned()) else { return };
         // `--restore previous` should not return to a restored cluster that never started.
         if outgoing.cluster_id.is_some() || !next.is_new {
             self.before = Some(before.clone());
@@ -39,16 +39,16 @@ impl Journal {
         self.set_aside.insert(before, outgoing);
     }
 
-    /// During the bootstrap of an empty cluster, records that the members use `folder`. That is a named directory, or
+    /// During the bootstrap of an empty cluster, records that the members use `data_dir`. That is a named directory, or
     /// the shared directory if the first member has found data there. Neither change leaves a dormant cluster behind.
-    pub(crate) fn follow_bootstrap(&mut self, folder: &str) {
+    pub(crate) fn follow_bootstrap(&mut self, data_dir: &str) {
         if self.founding.is_none() || self.cluster_id.is_some() || self.is_restored() {
             return;
         }
-        match self.folder.as_deref() {
-            None if data_directory::is_named(folder) => self.folder = Some(folder.to_owned()),
-            Some(named) if data_directory::is_named(named) && folder == data_directory::SHARED => {
-                self.folder = None
+        match self.data_dir.as_deref() {
+            None if data_directory::is_named(data_dir) => self.data_dir = Some(data_dir.to_owned()),
+            Some(named) if data_directory::is_named(named) && data_dir == data_directory::SHARED => {
+                self.data_dir = None
             }
             _ => {}
         }
@@ -57,11 +57,11 @@ impl Journal {
     /// Points `--restore previous` at the data directory that last served clients, if that directory is now
     /// dormant.
     pub(crate) fn set_previous_to_last_served_directory(&mut self, served: &Served) {
-        let active = self.folder.as_deref().unwrap_or_default();
-        if let Some(folder) =
-            served.directories_other_than(active).find(|folder| self.set_aside.contains_key(*folder))
+        let active = self.data_dir.as_deref().unwrap_or_default();
+        if let Some(data_dir) =
+            served.directories_other_than(active).find(|data_dir| self.set_aside.contains_key(*data_dir))
         {
-            self.before = Some(folder.to_owned());
+            self.before = Some(data_dir.to_owned());
         }
     }
 
@@ -69,7 +69,8 @@ impl Journal {
     /// directory that was copied has nothing that the rebuilt cluster lacks.
     pub(crate) fn set_previous_to_undone_directory(&mut self) {
         let Some(intended) = self.unfinished().map(|run| &run.intended) else { return };
-        let has_switched = intended.restore.as_ref().is_some_and(|restore| restore.instead_of != self.folder);
+        let has_switched =
+            intended.restore.as_ref().is_some_and(|restore| restore.instead_of != self.data_dir);
         if intended.is_rebuild() && has_switched {
             self.before = intended.undone.clone();
         }
@@ -121,7 +122,7 @@ impl Journal {
         moving.phase = Phase::Fenced;
         moving.copied = None;
         self.founding = None;
-        self.folder = None;
+        self.data_dir = None;
         self.set_aside.clear();
     }
 
@@ -131,10 +132,10 @@ impl Journal {
         self.cluster_id.is_some() || self.is_restored() || self.previous().is_some() || has_copy
     }
 
-    /// Returns the etcd version of the data in `folder`, if an unfinished restore is replacing that data.
-    pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
+    /// Returns the etcd version of the data in `data_dir`, if an unfinished restore is replacing that data.
+    pub fn version_being_replaced(&self, data_dir: &str) -> Option<&str> {
         let restored = self.unfinished_restore()?;
-        if restored.instead_of.as_deref() == Some(folder) { restored.old_version.as_deref() } else { None }
+        if restored.instead_of.as_deref() == Some(data_dir) { restored.old_version.as_deref() } else { None }
     }
 
     /// Counts the clusters that the members have used, including the current one.
@@ -149,9 +150,9 @@ impl Journal {
 
     /// Returns the data directory and the cluster that `--restore previous` returns to.
     pub fn previous(&self) -> Option<(&str, &DormantCluster)> {
-        let folder = self.before.as_deref()?;
-        let previous = self.set_aside.get(folder)?;
-        Some((folder, previous))
+        let data_dir = self.before.as_deref()?;
+        let previous = self.set_aside.get(data_dir)?;
+        Some((data_dir, previous))
     }
 
     /// Whether this is the ID of the current cluster or of a dormant one.
@@ -162,10 +163,10 @@ impl Journal {
     /// The data directory of the cluster with this ID, if the journal names it.
     pub(crate) fn data_directory_of(&self, id: Id) -> Option<&str> {
         if self.cluster_id == Some(id) {
-            return self.folder.as_deref();
+            return self.data_dir.as_deref();
         }
-        let (folder, _) = self.set_aside.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
-        Some(folder)
+        let (data_dir, _) = self.set_aside.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
+        Some(data_dir)
     }
 
     /// Whether this is the ID of a dormant cluster.
@@ -193,7 +194,7 @@ mod tests {
         let member =
             |pvc: &str| RecordedMember { peer_url: String::new(), id: Id(1), pvc_uid: pvc.to_owned() };
         let first = Journal {
-            folder: Some("data".into()),
+            data_dir: Some("data".into()),
             cluster_id: Some(Id(1)),
             members: [("orders-0".to_owned(), member("a"))].into(),
             set_aside: [("new".to_owned(), DormantCluster { is_new: true, ..DormantCluster::default() })]
@@ -201,22 +202,22 @@ mod tests {
             ..Journal::default()
         };
         let mut journal = first.clone();
-        journal.use_folder("data");
+        journal.use_data_dir("data");
         assert_eq!(journal, first);
-        journal.use_folder("new");
+        journal.use_data_dir("new");
         assert_eq!((journal.cluster_id, journal.members.len()), (None, 0));
         assert!(journal.is_dormant(Id(1)));
         assert_eq!(
-            journal.previous().map(|(folder, cluster)| (folder, cluster.cluster_id)),
+            journal.previous().map(|(data_dir, cluster)| (data_dir, cluster.cluster_id)),
             Some(("data", Some(Id(1))))
         );
 
         // After switching back, the second cluster becomes the previous one, so its writes stay reachable.
         journal.cluster_id = Some(Id(2));
-        journal.use_folder("data");
+        journal.use_data_dir("data");
         assert_eq!((journal.cluster_id, &journal.members), (Some(Id(1)), &first.members));
         assert_eq!(
-            journal.previous().map(|(folder, cluster)| (folder, cluster.cluster_id)),
+            journal.previous().map(|(data_dir, cluster)| (data_dir, cluster.cluster_id)),
             Some(("new", Some(Id(2))))
         );
         assert!(!journal.is_dormant(Id(1)));
@@ -226,7 +227,7 @@ mod tests {
     fn last_used_data_directory_becomes_the_previous_one_even_without_a_cluster_id() {
         for (last_served, expected) in [("data", "data"), ("first", "first")] {
             let mut journal = Journal {
-                folder: Some("first".into()),
+                data_dir: Some("first".into()),
                 before: Some("data".into()),
                 set_aside: [(
                     "second".to_owned(),
@@ -235,7 +236,7 @@ mod tests {
                 .into(),
                 ..Journal::default()
             };
-            journal.use_folder("second");
+            journal.use_data_dir("second");
             journal.set_previous_to_last_served_directory(&Served::seen_serving_from(last_served));
             assert_eq!(journal.before.as_deref(), Some(expected));
         }

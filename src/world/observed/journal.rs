@@ -105,9 +105,9 @@ pub struct Journal {
     /// releases can still read the journal.
     #[serde(skip)]
     pub accounts: AccountRecord,
-    /// The active data directory. `None` if the stack has only ever had the default, `Names::data_folder`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub folder: Option<String>,
+    /// The active data directory. `None` if the stack has only ever had the default, `Names::default_data_dir`.
+    #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
+    pub data_dir: Option<String>,
     /// The data directory that `--restore previous` returns to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
@@ -544,7 +544,7 @@ impl Restored {
 
     /// Whether this is either phase of a `--restore previous`.
     pub fn is_undo(&self) -> bool {
-        matches!(self.source, Source::Folder(_) | Source::Rebuild)
+        matches!(self.source, Source::DataDir(_) | Source::Rebuild)
     }
 }
 
@@ -564,7 +564,8 @@ pub enum Source {
         contents: Contents,
     },
     /// A data directory that the members used earlier.
-    Folder(String),
+    #[serde(rename = "folder")]
+    DataDir(String),
     /// The members' current data, which `--restore previous` has switched back to. Restoring it raises its revision.
     Rebuild,
     /// The data left on the surviving members and volumes after a majority was lost.

@@ -25,11 +25,11 @@ pub struct Pvc {
     /// The ID of the cluster whose data the PVC holds, from an annotation.
     pub cluster_id: Option<Id>,
     /// The data directory of the cluster `cluster_id`, from an annotation. Not set for the default directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub folder: Option<String>,
+    #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
+    pub data_dir: Option<String>,
     /// The value of `cluster.data_folder`, from an annotation that is set along with the cluster ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub own_folder: Option<String>,
+    #[serde(rename = "own_folder", default, skip_serializing_if = "Option::is_none")]
+    pub data_dir_prefix: Option<String>,
     /// The annotation that holds a `VolumeRecord` as JSON. The record describes the data directories on the volumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,

@@ -27,23 +27,25 @@ pub(crate) struct Served {
 }
 
 impl Served {
-    /// Returns the state after members were seen serving clients from `folder`.
-    pub fn seen_serving_from(folder: &str) -> Self {
-        Served { last: Some(folder.to_owned()), since: BTreeSet::new() }
+    /// Returns the state after members were seen serving clients from `data_dir`.
+    pub fn seen_serving_from(data_dir: &str) -> Self {
+        Served { last: Some(data_dir.to_owned()), since: BTreeSet::new() }
     }
 
-    /// Infers the state from the journal, because earlier releases did not store it. `folder` is the active data
-    /// directory. The journal does not say whether members were started on `folder`, so we treat that as possible.
-    pub fn infer_from_journal(journal: &Journal, folder: &str) -> Self {
-        let may_have_started =
-            |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
+    /// Infers the state from the journal, because earlier releases did not store it. `data_dir` is the active data
+    /// directory. The journal does not say whether members were started on `data_dir`, so we treat that as possible.
+    pub fn infer_from_journal(journal: &Journal, data_dir: &str) -> Self {
+        let may_have_started = |last: Option<&str>| Served {
+            last: last.map(str::to_owned),
+            since: [data_dir.to_owned()].into(),
+        };
         let restore = journal.unfinished_restore();
         if let Some(rollback) =
-            restore.filter(|restore| matches!(&restore.source, Source::Folder(to) if to == folder))
+            restore.filter(|restore| matches!(&restore.source, Source::DataDir(to) if to == data_dir))
         {
             may_have_started(rollback.instead_of.as_deref())
         } else if journal.cluster_id.is_some() {
-            Served::seen_serving_from(folder)
+            Served::seen_serving_from(data_dir)
         } else if journal.founding.is_some() {
             may_have_started(journal.previous().map(|(before, _)| before))
         } else {
@@ -51,16 +53,16 @@ impl Served {
         }
     }
 
-    /// Records that members may have served clients from `folder` since `last`.
-    pub fn mark_possibly_served(&mut self, folder: &str) {
-        if self.last.as_deref() != Some(folder) {
-            self.since.insert(folder.to_owned());
+    /// Records that members may have served clients from `data_dir` since `last`.
+    pub fn mark_possibly_served(&mut self, data_dir: &str) {
+        if self.last.as_deref() != Some(data_dir) {
+            self.since.insert(data_dir.to_owned());
         }
     }
 
-    /// Whether clients were last served from another directory, and no run has started members on `folder` since.
-    pub fn has_last_served_elsewhere(&self, folder: &str) -> bool {
-        self.last.as_deref().is_some_and(|last| last != folder) && !self.since.contains(folder)
+    /// Whether clients were last served from another directory, and no run has started members on `data_dir` since.
+    pub fn has_last_served_elsewhere(&self, data_dir: &str) -> bool {
+        self.last.as_deref().is_some_and(|last| last != data_dir) && !self.since.contains(data_dir)
     }
 
     /// Whether it is certain that no member has served clients from these volumes.
@@ -68,8 +70,8 @@ impl Served {
         *self == Served::default()
     }
 
-    /// Returns the directories that may have writes that `folder` lacks, starting with `last`.
-    pub fn directories_other_than<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = &'a str> {
-        self.last.iter().chain(&self.since).map(String::as_str).filter(move |other| *other != folder)
+    /// Returns the directories that may have writes that `data_dir` lacks, starting with `last`.
+    pub fn directories_other_than<'a>(&'a self, data_dir: &'a str) -> impl Iterator<Item = &'a str> {
+        self.last.iter().chain(&self.since).map(String::as_str).filter(move |other| *other != data_dir)
     }
 }

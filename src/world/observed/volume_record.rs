@@ -58,18 +58,19 @@ impl VolumeRecord {
     /// Whether runs maintain a record for this stack. They do if the stack has a data directory other than the one
     /// that it was bootstrapped in, or if a move is in progress.
     pub fn is_kept_for(journal: &Journal) -> bool {
-        let has_switched = journal.folder.as_deref().is_some_and(|folder| !data_directory::is_named(folder));
+        let has_switched =
+            journal.data_dir.as_deref().is_some_and(|data_dir| !data_directory::is_named(data_dir));
         has_switched || !journal.set_aside.is_empty() || journal.moving.is_some()
     }
 
-    /// Whether the record should be written to these PVCs. `folder` is the active data directory.
+    /// Whether the record should be written to these PVCs. `data_dir` is the active data directory.
     ///
     /// Normally each PVC's cluster ID and folder annotations are enough. The record is needed during a restore or a
-    /// move, and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
-    pub fn should_be_written(&self, journal: &Journal, folder: &str, pvcs: &[Pvc]) -> bool {
+    /// move, and until the members have been seen serving from `data_dir`. Once a record exists, it is kept up to date.
+    pub fn should_be_written(&self, journal: &Journal, data_dir: &str, pvcs: &[Pvc]) -> bool {
         let is_needed = journal.unfinished_restore().is_some()
             || journal.moving.is_some()
-            || self.served != Served::seen_serving_from(folder);
+            || self.served != Served::seen_serving_from(data_dir);
         Self::is_kept_for(journal) && (is_needed || pvcs.iter().any(|pvc| pvc.record.is_some()))
     }
 
@@ -92,12 +93,12 @@ impl VolumeRecord {
 
     /// Rebuilds a deleted journal from the record. The result has no run history.
     ///
-    /// `folder` is the data directory named in the bootstrap ConfigMap, if there is one.
-    pub fn to_journal(&self, pvcs: &[Pvc], folder: Option<&str>) -> Journal {
+    /// `data_dir` is the data directory named in the bootstrap ConfigMap, if there is one.
+    pub fn to_journal(&self, pvcs: &[Pvc], data_dir: Option<&str>) -> Journal {
         let mut journal = self.journal.clone();
         // The recorded members may be out of date, because the guard replaces members without updating the
         // record. Where possible we drop them, so that the planner identifies members by their PVCs instead.
-        if pvcs_can_identify_members(&journal, pvcs, folder) {
+        if pvcs_can_identify_members(&journal, pvcs, data_dir) {
             journal.members.clear();
             journal.version = None;
             if let Some(bootstrap) = &mut journal.founding {
@@ -114,13 +115,13 @@ impl VolumeRecord {
 }
 
 /// Returns true if the PVCs' cluster ID annotations are enough to tell who the members of the journal's cluster
-/// are. `active_folder` is the data directory named in the bootstrap ConfigMap.
-fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_folder: Option<&str>) -> bool {
+/// are. `active_data_dir` is the data directory named in the bootstrap ConfigMap.
+fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_data_dir: Option<&str>) -> bool {
     let Some(cluster_id) = journal.cluster_id else { return false };
 
     // The annotations only describe the active directory. If a restore has already switched to another one, the
     // recorded members are all we know about the old cluster, and `--restore previous` needs them.
-    if active_folder.is_some_and(|folder| journal.set_aside.contains_key(folder)) {
+    if active_data_dir.is_some_and(|data_dir| journal.set_aside.contains_key(data_dir)) {
         return false;
     }
 
@@ -153,23 +154,23 @@ fn snapshot_being_restored(journal: &Journal) -> Option<(String, String)> {
 
 /// Returns the part of the journal that goes into the record.
 fn journal_subset_to_store(journal: &Journal) -> Journal {
-    let trim_dormant = |(folder, cluster): (&String, &DormantCluster)| {
+    let trim_dormant = |(data_dir, cluster): (&String, &DormantCluster)| {
         // Only two kinds of dormant cluster can still be started: one that was just restored, and the one that
         // `--restore previous` goes back to. For the rest, the ID is all we keep.
-        let can_be_started = cluster.is_new || journal.before.as_ref() == Some(folder);
+        let can_be_started = cluster.is_new || journal.before.as_ref() == Some(data_dir);
         let trimmed = if can_be_started {
             DormantCluster { auth: Made::default(), ..cluster.clone() }
         } else {
             DormantCluster { cluster_id: cluster.cluster_id, ..DormantCluster::default() }
         };
-        (folder.clone(), trimmed)
+        (data_dir.clone(), trimmed)
     };
     // We want the etcd version of the data in the active directory. If a restore is replacing that data, the
     // version is kept in the unfinished run, which the record does not include.
     let version = journal
-        .folder
+        .data_dir
         .as_deref()
-        .and_then(|folder| journal.version_being_replaced(folder))
+        .and_then(|data_dir| journal.version_being_replaced(data_dir))
         .or(journal.version.as_deref());
     Journal {
         founding: journal.founding.clone(),
@@ -177,7 +178,7 @@ fn journal_subset_to_store(journal: &Journal) -> Journal {
         version: version.map(str::to_owned),
         place: journal.place.clone(),
         members: journal.members.clone(),
-        folder: journal.folder.clone(),
+        data_dir: journal.data_dir.clone(),
         before: journal.before.clone(),
         set_aside: journal.set_aside.iter().map(trim_dormant).collect(),
         moving: journal.moving.clone(),

@@ -41,8 +41,8 @@ pub struct Past {
     auth: Made,
     #[serde(default, skip_serializing_if = "AccountRecord::is_empty")]
     accounts: AccountRecord,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    folder: Option<String>,
+    #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
+    data_dir: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     before: Option<String>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -84,7 +84,7 @@ impl Past {
             inventory,
             auth,
             accounts,
-            folder,
+            data_dir,
             before,
             left,
             set_aside,
@@ -119,7 +119,7 @@ impl Past {
             inventory,
             auth,
             accounts,
-            folder,
+            data_dir,
             before,
             left,
             set_aside,
@@ -141,7 +141,7 @@ impl Past {
         let Past {
             from_version,
             place,
-            folder,
+            data_dir,
             before,
             left,
             set_aside,
@@ -162,7 +162,7 @@ impl Past {
             inventory,
             auth,
             accounts: self.accounts.clone(),
-            folder,
+            data_dir,
             before,
             left,
             set_aside,

@@ -18,7 +18,7 @@
 
 use super::Known;
 use crate::{
-    desired::{Names, data_folder},
+    desired::{Names, bootstrap_data_dir},
     value::crash_log::{self, Hindrance, Loss},
     world::{
         observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
@@ -92,8 +92,9 @@ impl<'a> Diagnosis<'a> {
         let loss = if has_os_error { None } else { known.crash_output().and_then(crash_log::loss) };
         // If the data directory has a unique path, someone else's volume looks empty to etcd. So missing data counts
         // as a mixup whenever the volume could belong to someone else.
-        let folder = live.object(&names.bootstrap()).and_then(data_folder).unwrap_or(names.data_folder());
-        let is_suspected_mixup = names.has_unique_data_path(folder)
+        let data_dir =
+            live.object(&names.bootstrap()).and_then(bootstrap_data_dir).unwrap_or(names.default_data_dir());
+        let is_suspected_mixup = names.has_unique_data_path(data_dir)
             && loss == Some(Loss::VolumeEmpty)
             && known.may_have_wrong_volume(reading);
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.mixup_that_caused_stop());

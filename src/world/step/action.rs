@@ -519,10 +519,12 @@ pub enum Fill {
     ClusterId,
     /// The data directory that a snapshot was restored into. Once the members use it, the value is read from the
     /// live object's `data.data-folder`.
-    DataFolder,
+    #[serde(rename = "data_folder")]
+    DataDir,
     /// The live object's `data.data-folder`. It differs from the planned value if the first member has found data from
     /// an earlier release on its volume.
-    LiveFolder,
+    #[serde(rename = "live_folder")]
+    LiveDataDir,
     /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
     /// The UID of the journal's ConfigMap, with which pods mark the backups that they store. The backup CronJob also gets

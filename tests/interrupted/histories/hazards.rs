@@ -1,7 +1,7 @@
 //! Generates the disruptions in a history other than killed runs: failed calls, lost volumes, manual edits,
 //! and runs by an earlier release or the chart's Job.
 
-use etcdctl_stack::{desired::data_folder, value::object::Object};
+use etcdctl_stack::{desired::bootstrap_data_dir, value::object::Object};
 
 use super::{
     dice::Dice,
@@ -120,13 +120,13 @@ impl Person {
             self.config_maps.clear();
         } else if self.world.is_sealed() {
             let config_map = &state.objects[&state.names.bootstrap()];
-            self.config_maps.entry(state.folders.in_use.clone()).or_insert_with(|| config_map.clone());
+            self.config_maps.entry(state.data_dirs.in_use.clone()).or_insert_with(|| config_map.clone());
         }
     }
 
     fn outdated_config_maps(&self) -> Vec<Object> {
         let state = self.world.read();
-        let is_outdated = |copy: &&Object| data_folder(copy) != Some(&state.folders.in_use);
+        let is_outdated = |copy: &&Object| bootstrap_data_dir(copy) != Some(&state.data_dirs.in_use);
         self.config_maps.values().filter(is_outdated).cloned().collect()
     }
 
@@ -137,9 +137,9 @@ impl Person {
         if state.replicas() > 0 || !state.pods.is_empty() {
             return;
         }
-        self.diary.push(format!("  it names {:?}", data_folder(&copy)));
+        self.diary.push(format!("  it names {:?}", bootstrap_data_dir(&copy)));
         state.clients.allowed_start = None;
-        state.use_folder(&copy);
+        state.use_data_dir(&copy);
         let data = copy.body["data"].clone();
         state.objects.entry(copy.key.clone()).or_insert(copy).body["data"] = data;
     }

@@ -19,8 +19,8 @@ use super::{
     hazards::{Caller, Hazards},
 };
 use crate::{
+    data_dirs::DATA_DIR_PREFIX,
     drive::{stack, titles},
-    folders::OWN_FOLDER,
     simulator::{Ended, Fault, Simulator},
     source::Source,
     writes::APPLICATION,
@@ -98,7 +98,7 @@ pub struct File {
     members: usize,
     is_upgraded: bool,
     pub hibernates: bool,
-    has_own_folder: bool,
+    has_data_dir_prefix: bool,
     has_application: bool,
     pub is_in_memory: bool,
 }
@@ -108,7 +108,7 @@ impl File {
         let lines = [
             (self.is_upgraded, "version = \"3.7.3\"\n".to_owned()),
             (self.hibernates, "hibernate = true\n".to_owned()),
-            (self.has_own_folder, format!("data_folder = \"{OWN_FOLDER}\"\n")),
+            (self.has_data_dir_prefix, format!("data_folder = \"{DATA_DIR_PREFIX}\"\n")),
             (self.has_application, APPLICATION.to_owned()),
             (self.is_in_memory, "[storage]\nkind = \"memory\"\n".to_owned()),
         ];
@@ -252,7 +252,7 @@ impl Person {
                 let edits = [
                     File { members: 4 - file.members, ..file },
                     File { hibernates: !file.hibernates, ..file },
-                    File { has_own_folder: !file.has_own_folder, ..file },
+                    File { has_data_dir_prefix: !file.has_data_dir_prefix, ..file },
                     File { has_application: !file.has_application, ..file },
                 ];
                 let edited = self.dice.one_of(&edits)?;
@@ -319,7 +319,7 @@ impl Person {
     }
 
     fn edits(&mut self, file: File) {
-        let needs_volumes = file.members == 1 || file.hibernates || file.has_own_folder;
+        let needs_volumes = file.members == 1 || file.hibernates || file.has_data_dir_prefix;
         if file.is_in_memory && needs_volumes {
             return;
         }
@@ -336,7 +336,7 @@ impl Person {
     pub fn has_plain_file(&self) -> bool {
         let mut files = self.earlier_files.iter().chain([&self.file]);
         !self.file.hibernates
-            && files.all(|file| !file.is_in_memory && !file.is_upgraded && !file.has_own_folder)
+            && files.all(|file| !file.is_in_memory && !file.is_upgraded && !file.has_data_dir_prefix)
     }
 
     /// Takes back the last edit, if there is one.

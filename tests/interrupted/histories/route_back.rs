@@ -50,9 +50,9 @@ impl Person {
         let run = state.journal.as_ref().and_then(|journal| journal.unfinished());
         let is_restoring = run
             .and_then(|run| run.intended.restore.as_ref())
-            .is_some_and(|restore| restore.instead_of.as_ref() == Some(&state.folders.in_use));
-        let is_interrupted = is_restoring || state.folders.in_use != state.clients.last_folder;
-        let volumes = state.data_in(&state.clients.last_folder);
+            .is_some_and(|restore| restore.instead_of.as_ref() == Some(&state.data_dirs.in_use));
+        let is_interrupted = is_restoring || state.data_dirs.in_use != state.clients.last_data_dir;
+        let volumes = state.data_in(&state.clients.last_data_dir);
         // The volume of a member that has left still has an older member list.
         let Some(newest) = volumes.iter().max_by_key(|data| data.log.index) else { return false };
         let voters = newest.log.voters().count();

@@ -6,7 +6,7 @@ use etcdctl_stack::{
         destination::{ChartPvc, Database, Destination, Lifetime, Obstacles},
         plan,
     },
-    value::route::{Fallback, FolderFrom, Route},
+    value::route::{Fallback, Route, SnapshotDirOrigin},
     world::observed::{
         Members,
         journal::{Run, Snapshot},
@@ -25,9 +25,10 @@ use crate::{
 
 const BUCKET: &str = "[backup]\nbucket = 's3://backups'\nimage = 'etcdctl-stack:0.1.0'\n";
 
-fn destination(from: FolderFrom, obstacles: Obstacles) -> Caller {
-    let folder = Some("/snapshots".into());
-    let destination = Destination { folder, from, obstacles: Some(obstacles), ..Destination::default() };
+fn destination(from: SnapshotDirOrigin, obstacles: Obstacles) -> Caller {
+    let snapshot_dir = Some("/snapshots".into());
+    let destination =
+        Destination { snapshot_dir, from, obstacles: Some(obstacles), ..Destination::default() };
     Caller { destination: Some(destination), ..Caller::default() }
 }
 
@@ -49,7 +50,7 @@ fn hibernation(caller: &Caller) -> Plan {
 /// A run that uses the default folder of a CI runner.
 fn runner() -> Destination {
     Destination {
-        folder: Some("/snapshots".into()),
+        snapshot_dir: Some("/snapshots".into()),
         lifetime: Lifetime::CiRunner,
         obstacles: Some(Obstacles::default()),
         ..Destination::default()
@@ -116,17 +117,20 @@ fn strict_scale_down_does_not_depend_on_an_upload_from_this_machine() {
     let world = World::of(5, &format!("{SCALE_DOWN}[backup]\nbucket = 's3://backups'\n"));
     let strict = Destination { is_strict: true, ..runner() };
     let plan = planned_for(&world, strict.clone());
-    assert_eq!(strict.route(&plan, &world.desired, &world.observed()), Route::ThroughHere(Fallback::Folder));
+    assert_eq!(
+        strict.route(&plan, &world.desired, &world.observed()),
+        Route::ThroughHere(Fallback::KeepLocal)
+    );
 }
 
 #[test]
-fn failed_upload_only_falls_back_to_the_folder_of_a_ci_runner_if_the_pvcs_are_kept() {
+fn failed_upload_only_falls_back_to_the_disk_of_a_ci_runner_if_the_pvcs_are_kept() {
     let without_image = "[backup]\nbucket = 's3://backups'\n";
     for (file, route, must_upload) in [
         (format!("{DELETES_DATA}{BUCKET}"), Route::ByPod(Fallback::StopOnCiRunner), false),
         (format!("{DELETES_DATA}{without_image}"), Route::ThroughHere(Fallback::StopOnCiRunner), true),
-        (BUCKET.to_owned(), Route::ByPod(Fallback::Folder), false),
-        (without_image.to_owned(), Route::ThroughHere(Fallback::Folder), false),
+        (BUCKET.to_owned(), Route::ByPod(Fallback::KeepLocal), false),
+        (without_image.to_owned(), Route::ThroughHere(Fallback::KeepLocal), false),
     ] {
         let world = destroyed(World::wanting(&file), &[]);
         let plan = planned_for(&world, runner());
@@ -148,7 +152,8 @@ fn later_destroy_does_not_rely_on_a_final_snapshot_on_the_ci_runner() {
         stop(&mut world);
         let reason = "the snapshot `/snapshots/a.db` is deleted together with this CI runner";
         assert_eq!(reasons(&planned_for(&world, runner())), [("plan::no_snapshot", reason)]);
-        let named = Destination { from: FolderFrom::Argument, lifetime: Lifetime::Persistent, ..runner() };
+        let named =
+            Destination { from: SnapshotDirOrigin::Argument, lifetime: Lifetime::Persistent, ..runner() };
         assert_eq!(reasons(&planned_for(&world, named)), []);
         world.intent.skip_snapshot = true;
         assert_eq!(reasons(&planned_for(&world, runner())), []);
@@ -177,11 +182,11 @@ fn resumed_restore_is_not_blocked_once_its_members_have_stopped() {
 
 #[test]
 fn local_snapshot_does_not_waive_the_consent_to_empty_nodes() {
-    let in_bucket = hibernation(&destination(FolderFrom::Default, Obstacles::default()));
+    let in_bucket = hibernation(&destination(SnapshotDirOrigin::Default, Obstacles::default()));
     warns_of(&in_bucket, "saved to `s3://backups`. If that fails, the run stops");
     assert!(in_bucket.needs().at_risk.is_empty());
 
-    let local = hibernation(&destination(FolderFrom::Argument, Obstacles::default()));
+    let local = hibernation(&destination(SnapshotDirOrigin::Argument, Obstacles::default()));
     warns_of(&local, "saved to `/snapshots` on the machine that applies this plan");
     assert_eq!(local.needs().at_risk.len(), 3);
 }
@@ -189,13 +194,13 @@ fn local_snapshot_does_not_waive_the_consent_to_empty_nodes() {
 #[test]
 fn only_an_obstacle_on_the_route_of_the_snapshot_blocks_the_plan() {
     let obstacles = Obstacles {
-        folder: Some("read-only".into()),
+        snapshot_dir: Some("read-only".into()),
         bucket: Some("unconfirmed server".into()),
         upload: None,
     };
     for (from, reason) in [
-        (FolderFrom::Default, "unconfirmed server"),
-        (FolderFrom::Argument, "the snapshot cannot be saved in `/snapshots`: read-only"),
+        (SnapshotDirOrigin::Default, "unconfirmed server"),
+        (SnapshotDirOrigin::Argument, "the snapshot cannot be saved in `/snapshots`: read-only"),
     ] {
         let plan = hibernation(&destination(from, obstacles.clone()));
         assert_eq!(reasons(&plan), [("plan::no_snapshot", reason)]);

@@ -32,7 +32,7 @@ fn unfinished(source: Source, instead_of: &str) -> World {
 }
 
 fn switched_back() -> World {
-    unfinished(Source::Folder("data-1".into()), "data")
+    unfinished(Source::DataDir("data-1".into()), "data")
 }
 
 /// The rebuild has stopped the members.

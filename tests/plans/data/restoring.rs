@@ -29,7 +29,7 @@ pub fn restored() -> World {
         members: journal.members.clone(),
         ..DormantCluster::default()
     };
-    journal.folder = Some("data-1".into());
+    journal.data_dir = Some("data-1".into());
     journal.before = Some("data".into());
     journal.set_aside.insert("data".into(), earlier);
     let pvc_uid = journal.founding.as_ref().and_then(|founding| founding.pvc_uid.clone());
@@ -183,7 +183,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
 fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
     let mut world = restored();
     let returning = Restored {
-        source: Source::Folder("data-1".into()),
+        source: Source::DataDir("data-1".into()),
         instead_of: Some("data".into()),
         old_version: None,
     };
@@ -307,7 +307,7 @@ fn restored_members_keep_their_data_directory_when_the_journal_is_lost() {
         Action::Apply { object, .. } => object.body.pointer("/data/data-folder").cloned(),
         _ => None,
     });
-    assert!(sent.into_iter().all(|folder| folder == "data-1"), "{:?}", titles(&plan));
+    assert!(sent.into_iter().all(|dir| dir == "data-1"), "{:?}", titles(&plan));
     assert!(!codes(&plan).contains(&"plan::other_data_folder"));
 }
 
@@ -385,7 +385,7 @@ fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
 fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
     let mut world = restored();
     let begun = Restored {
-        source: Source::Folder("data".into()),
+        source: Source::DataDir("data".into()),
         instead_of: Some("data-1".into()),
         old_version: None,
     };

@@ -73,9 +73,9 @@ fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
         let run = crate::harness::records::run(world.plan().into_draft().intended, None);
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
-        journal.folder = Some("default.etcd".into());
+        journal.data_dir = Some("default.etcd".into());
         journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
-        journal.use_folder("new");
+        journal.use_data_dir("new");
         assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
         assert_eq!(journal.from_version, None);
     }
@@ -255,9 +255,9 @@ fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
     ] {
         let mut world = adopted(runs, wanted);
         let journal = world.journal();
-        journal.folder = Some("default.etcd".into());
+        journal.data_dir = Some("default.etcd".into());
         journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
-        journal.use_folder("new");
+        journal.use_data_dir("new");
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
         assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));

@@ -5,7 +5,7 @@
 
 use etcdctl_stack::{
     desired::Desired,
-    plan::{Against, Intent, Plan, PlanInputs, Restore, in_its_folder, plan, predict},
+    plan::{Against, Intent, Plan, PlanInputs, Restore, plan, predict, with_reconciled_journal},
     world::{
         observed::{Journal, Lookup},
         recording::Recording,
@@ -33,7 +33,7 @@ fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) 
     if !has_journal {
         observed.live.journal = Lookup::Absent;
     }
-    observed.live = in_its_folder(&desired(), observed.live);
+    observed.live = with_reconciled_journal(&desired(), observed.live);
     observed.proposals = predict(&desired(), &observed.live, intent);
     let against = Against { file: "orders.json".into(), applied_at: None };
     let plan =
@@ -61,7 +61,7 @@ fn journal_that_is_corrected_from_the_pvcs_still_requires_a_reviewed_plan() {
     let cluster_id = live.journal.found().unwrap().set_aside["data"].cluster_id;
     live.journal =
         Lookup::Found(Journal { expect_required_since: Some(NOW), cluster_id, ..Journal::default() });
-    let live = in_its_folder(&desired(), live);
+    let live = with_reconciled_journal(&desired(), live);
     let journal = live.journal.found().unwrap();
     assert!(!journal.set_aside.is_empty(), "the record on the PVC is used");
     assert_eq!(journal.expect_required_since, Some(NOW));

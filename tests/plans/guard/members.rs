@@ -182,12 +182,12 @@ fn a_second_lost_volume_within_a_day_opens_the_breaker() {
 #[test]
 fn guard_repairs_only_newly_provisioned_volumes_if_the_data_has_a_unique_path() {
     let setting = "[cluster]\ndata_folder = 'ours'";
-    for (lines, folder) in [(setting, "data"), ("", "data.etcd-orders.orders"), ("", "data-7")] {
+    for (lines, data_dir) in [(setting, "data"), ("", "data.etcd-orders.orders"), ("", "data-7")] {
         let on = |uid: Option<&str>, volume: &str| {
             let mut guard = wiped(&format!("{LOST_VOLUME}\n{lines}"));
             let bootstrap = guard.world.desired.names.bootstrap();
-            guard.world.body(&bootstrap)["data"]["data-folder"] = folder.into();
-            guard.world.journal().folder = Some(folder.into());
+            guard.world.body(&bootstrap)["data"]["data-folder"] = data_dir.into();
+            guard.world.journal().data_dir = Some(data_dir.into());
             let pvc = &mut guard.world.pvcs()[1];
             if let Some(uid) = uid {
                 (pvc.uid, pvc.cluster_id) = (uid.into(), None);
@@ -195,9 +195,9 @@ fn guard_repairs_only_newly_provisioned_volumes_if_the_data_has_a_unique_path() 
             pvc.volume = Some(volume.replace("UID", &pvc.uid));
             guard.decides(0).needed
         };
-        assert_eq!(on(None, "pvc-UID"), [].into(), "{folder}");
-        assert_eq!(on(Some("another"), "local-7"), [].into(), "{folder}");
-        assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into(), "{folder}");
+        assert_eq!(on(None, "pvc-UID"), [].into(), "{data_dir}");
+        assert_eq!(on(Some("another"), "local-7"), [].into(), "{data_dir}");
+        assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into(), "{data_dir}");
     }
 }
 

@@ -429,7 +429,7 @@ pub fn pvc(desired: &Desired, ordinal: usize) -> Pvc {
         class: Some("local".into()),
         requested: "8Gi".parse().ok(),
         capacity: "8Gi".parse().ok(),
-        own_folder: desired.names.own_folder.clone(),
+        data_dir_prefix: desired.names.data_dir_prefix.clone(),
         ..Pvc::default()
     }
 }

@@ -392,7 +392,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
 #[test]
 fn warning_about_v2_data_names_the_active_data_directory() {
     let mut world = adopted("3.5.35", "3.6.16");
-    world.journal().folder = Some("restored".to_owned());
+    world.journal().data_dir = Some("restored".to_owned());
     let warnings = world.plan().warning_texts();
     assert!(warnings.iter().any(|one| one.contains("--data-dir=/var/lib/etcd/restored`")), "{warnings:?}");
 }

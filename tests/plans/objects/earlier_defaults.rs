@@ -206,8 +206,8 @@ fn argo_cd_sync_options_set_by_another_manager_do_not_block_the_plan() {
 fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
     let size = world.desired.stack.storage.size;
     let pod = &mut world.body(&world.desired.names.stateful_set())["spec"]["template"]["spec"];
-    if let Some(folder) = pod.pointer_mut("/volumes/2/emptyDir") {
-        folder["sizeLimit"] = json!(size);
+    if let Some(empty_dir) = pod.pointer_mut("/volumes/2/emptyDir") {
+        empty_dir["sizeLimit"] = json!(size);
     }
     let etcd = &mut pod["containers"][0];
     without(&mut etcd["resources"]["requests"], "ephemeral-storage");

@@ -45,7 +45,7 @@ pub fn forgotten() -> World {
 fn data_directory_set_by_a_restore_is_not_reported_as_an_admission_change() {
     let mut world = destroyed();
     world.delete(&world.desired.names.bootstrap());
-    world.journal().folder = Some("data-restored".into());
+    world.journal().data_dir = Some("data-restored".into());
     let key = world.desired.names.bootstrap();
     let mut answer = world.observed().proposals[&key].clone();
     let Proposal::Accepted { object, .. } = &mut answer else { panic!("{answer:?}") };

@@ -438,7 +438,7 @@ fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
         let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
         // The pods are still those of the chart.
-        let names_their_folder = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
-        assert_eq!(plan.warning_texts().iter().any(names_their_folder), wanted == "3.6.16");
+        let names_their_data_dir = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
+        assert_eq!(plan.warning_texts().iter().any(names_their_data_dir), wanted == "3.6.16");
     }
 }

@@ -89,15 +89,15 @@ impl Place {
 
     /// Writes a parent chart with these templates and values for etcd, and ours as its dependency.
     fn parent(&self, templates: &str, mut values: Value) -> String {
-        let folder = self.file.with_file_name("parent");
+        let dir = self.file.with_file_name("parent");
         values["tool"]["image"] = json!(IMAGE);
         let chart =
             "apiVersion: v2\nname: parent\nversion: 1.0.0\ndependencies: [{ name: etcd, version: '*' }]\n";
-        let _none_yet = fs::remove_dir_all(folder.join("charts"));
-        write(&folder, &[("Chart.yaml", chart), ("templates/all.yaml", templates), ("charts/.keep", "")]);
-        write(&folder, &[("values.yaml", &json!({ "etcd": values }).to_string())]);
-        run(Command::new("cp").args(["-r", CHART]).arg(folder.join("charts/etcd"))).expect(0);
-        folder.display().to_string()
+        let _none_yet = fs::remove_dir_all(dir.join("charts"));
+        write(&dir, &[("Chart.yaml", chart), ("templates/all.yaml", templates), ("charts/.keep", "")]);
+        write(&dir, &[("values.yaml", &json!({ "etcd": values }).to_string())]);
+        run(Command::new("cp").args(["-r", CHART]).arg(dir.join("charts/etcd"))).expect(0);
+        dir.display().to_string()
     }
 
     /// The harness reads the stack file.
@@ -111,10 +111,10 @@ impl Place {
     }
 }
 
-fn write(folder: &Path, files: &[(&str, &str)]) {
+fn write(dir: &Path, files: &[(&str, &str)]) {
     for (name, text) in files {
-        fs::create_dir_all(folder.join(name).with_file_name("")).expect("a writable folder");
-        fs::write(folder.join(name), text).expect("a writable folder");
+        fs::create_dir_all(dir.join(name).with_file_name("")).expect("a writable folder");
+        fs::write(dir.join(name), text).expect("a writable folder");
     }
 }
 
@@ -138,8 +138,9 @@ fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
         &place.types(&format!("etcdctl-stack status -n {} two", place.namespace)).expect(1),
         &["has no stack `two`"],
     );
-    let no_folder = place.by_name("destroy", "--auto-approve --snapshot-dir /dev/null/snapshots").expect(3);
-    says(&no_folder, &["the snapshot cannot be saved"]);
+    let no_snapshot_dir =
+        place.by_name("destroy", "--auto-approve --snapshot-dir /dev/null/snapshots").expect(3);
+    says(&no_snapshot_dir, &["the snapshot cannot be saved"]);
     place.by_name("probe", "").expect(0);
 
     place.helm("uninstall one").expect(0);
@@ -312,6 +313,6 @@ fn soak_chart_job_uploads_the_snapshot_when_the_backup_image_is_missing() {
     let shrink = "--reuse-values --set cluster.members=1,tool.allow.downtime=true";
     place.helm(&format!("upgrade round {CHART} {shrink}")).expect(0);
     says(&place.by_name("history", "").expect(0), &["s3://backups/"]);
-    let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     assert_eq!(files.filter(|file| file.path().extension().is_some_and(|end| end == "db")).count(), 1);
 }

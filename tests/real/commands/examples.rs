@@ -60,9 +60,9 @@ fn planning_a_directory_reports_each_file_once_and_prints_a_summary() {
     fs::write(place.file.with_file_name("broken.toml"), "[stack]\nname = 7\n").expect("a writable folder");
     let elsewhere = "[stack]\nname = \"elsewhere\"\nnamespace = \"elsewhere\"\ncontext = \"nowhere\"\n";
     fs::write(place.file.with_file_name("elsewhere.toml"), elsewhere).expect("a writable folder");
-    let folder = place.file.parent().expect("a folder").to_string_lossy().into_owned();
+    let dir = place.file.parent().expect("a folder").to_string_lossy().into_owned();
     // A file that is named twice is planned once.
-    let mut command = place.command("plan", &["--detailed-exitcode", &folder]);
+    let mut command = place.command("plan", &["--detailed-exitcode", &dir]);
     let ended = run(&mut command).expect(1);
     says(&ended, &["3 stacks: 2 with errors, 1 to create", "broken.toml", "elsewhere.toml", "`nowhere`"]);
 }

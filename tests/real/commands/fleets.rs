@@ -48,9 +48,9 @@ impl Fleet {
         );
     }
 
-    fn stack(&self, folder: &str, name: &str, rest: &str) {
+    fn stack(&self, dir: &str, name: &str, rest: &str) {
         let text = format!("extends = [\"../_all.toml\"]\n[stack]\nname = \"{name}\"\n{rest}");
-        self.write(&format!("{folder}/{name}.toml"), &text);
+        self.write(&format!("{dir}/{name}.toml"), &text);
     }
 
     fn command(&self, line: &str) -> Command {
@@ -114,8 +114,8 @@ fn stacks_with_the_same_name_in_two_clusters_apply_and_fail_independently() {
     fleet.stack("there", "orders", "context = \"second\"\n");
 
     fleet.tool("plan stacks -R --out plans").expect(0);
-    let cluster = |folder: &str| {
-        fleet.tool(&format!("show plans/{folder}/orders.json --json")).expect(0).json()["target"].clone()
+    let cluster = |dir: &str| {
+        fleet.tool(&format!("show plans/{dir}/orders.json --json")).expect(0).json()["target"].clone()
     };
     assert_ne!(cluster("here")["cluster_uid"], cluster("there")["cluster_uid"]);
     fleet.tool("apply stacks/here --auto-approve").expect(0);
@@ -240,7 +240,7 @@ fn combined_plan_comment_stays_unchanged_until_all_approved_stacks_are_applied()
     let planned = comment();
     assert!(planned.contains("**2 stacks**: `canary`, `orders`"), "{planned}");
 
-    let apply = |folder: &str| fleet.tool(&format!("apply {folder} -R --approved {request}"));
+    let apply = |dir: &str| fleet.tool(&format!("apply {dir} -R --approved {request}"));
     says(&apply("stacks").expect(3), &["nobody with write access has approved", "is not approved"]);
     let review =
         Review { login: "bob", state: "APPROVED", commit: HEAD, at: 1_795_000_000, association: "MEMBER" };

@@ -162,8 +162,8 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn recordings_of_an_idle_cluster_are_byte_identical() {
     let place = Place::applied("recorded", &steady(3));
-    let folder = place.file.parent().expect("a folder").to_owned();
-    let state = folder.join("state/recorded.json");
+    let dir = place.file.parent().expect("a folder").to_owned();
+    let state = dir.join("state/recorded.json");
     says(&place.tool("record", &[]).expect(0), &["Recorded: state/recorded.json"]);
     let first = fs::read_to_string(&state).expect("a recording");
     println!("a recording of three members has {} bytes", first.len());

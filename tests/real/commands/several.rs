@@ -10,14 +10,14 @@ use crate::harness::kubernetes::{Place, run, says};
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn applying_a_directory_skips_the_blocked_stack_and_applies_the_rest() {
     let place = Place::new("one", "");
-    let folder = place.file.with_file_name("stacks");
-    fs::create_dir(&folder).expect("a writable folder");
+    let dir = place.file.with_file_name("stacks");
+    fs::create_dir(&dir).expect("a writable folder");
     let stack = |name: &str, rest: &str| {
         let text = format!(
             "[stack]\nname = \"{name}\"\nnamespace = \"{}\"\n[cluster]\nmembers = 1\n{rest}",
             place.namespace
         );
-        fs::write(folder.join(format!("{name}.toml")), text).expect("a writable folder");
+        fs::write(dir.join(format!("{name}.toml")), text).expect("a writable folder");
     };
     stack("one", "");
     stack("two", "[storage]\nclass = \"nowhere\"\n");
@@ -27,7 +27,7 @@ fn applying_a_directory_skips_the_blocked_stack_and_applies_the_rest() {
     // Without a name it is the folder that is here.
     let mut apply = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
     apply.args(["apply", "--auto-approve", "--json"]).env("NO_COLOR", "1").env_remove("CI");
-    apply.current_dir(folder.parent().expect("a folder"));
+    apply.current_dir(dir.parent().expect("a folder"));
     let ended = run(&mut apply).expect(3);
     says(&ended, &["Using stacks.", "StorageClass `nowhere` does not exist", "3 stacks", "planned again"]);
     let events: Vec<Value> =
@@ -42,7 +42,7 @@ fn applying_a_directory_skips_the_blocked_stack_and_applies_the_rest() {
     assert_eq!(place.kubectl(&["get", "statefulset", "two"]).code, 1);
 
     // A run that stopped while its last step took effect leaves an empty plan, and is finished too.
-    fs::remove_file(folder.join("two.toml")).expect("it is there");
+    fs::remove_file(dir.join("two.toml")).expect("it is there");
     let journal = place.get("configmap", "one-journal");
     let mut journal: Value =
         serde_json::from_str(journal["data"]["journal"].as_str().expect("text")).expect("JSON");
@@ -50,7 +50,7 @@ fn applying_a_directory_skips_the_blocked_stack_and_applies_the_rest() {
     let patch = json!({ "data": { "journal": journal.to_string() } }).to_string();
     place.kubectl(&["patch", "configmap", "one-journal", "-p", &patch]).expect(0);
     let mut plan = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
-    plan.args(["plan", "--detailed-exitcode"]).arg(&folder);
+    plan.args(["plan", "--detailed-exitcode"]).arg(&dir);
     says(&run(&mut plan).expect(2), &["resumes"]);
     run(&mut apply).expect(0);
     run(&mut plan).expect(0);

@@ -47,16 +47,16 @@ fn soak_usage_names_the_prefix_that_fills_the_database_and_leaves_no_snapshot() 
 }
 
 fn leaves_no_file_when_it_is_stopped(place: &Place) {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     for name in ["INT", "KILL"] {
         let mut command = place.command("usage", &[]);
-        command.env("ESTACK_SNAPSHOT_DIR", folder.path()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command.env("ESTACK_SNAPSHOT_DIR", dir.path()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().expect("it starts");
         let descriptors = format!("/proc/{}/fd", child.id());
         let has_snapshot_open = || {
             let mut open = fs::read_dir(&descriptors).expect("it runs").flatten();
             open.any(|file| {
-                fs::read_link(file.path()).is_ok_and(|path| path.starts_with(folder.path()))
+                fs::read_link(file.path()).is_ok_and(|path| path.starts_with(dir.path()))
                     && fs::metadata(file.path()).is_ok_and(|found| found.is_file() && found.len() > 0)
             })
         };
@@ -71,6 +71,6 @@ fn leaves_no_file_when_it_is_stopped(place: &Place) {
         } else {
             assert_eq!(output.status.signal(), Some(9));
         }
-        assert_eq!(folder.path().read_dir().expect("a folder").count(), 0);
+        assert_eq!(dir.path().read_dir().expect("a folder").count(), 0);
     }
 }

@@ -134,7 +134,7 @@ impl Streamed {
     /// Every object whose name ends like this, in order.
     fn objects(&self, ending: &str) -> Vec<PathBuf> {
         let found = run(Command::new("find")
-            .arg(self.server.folder.path().join("backups"))
+            .arg(self.server.dir.path().join("backups"))
             .args(["-name", ".sgwtmp", "-prune", "-o", "-type", "f", "-print"]))
         .stdout;
         let mut found: Vec<_> =

@@ -1,7 +1,7 @@
 //! Tests conflicting records of which data directory is current, and interrupted restores that are followed
 //! by a second fault.
 
-use super::giving_up::{INTO_A_NEW_FOLDER, restored_until, runs};
+use super::giving_up::{INTO_A_NEW_DATA_DIR, restored_until, runs};
 use crate::harness::{
     changing::{founded, members},
     killing::{interrupted_in, killed_in},
@@ -69,8 +69,8 @@ fn soak_original_data_is_recoverable_after_two_interrupted_restores() {
         saved(&place)
     });
     place.etcdctl(&["put", "key", "new"]).expect(0);
-    interrupted_in(&place, &[&["--restore", &first], &ALLOWED[..]].concat(), INTO_A_NEW_FOLDER);
-    killed_in(&place, &[&["--restore", &second], &ALLOWED[..]].concat(), INTO_A_NEW_FOLDER);
+    interrupted_in(&place, &[&["--restore", &first], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
+    killed_in(&place, &[&["--restore", &second], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
     let refused = runs(&place, "apply", &["--abandon"]).expect(3);
     place.types(&quoted(&refused.stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
@@ -80,7 +80,7 @@ fn soak_original_data_is_recoverable_after_two_interrupted_restores() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore() {
-    let (place, _) = restored_until("first", 3, INTO_A_NEW_FOLDER);
+    let (place, _) = restored_until("first", 3, INTO_A_NEW_DATA_DIR);
     place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
     says(&runs(&place, "plan", &[]).expect(3), &["keep the PVCs and the journal", "--restore previous"]);
     says(&place.types(&advised(&place, "Next: ")).expect(5), &["--replace first-0"]);
@@ -92,7 +92,7 @@ fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_offers_original_or_restored_data_despite_an_edited_stateful_set() {
-    let (place, _) = restored_until("edited", 1, INTO_A_NEW_FOLDER);
+    let (place, _) = restored_until("edited", 1, INTO_A_NEW_DATA_DIR);
     place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
     place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.35"]).expect(0);
     let status = runs(&place, "status", &[]);
@@ -133,14 +133,17 @@ fn soak_partly_restored_in_memory_cluster_needs_approval_to_serve_clients() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_readopting_a_restored_stack_requires_its_active_data_directory() {
     let place = restored("again", 1);
-    let folder = place.get("configmap", "again-bootstrap")["data"]["data-folder"].clone();
+    let data_dir = place.get("configmap", "again-bootstrap")["data"]["data-folder"].clone();
     runs(&place, "release", &["--auto-approve"]).expect(0);
     let selector = &place.get("statefulset", "again")["spec"]["selector"]["matchLabels"];
     let labels = selector.to_string().replace(':', "=");
     let inherited = format!("{}[inherited]\nlabels = {labels}\n", members(1));
     place.write(&format!("{inherited}data_dir = \"other\"\n"));
-    says(&runs(&place, "plan", &[]).expect(3), &["etcdctl-stack/folders", folder.as_str().expect("a name")]);
-    place.write(&format!("{inherited}data_dir = {folder}\n"));
+    says(
+        &runs(&place, "plan", &[]).expect(3),
+        &["etcdctl-stack/folders", data_dir.as_str().expect("a name")],
+    );
+    place.write(&format!("{inherited}data_dir = {data_dir}\n"));
     let refused = runs(&place, "plan", &[]).expect(3);
     let adoptions = after(&refused.stdout, " --adopt ").into_iter().flat_map(|object| ["--adopt", object]);
     let flags: Vec<&str> = adoptions.chain(["--allow-downtime"]).collect();

@@ -69,7 +69,7 @@ fn soak_destroy_leaves_no_local_snapshot_and_removing_the_key_needs_consent() {
     assert_eq!(find(&place, "*.age"), [""; 0]);
 
     // This machine has no private key, so a local file is decrypted with the one in the Secret.
-    let mut stored = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    let mut stored = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     let stored =
         stored.find(|file| file.path().extension().is_some_and(|end| end == "age")).expect("a snapshot");
     let copy = place.write_file("copy.db.age", fs::read(stored.path()).expect("readable"));

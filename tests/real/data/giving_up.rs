@@ -9,7 +9,7 @@ use crate::harness::{
     typing::quoted,
 };
 
-pub const INTO_A_NEW_FOLDER: &str = "into a new folder";
+pub const INTO_A_NEW_DATA_DIR: &str = "into a new folder";
 
 /// Runs a command that asks no question, and prints what it says.
 pub fn runs(place: &Place, command: &str, flags: &[&str]) -> Ended {
@@ -31,7 +31,7 @@ pub fn restored_until(name: &str, count: usize, step: &str) -> (Place, String) {
 }
 
 fn no_command_serves_the_snapshot_unasked(count: usize) {
-    let (place, file) = restored_until("half", count, INTO_A_NEW_FOLDER);
+    let (place, file) = restored_until("half", count, INTO_A_NEW_DATA_DIR);
     let snapshot = format!("the snapshot {}", file.rsplit('/').next().expect("a name"));
     says(&runs(&place, "status", &[]), &["the next start would serve", &snapshot, "--restore previous"]);
     says(&runs(&place, "apply", &["--abandon", "--allow-downtime"]).expect(3), &["cannot undo", &snapshot]);
@@ -111,7 +111,7 @@ fn soak_interrupted_recovery_needs_allow_rollback_after_abandon_or_destroy() {
         let place = founded("saved", 3);
         place.etcdctl(&["put", "key", "kept"]).expect(0);
         lose_volumes(&place, &[0, 1]);
-        interrupted_in(&place, &[&["--recover"], &ALLOWED[..]].concat(), INTO_A_NEW_FOLDER);
+        interrupted_in(&place, &[&["--recover"], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);
         let flags: &[&str] = if is_destroyed { &[] } else { &["--abandon"] };
         if is_destroyed {
             says(&destroys(&place), &["the next start would serve"]);

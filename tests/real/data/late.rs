@@ -25,7 +25,7 @@ fn backed_up(name: &str, server: &Server) -> Place {
 }
 
 fn snapshots(server: &Server) -> usize {
-    let files = std::fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    let files = std::fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     files.filter(|file| file.path().extension().is_some_and(|end| end == "db")).count()
 }
 

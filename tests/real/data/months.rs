@@ -25,8 +25,7 @@ pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
     place.apply(&[]);
     place.put(&["key", "old"]);
     with_keys(&place, "backup", &[]).expect(0);
-    let files =
-        Vec::from_iter(fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten());
+    let files = Vec::from_iter(fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten());
     for file in files {
         let name = file.file_name().to_string_lossy().into_owned();
         if let Some(end) = name.find("Z.") {

@@ -50,20 +50,20 @@ fn address_of(named: &str) -> Option<SocketAddr> {
 
 /// A CA, a certificate of `root` for clients and servers, and the address that clients keep.
 struct Company {
-    folder: PathBuf,
+    dir: PathBuf,
     address: String,
 }
 
 impl Company {
     /// Each connection goes to where the file `route` says: an address, or NAMESPACE/POD. No route leads to a Service.
     fn beside(place: &Place) -> Self {
-        let folder = place.file.with_file_name("");
+        let dir = place.file.with_file_name("");
         let script = "new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 4000'
             $new -subj /CN=company -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign &&
             $new -subj /CN=root -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key \
               -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1";
-        run(Command::new("sh").args(["-c", script]).current_dir(&folder)).expect(0);
-        let (listener, route) = (TcpListener::bind("127.0.0.1:0").expect("a port"), folder.join("route"));
+        run(Command::new("sh").args(["-c", script]).current_dir(&dir)).expect(0);
+        let (listener, route) = (TcpListener::bind("127.0.0.1:0").expect("a port"), dir.join("route"));
         let address = format!("https://{}", listener.local_addr().expect("an address"));
         thread::spawn(move || {
             let mut known = (String::new(), None::<SocketAddr>);
@@ -84,11 +84,11 @@ impl Company {
                 }
             }
         });
-        Company { folder, address }
+        Company { dir, address }
     }
 
     fn file(&self, name: &str) -> String {
-        self.folder.join(name).display().to_string()
+        self.dir.join(name).display().to_string()
     }
 
     fn signs_for(&self, place: &Place) {
@@ -179,7 +179,7 @@ impl Company {
 
     fn starts_member(&self, flags: &str) -> Process {
         let program = env::var("CLUSTER_OLD_ETCD").expect("tests/cluster/enter sets it");
-        start(Command::new(program).args(flags.split(' ')).current_dir(&self.folder))
+        start(Command::new(program).args(flags.split(' ')).current_dir(&self.dir))
     }
 
     fn clients_miss_nothing(&self, moves: impl FnOnce()) {

@@ -81,7 +81,7 @@ fn soak_removing_keep_daily_needs_consent_before_the_history_is_deleted() {
     assert!(!applied.stdout.contains("No data is deleted"));
     place.tool("plan", &["--detailed-exitcode"]).expect(0);
     assert_eq!(back_up(&place, "second").matches("Deleted ").count(), 2);
-    let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
 }
 
@@ -308,8 +308,8 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
         back_up(&place, name);
     }
     let old = listed(&place, "path");
-    let folder = place.file.with_file_name("snapshots");
-    let restore = ["--restore", "latest", "--snapshot-dir", folder.to_str().expect("a path")];
+    let dir = place.file.with_file_name("snapshots");
+    let restore = ["--restore", "latest", "--snapshot-dir", dir.to_str().expect("a path")];
     says(&place.apply(&[&restore[..], &ALLOWED].concat()), &["keeps the earlier snapshots on PVC"]);
     back_up(&place, "three");
 
@@ -347,10 +347,10 @@ fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
 }
 
 /// Returns what `backups` lists without the locations, and the name of the snapshot that `latest` picks.
-fn listing_and_latest(place: &Place, folder: Option<&Path>) -> (Value, String) {
+fn listing_and_latest(place: &Place, dir: Option<&Path>) -> (Value, String) {
     let tool = |command: &str, flags: &[&str]| {
         let mut tool = place.command(command, flags);
-        tool.envs(KEYS).envs(folder.map(|folder| ("ESTACK_SNAPSHOT_DIR", folder)));
+        tool.envs(KEYS).envs(dir.map(|dir| ("ESTACK_SNAPSHOT_DIR", dir)));
         run(&mut tool).expect(0)
     };
     let mut rows = tool("backups", &["--json"]).json();
@@ -383,10 +383,10 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
     let rows = in_bucket.0.as_array().expect("a list");
     assert!(rows.len() == 4 && rows.iter().all(|row| row["proven_at"].is_string()), "{rows:#?}");
     assert_eq!(rows[0]["path"], format!("{}.db.zst", in_bucket.1));
-    let copy_to = |folder: &Path| {
+    let copy_to = |dir: &Path| {
         let mut copy = Command::new("sh");
-        copy.args(["-c", "mkdir -p \"$0\" && install -m 644 *Z.* \"$0\""]).arg(folder);
-        run(copy.current_dir(server.folder.path().join("backups"))).expect(0);
+        copy.args(["-c", "mkdir -p \"$0\" && install -m 644 *Z.* \"$0\""]).arg(dir);
+        run(copy.current_dir(server.dir.path().join("backups"))).expect(0);
     };
 
     create_pvc(&place);
@@ -395,19 +395,21 @@ fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest(
     copy_to(&volume(&place));
     assert_eq!(listing_and_latest(&place, None), in_bucket);
 
-    let folder = place.file.with_file_name("copy");
-    copy_to(&folder);
+    let dir = place.file.with_file_name("copy");
+    copy_to(&dir);
     place.write("[cluster]\nmembers = 1");
     place.apply(&[]);
-    assert_eq!(listing_and_latest(&place, Some(&folder)), in_bucket);
+    assert_eq!(listing_and_latest(&place, Some(&dir)), in_bucket);
     // Planning has unpacked the snapshot, which must not change the listing.
-    assert_eq!(listing_and_latest(&place, Some(&folder)), in_bucket);
+    assert_eq!(listing_and_latest(&place, Some(&dir)), in_bucket);
 
-    let in_folder = ["--snapshot-dir", folder.to_str().expect("a path")];
-    fs::remove_file(folder.join(format!("{}.db.proof.json", in_bucket.1))).expect("the proof");
-    place.tool("drill", &in_folder).expect(0);
+    let snapshot_dir_flags = ["--snapshot-dir", dir.to_str().expect("a path")];
+    fs::remove_file(dir.join(format!("{}.db.proof.json", in_bucket.1))).expect("the proof");
+    place.tool("drill", &snapshot_dir_flags).expect(0);
     let oldest = rows[3]["path"].as_str().expect("a name");
-    place.tool("backups", &[&in_folder[..], &["--auto-approve", "--delete", oldest]].concat()).expect(0);
-    let left = place.tool("backups", &[&in_folder[..], &["--json"]].concat()).expect(0).json();
+    place
+        .tool("backups", &[&snapshot_dir_flags[..], &["--auto-approve", "--delete", oldest]].concat())
+        .expect(0);
+    let left = place.tool("backups", &[&snapshot_dir_flags[..], &["--json"]].concat()).expect(0).json();
     assert!(left[0]["proven_at"].is_string() && left[3].is_null(), "{left:#}");
 }

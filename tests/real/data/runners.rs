@@ -22,7 +22,7 @@ fn bucket(server: &Server) -> String {
 }
 
 fn snapshots(server: &Server) -> Vec<PathBuf> {
-    let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    let files = fs::read_dir(server.dir.path().join("backups")).expect("a bucket").flatten();
     files.map(|file| file.path()).filter(|path| path.extension().is_some_and(|end| end == "db")).collect()
 }
 

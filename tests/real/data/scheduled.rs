@@ -110,12 +110,11 @@ fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_
     says(&tool("drill", &[saved]).expect(0), &["reading the snapshot from the bucket", "can be restored"]);
     place.etcdctl(&["put", "key", "new"]).expect(0);
 
-    let mut bytes =
-        fs::read(server.folder.path().join(saved.trim_start_matches("s3://"))).expect("the object");
-    fs::write(server.folder.path().join("backups/short.db"), &bytes[..1 << 20]).expect("room for it");
+    let mut bytes = fs::read(server.dir.path().join(saved.trim_start_matches("s3://"))).expect("the object");
+    fs::write(server.dir.path().join("backups/short.db"), &bytes[..1 << 20]).expect("room for it");
     says(&tool("plan", &["--restore", "s3://backups/short.db"]).expect(1), &["does not end with a SHA-256"]);
     bytes[9_000_000] ^= 1;
-    fs::write(server.folder.path().join("backups/flipped.db"), &bytes).expect("room for it");
+    fs::write(server.dir.path().join("backups/flipped.db"), &bytes).expect("room for it");
     let refused = applying(&["--restore", "s3://backups/flipped.db"]).ends_with(5);
     assert!(refused.contains("the snapshot is damaged") && has(&place, "key") == "new", "{refused}");
 

@@ -140,12 +140,12 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     fault(&["shrink", &place.namespace, "backups", "2"]);
     let _uncover = Finally(|| drop(try_fault(&["shrink", &place.namespace, "backups", "0"])));
     place.tool("backup", &[]).expect(0);
-    let folder = try_fault(&["volume", &place.namespace, "backups"]).expect(0).stdout;
-    let files = || run(Command::new("find").args([folder.trim(), "-type", "f"])).expect(0).stdout;
+    let dir = try_fault(&["volume", &place.namespace, "backups"]).expect(0).stdout;
+    let files = || run(Command::new("find").args([dir.trim(), "-type", "f"])).expect(0).stdout;
     let before = files();
     assert!(before.contains(".db.age"), "{before}");
     let open =
-        run(Command::new("find").args([folder.trim(), "-mindepth", "1", "-perm", "/o=rwx,g=w"])).expect(0);
+        run(Command::new("find").args([dir.trim(), "-mindepth", "1", "-perm", "/o=rwx,g=w"])).expect(0);
     assert_eq!(open.stdout, "", "other users have access");
 
     // A small snapshot is written at once, and a large one in parts.
@@ -162,7 +162,7 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     assert_eq!(files(), before);
 
     // Now not even the description of a snapshot fits.
-    let ballast = format!("{}/ballast", folder.trim());
+    let ballast = format!("{}/ballast", dir.trim());
     fs::write(&ballast, vec![1; 3 << 20]).expect_err("the claim has 2 MiB");
     says(&place.tool("backup", &["--no-drill"]).expect(1), &["about.json", "the PVC is full"]);
     fs::remove_file(ballast).expect("a part of it was written");

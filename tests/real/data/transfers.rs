@@ -166,8 +166,8 @@ fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     let resumed = applying(&place, &config, &[]).ends_with(0);
     assert!(!resumed.contains("sending"), "{resumed}");
     assert_eq!(has(&place, "key"), "old");
-    let folder = fs::read_dir(std::path::Path::new(&file).parent().expect("a folder")).expect("the folder");
-    assert!(!folder.flatten().any(|entry| entry.file_name().to_string_lossy().ends_with(".partial")));
+    let dir = fs::read_dir(std::path::Path::new(&file).parent().expect("a folder")).expect("the folder");
+    assert!(!dir.flatten().any(|entry| entry.file_name().to_string_lossy().ends_with(".partial")));
 }
 
 /// A volume that only one pod can use, for the first member.

@@ -88,14 +88,14 @@ fn soak_bucket_that_only_a_pod_can_read_is_searched_before_an_empty_bootstrap() 
 fn soak_bucket_that_does_not_exist_counts_as_empty() {
     skip_unless_may_break!("a bucket");
     let server = server();
-    fs::remove_dir(server.folder.path().join("backups")).expect("an empty bucket");
+    fs::remove_dir(server.dir.path().join("backups")).expect("an empty bucket");
     let place = Place::new("bucketless", &with_bucket(&server, ""));
     says(&with_keys(&place, "apply", &["--auto-approve"]).expect(0), &["NoSuchBucket"]);
 }
 
 /// Copies the bucket's only snapshot, with its proof and its mark, under `count` older names.
 fn add_older_copies(server: &Server, snapshot: &str, count: i64) {
-    let bucket = server.folder.path().join("backups");
+    let bucket = server.dir.path().join("backups");
     let stem = snapshot.trim_start_matches("s3://backups/").trim_end_matches(".db");
     let (start, time) = stem.rsplit_once('-').expect("a time");
     let names = fs::read_dir(&bucket).expect("a bucket").flatten().map(|file| file.file_name());

@@ -29,9 +29,9 @@ fn program(name: &str) -> Command {
 }
 
 /// JSON is YAML.
-fn write(folder: &Path, name: &str, content: &Value) -> PathBuf {
-    fs::write(folder.join(name), content.to_string()).expect("a writable folder");
-    folder.join(name)
+fn write(dir: &Path, name: &str, content: &Value) -> PathBuf {
+    fs::write(dir.join(name), content.to_string()).expect("a writable folder");
+    dir.join(name)
 }
 
 pub struct Prometheus {
@@ -42,19 +42,19 @@ pub struct Prometheus {
 impl Prometheus {
     pub fn scraping(place: &Place, monitors: &[&str]) -> Self {
         // Each server needs its own folder. It is deleted along with the test's.
-        let folder = &tempfile::tempdir_in(place.file.with_file_name("")).expect("a folder").keep();
-        let rules = write(folder, "rules.json", &place.get("prometheusrule", "orders")["spec"]);
+        let dir = &tempfile::tempdir_in(place.file.with_file_name("")).expect("a folder").keep();
+        let rules = write(dir, "rules.json", &place.get("prometheusrule", "orders")["spec"]);
         let jobs: Vec<Value> = monitors.iter().map(|name| job(place, name)).collect();
         let every = json!({ "scrape_interval": "1s", "evaluation_interval": "1s" });
         let config = json!({ "global": every, "rule_files": [rules], "scrape_configs": jobs });
-        Prometheus::start(program("prometheus"), folder, &config)
+        Prometheus::start(program("prometheus"), dir, &config)
     }
 
     /// Keeps its configuration and its series in this folder.
-    pub fn start(mut server: Command, folder: &Path, config: &Value) -> Self {
+    pub fn start(mut server: Command, dir: &Path, config: &Value) -> Self {
         let address = port::reserved(Ipv4Addr::LOCALHOST).to_string();
-        server.arg("--config.file").arg(write(folder, "prometheus.json", config));
-        server.arg("--storage.tsdb.path").arg(folder.join("series")).args(["--web.listen-address", &address]);
+        server.arg("--config.file").arg(write(dir, "prometheus.json", config));
+        server.arg("--storage.tsdb.path").arg(dir.join("series")).args(["--web.listen-address", &address]);
         let child = server.stderr(Stdio::null()).spawn().expect("the server starts");
         Prometheus { _process: Process(child), address }
     }
@@ -261,9 +261,9 @@ fn rules_of(sections: &str) -> Value {
 }
 
 fn passes(rules: &str, tests: Vec<Value>) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let rules = write(folder.path(), "rules.json", &serde_json::from_str(rules).expect("JSON"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let rules = write(dir.path(), "rules.json", &serde_json::from_str(rules).expect("JSON"));
     run(program("promtool").args(["check", "rules"]).arg(&rules)).expect(0);
-    let tests = write(folder.path(), "tests.json", &json!({ "rule_files": [rules], "tests": tests }));
+    let tests = write(dir.path(), "tests.json", &json!({ "rule_files": [rules], "tests": tests }));
     run(program("promtool").args(["test", "rules"]).arg(tests)).expect(0);
 }

@@ -14,7 +14,7 @@ use crate::harness::kubernetes::{Ended, Place, kubectl, run};
 pub struct Disks {
     class: String,
     devices: Vec<String>,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 fn shell(script: &str, arguments: &[&str]) -> Ended {
@@ -25,7 +25,7 @@ impl Disks {
     pub fn new() -> Self {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let class = format!("ext4-{}-{}", std::process::id(), COUNTER.fetch_add(1, Ordering::Relaxed));
-        let mut disks = Disks { class, devices: Vec::new(), folder: tempfile::tempdir().expect("a folder") };
+        let mut disks = Disks { class, devices: Vec::new(), dir: tempfile::tempdir().expect("a folder") };
         // The class allows a larger size, although nothing here could grow such a volume.
         let mut objects = vec![json!({
             "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": { "name": disks.class },
@@ -97,7 +97,7 @@ impl Disks {
     }
 
     fn path(&self, name: &str) -> String {
-        self.folder.path().join(name).display().to_string()
+        self.dir.path().join(name).display().to_string()
     }
 }
 

@@ -31,9 +31,9 @@ impl<'a> Flux<'a> {
     }
 
     /// Makes a folder the artifact of the source `shop`.
-    pub fn publish(&self, kind: &str, folder: &Path, revision: &str) {
+    pub fn publish(&self, kind: &str, dir: &Path, revision: &str) {
         let pack = "tar -czf ../artifact.tgz -C .. \"$(basename \"$PWD\")\" && sha256sum ../artifact.tgz";
-        let sum = run(Command::new("sh").args(["-c", pack]).current_dir(folder)).expect(0).stdout;
+        let sum = run(Command::new("sh").args(["-c", pack]).current_dir(dir)).expect(0).stdout;
         let (source, now) = ("source.toolkit.fluxcd.io/v1", "2026-01-01T00:00:00Z");
         let spec = match kind {
             "HelmChart" => {

@@ -25,7 +25,7 @@ pub struct Place {
     pub file: PathBuf,
     /// The tool.
     pub program: PathBuf,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 /// How a program ended.
@@ -73,10 +73,10 @@ impl Place {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let number = COUNTER.fetch_add(1, Ordering::Relaxed);
         let namespace = format!("test-{name}-{}-{number}", std::process::id());
-        let folder = tempfile::tempdir().expect("a temporary folder");
-        let file = folder.path().join("stack.toml");
+        let dir = tempfile::tempdir().expect("a temporary folder");
+        let file = dir.path().join("stack.toml");
         let program = env!("CARGO_BIN_EXE_etcdctl-stack").into();
-        let place = Place { namespace, name: name.to_owned(), file, program, folder, variables: Vec::new() };
+        let place = Place { namespace, name: name.to_owned(), file, program, dir, variables: Vec::new() };
         place.write(rest);
         place
     }
@@ -118,11 +118,11 @@ impl Place {
     /// The tool, on this stack file: `command FILE rest...`.
     pub fn command(&self, command: &str, rest: &[&str]) -> Command {
         let mut program = Command::new(&self.program);
-        program.arg(command).arg(&self.file).args(rest).current_dir(self.folder.path());
+        program.arg(command).arg(&self.file).args(rest).current_dir(self.dir.path());
         program.stdin(Stdio::null()).env_remove("CI").env("NO_COLOR", "1");
         program.envs([NO_METADATA]);
         // Snapshots go with the place.
-        program.env("XDG_STATE_HOME", self.folder.path()).envs(self.variables.clone());
+        program.env("XDG_STATE_HOME", self.dir.path()).envs(self.variables.clone());
         program
     }
 

@@ -30,16 +30,16 @@ const ACCESS_LOG: &str = "access.log";
 pub struct Server {
     process: Process,
     pub address: String,
-    pub folder: tempfile::TempDir,
+    pub dir: tempfile::TempDir,
 }
 
 pub fn server() -> Server {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir(folder.path().join("backups")).expect("a bucket");
+    let dir = tempfile::tempdir().expect("a folder");
+    fs::create_dir(dir.path().join("backups")).expect("a bucket");
     let host = std::env::var("CLUSTER_SERVER").expect("tests/cluster/enter sets CLUSTER_SERVER");
     let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default();
     let address = port::reserved(host.parse::<Ipv4Addr>().expect("an address")).to_string();
-    let server = Server { process: started(&address, folder.path(), SECRET), address, folder };
+    let server = Server { process: started(&address, dir.path(), SECRET), address, dir };
     server.listens();
     server
 }
@@ -48,13 +48,13 @@ impl Server {
     /// The same bucket, which now takes another secret.
     pub fn restart_with(&mut self, secret: &str) {
         kill(&mut self.process.0);
-        self.process = started(&self.address, self.folder.path(), secret);
+        self.process = started(&self.address, self.dir.path(), secret);
         self.listens();
     }
 
     /// One line for each request since the server started.
     pub fn requests(&self) -> Vec<String> {
-        let log = fs::read_to_string(self.folder.path().join(ACCESS_LOG)).expect("a log");
+        let log = fs::read_to_string(self.dir.path().join(ACCESS_LOG)).expect("a log");
         log.lines().map(str::to_owned).collect()
     }
 
@@ -63,12 +63,12 @@ impl Server {
     }
 }
 
-fn started(address: &str, folder: &Path, secret: &str) -> Process {
+fn started(address: &str, dir: &Path, secret: &str) -> Process {
     let child = Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
         .args(["--port", address, "--access", "test", "--secret", secret, "--access-log"])
-        .arg(folder.join(ACCESS_LOG))
+        .arg(dir.join(ACCESS_LOG))
         .arg("posix")
-        .arg(folder)
+        .arg(dir)
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn();

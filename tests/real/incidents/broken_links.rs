@@ -18,8 +18,8 @@ fn edits_secrets(place: &Place, script: &str) {
         namespace=$1
         get() { kubectl -n $namespace get secret $1 -o "go-template={{index .data \"$2\" | base64decode}}"; }
         put() { kubectl -n $namespace patch secret $1 -p "{\"data\":{\"$2\":\"$(base64 -w0 $2)\"}}"; }"#;
-    let (script, folder) = (format!("{prelude}\n{script}"), place.file.parent().expect("a folder"));
-    run(Command::new("sh").args(["-ec", &script, "sh", &place.namespace]).current_dir(folder)).expect(0);
+    let (script, dir) = (format!("{prelude}\n{script}"), place.file.parent().expect("a folder"));
+    run(Command::new("sh").args(["-ec", &script, "sh", &place.namespace]).current_dir(dir)).expect(0);
 }
 
 fn restarts_all(place: &Place) {

@@ -278,8 +278,8 @@ fn soak_status_reports_a_server_certificate_that_breaks_the_http_api() {
         }
         issue "$1" srv server serverAuth
         issue "$1" op root clientAuth"#;
-    let folder = place.file.parent().expect("a folder");
-    run(Command::new("sh").args(["-ec", script, "sh", &place.namespace]).current_dir(folder)).expect(0);
+    let dir = place.file.parent().expect("a folder");
+    run(Command::new("sh").args(["-ec", script, "sh", &place.namespace]).current_dir(dir)).expect(0);
     says(&place.apply(&[]), &["lacks the usage `client auth`"]);
     let curl = r#"curl -sS --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -d '{"key":"YQ=="}' $ETCDCTL_ENDPOINTS/v3/kv/range"#;
     says(&place.tool("connect", &["--", "sh", "-c", curl]), &["\"code\":14"]);

@@ -98,10 +98,10 @@ fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
     skip_unless_may_break!("a missing disk");
     let place = Place::new("folder", &steady(3));
     let mut person = OnCall::of(&place);
-    let folder = volume(&place, "folder-1");
+    let dir = volume(&place, "folder-1");
     fault(&["kill", &place.namespace, "folder-1", "STOP"]);
-    fs::remove_dir_all(&folder).expect("the tests run as root");
-    let _back = Finally(|| drop(fs::create_dir(&folder)));
+    fs::remove_dir_all(&dir).expect("the tests run as root");
+    let _back = Finally(|| drop(fs::create_dir(&dir)));
     place.delete_pods(&["folder-1", "--grace-period=1"]);
     let status = person.sees(&[
         "cause: its volume's directory or device does not exist",
@@ -120,19 +120,18 @@ fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
     let file = |size: &str| format!("{}[storage]\nsize = \"{size}\"\n", members(3));
     let place = Place::new("brim", &file("256Mi"));
     let mut person = OnCall::of(&place);
-    let shell =
-        |script: &str, folder: &PathBuf| run(Command::new("sh").args(["-ec", script, "sh"]).arg(folder));
-    let folders = ["brim-0", "brim-1"].map(|member| (member, volume(&place, member)));
-    let _unmount = Finally(|| folders.iter().for_each(|(_, folder)| drop(shell("umount -l \"$1\"", folder))));
-    for (member, _) in &folders {
+    let shell = |script: &str, dir: &PathBuf| run(Command::new("sh").args(["-ec", script, "sh"]).arg(dir));
+    let dirs = ["brim-0", "brim-1"].map(|member| (member, volume(&place, member)));
+    let _unmount = Finally(|| dirs.iter().for_each(|(_, dir)| drop(shell("umount -l \"$1\"", dir))));
+    for (member, _) in &dirs {
         fault(&["kill", &place.namespace, member, "STOP"]);
     }
-    for (member, folder) in &folders {
+    for (member, dir) in &dirs {
         // With a free inode, etcd would start between its crashes, and briefly restore the quorum.
         let script = r#"cd "$1"; rm -f data.*/member/wal/*.tmp; mount -t tmpfs -o size=80M,nr_inodes=100 full "$1"
                         cp -a --sparse=always data.* "$1"; rm -r data.*; cd "$1"
                         cat /dev/zero > filler || true; seq 100 | xargs touch || true"#;
-        shell(script, folder).expect(0);
+        shell(script, dir).expect(0);
         place.delete_pods(&[member, "--grace-period=1"]);
     }
     place.write(&file(&person.is_told_to_set("storage.size")));

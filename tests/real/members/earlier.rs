@@ -35,9 +35,8 @@ pub fn load_image(release: &str) -> String {
 
 /// Every release that has fixtures.
 fn releases() -> Vec<String> {
-    let folders =
-        fs::read_dir("tests/releases").expect("a folder").flatten().filter(|one| one.path().is_dir());
-    let all: Vec<String> = folders.map(|one| one.file_name().to_string_lossy().into_owned()).collect();
+    let dirs = fs::read_dir("tests/releases").expect("a folder").flatten().filter(|one| one.path().is_dir());
+    let all: Vec<String> = dirs.map(|one| one.file_name().to_string_lossy().into_owned()).collect();
     assert!(all.len() > EARLIER_TEMPLATE.len(), "{all:?}");
     all
 }

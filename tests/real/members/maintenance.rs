@@ -36,7 +36,7 @@ fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_r
     });
     load.stop();
     restores(&place);
-    old_folders_go_with_their_members(&place);
+    old_data_dirs_go_with_their_members(&place);
     load.finish("everything before the snapshot");
 
     // A member that is only cut off would carry on as the old cluster.
@@ -73,17 +73,17 @@ fn restores(place: &Place) {
     }
 }
 
-fn old_folders_go_with_their_members(place: &Place) {
-    let folders = |member: &str| {
+fn old_data_dirs_go_with_their_members(place: &Place) {
+    let count_data_dirs = |member: &str| {
         let pvc = place.get("pvc", &place.pvc(member));
         let volume = pvc["spec"]["volumeName"].as_str().expect("it is bound");
         let path = kubectl(&["get", "pv", volume, "-o", "jsonpath={.spec.local.path}"]).expect(0).stdout;
         fs::read_dir(path).expect("a local volume").count()
     };
     for member in (0..3).map(|ordinal| place.member(ordinal)) {
-        assert!(folders(&member) > 1);
+        assert!(count_data_dirs(&member) > 1);
         place.apply(&["--replace", &member, "--allow-data-loss", "all"]);
-        assert_eq!(folders(&member), 1);
+        assert_eq!(count_data_dirs(&member), 1);
     }
     place.is_settled(3);
 }

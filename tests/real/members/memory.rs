@@ -12,15 +12,15 @@ mod disk;
 impl Place {
     /// The program that fills the cluster through its first pod, with these further arguments.
     pub fn filler(&self, arguments: &[&str]) -> Command {
-        let folder = self.file.with_file_name("certificates");
-        std::fs::create_dir_all(&folder).expect("a writable folder");
+        let dir = self.file.with_file_name("certificates");
+        std::fs::create_dir_all(&dir).expect("a writable folder");
         let copy = r#"cp "$ETCDCTL_CACERT" "$1/ca.crt" && cp "$ETCDCTL_CERT" "$1/tls.crt" && cp "$ETCDCTL_KEY" "$1/tls.key""#;
-        self.tool("connect", &["--", "sh", "-c", copy, "sh", &folder.to_string_lossy()]).expect(0);
+        self.tool("connect", &["--", "sh", "-c", copy, "sh", &dir.to_string_lossy()]).expect(0);
         let pod = self.get("pod", &self.member(0));
         let address = pod["status"]["podIP"].as_str().expect("a running pod");
         let mut fill = Command::new(std::env::var("CLUSTER_FILL").expect("tests/cluster/enter sets it"));
         fill.args(["-endpoint", &format!("https://{address}:2379"), "-server-name", "localhost"]);
-        fill.arg("-certificates").arg(folder).args(arguments);
+        fill.arg("-certificates").arg(dir).args(arguments);
         fill
     }
 

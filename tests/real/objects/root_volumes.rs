@@ -11,7 +11,7 @@ use crate::harness::{
 };
 
 /// The folder of a member's volume.
-fn folder(place: &Place, ordinal: usize) -> PathBuf {
+fn volume_dir(place: &Place, ordinal: usize) -> PathBuf {
     place.file.with_file_name(format!("volume-{ordinal}"))
 }
 
@@ -30,7 +30,7 @@ pub fn spare_host_volume(place: &Place) -> ClusterWide {
 }
 
 fn volume(place: &Place, ordinal: usize, pvc: &Value) -> ClusterWide {
-    fs::create_dir_all(folder(place, ordinal)).expect("a writable folder");
+    fs::create_dir_all(volume_dir(place, ordinal)).expect("a writable folder");
     let name = format!("{}-{ordinal}", place.namespace);
     let volume: Value = json!({
         "apiVersion": "v1", "kind": "PersistentVolume",
@@ -38,7 +38,7 @@ fn volume(place: &Place, ordinal: usize, pvc: &Value) -> ClusterWide {
         "spec": {
             "capacity": { "storage": "8Gi" }, "accessModes": ["ReadWriteOnce"], "storageClassName": "",
             "claimRef": pvc,
-            "hostPath": { "path": folder(place, ordinal) },
+            "hostPath": { "path": volume_dir(place, ordinal) },
         },
     });
     let created = ClusterWide::new(place, &format!("volume-{ordinal}.json"), &volume);
@@ -77,7 +77,7 @@ fn soak_running_as_root_allows_scale_up_and_restore_on_volumes_with_mixed_owners
     skip_unless_may_break!("hostPath volumes");
     let place = Place::new("mixed", &file(1, ""));
     let _volumes = [0, 1, 2].map(|ordinal| host_volume(&place, ordinal));
-    chown(folder(&place, 0), Some(65532), Some(65532)).expect("the tests run as root");
+    chown(volume_dir(&place, 0), Some(65532), Some(65532)).expect("the tests run as root");
     place.apply(&[]);
     place.etcdctl(&["put", "order", "first"]).expect(0);
     place.write(&file(3, ""));

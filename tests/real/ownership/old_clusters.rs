@@ -31,9 +31,9 @@ mod untrusted;
 /// A cluster as an older chart makes it, which serves.
 fn made_by(chart: &str, name: &str) -> Place {
     let place = Place::with_namespace(name, "");
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/ownership/old_clusters");
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/ownership/old_clusters");
     let file = chart.trim_end_matches("-without-volumes").trim_end_matches("-with-3.3");
-    let mut objects = folder.join(format!("{file}.yaml"));
+    let mut objects = dir.join(format!("{file}.yaml"));
     if chart.ends_with("-without-volumes") {
         objects = without_volumes(&place, &objects);
     }

@@ -48,7 +48,7 @@ git status --porcelain > "$TEST_FOLDER/changed"
 "#;
 
 pub struct Repository {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     /// The inputs that tell our action where the tool is.
     release_inputs: String,
 }
@@ -63,8 +63,8 @@ pub struct PullRequest<'a> {
 impl Repository {
     /// One without stack files, set up as `docs/pull-requests.md` says.
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let made = Repository { release_inputs: pack_release(&folder.path().join("release")), folder };
+        let dir = tempfile::tempdir().expect("a folder");
+        let made = Repository { release_inputs: pack_release(&dir.path().join("release")), dir };
         let inputs = json!({ "name": {}, "path": { "default": "." }, "ref": {}, "fetch-depth": {} });
         for (name, script) in [("upload-artifact", UPLOAD), ("checkout", CHECKOUT)] {
             let runs = json!({ "using": "composite", "steps": [{ "shell": "bash", "run": script }] });
@@ -150,7 +150,7 @@ impl Repository {
             ("GITHUB_SERVER_URL", &github.url),
             ("GITHUB_API_URL", &github.url),
             ("GITHUB_GRAPHQL_URL", &graphql),
-            ("TEST_FOLDER", self.folder.path().to_str().expect("text")),
+            ("TEST_FOLDER", self.dir.path().to_str().expect("text")),
             ("NO_COLOR", "1"),
             ("COLUMNS", "1000"),
             NO_METADATA,
@@ -175,13 +175,13 @@ impl Repository {
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
     fn write(&self, name: &str, text: &str) {
         let file = self.path(name);
-        let folder = file.parent().expect("a folder");
-        fs::create_dir_all(folder).and_then(|()| fs::write(&file, text)).expect("a writable folder");
+        let dir = file.parent().expect("a folder");
+        fs::create_dir_all(dir).and_then(|()| fs::write(&file, text)).expect("a writable folder");
     }
 }
 
@@ -283,15 +283,15 @@ pub fn shipped(file: &str) -> String {
     fs::read_to_string(Path::new(SOURCES).join(file)).expect("a file of the project")
 }
 
-/// Packs the binary into `folder` as a release does, and returns the action's inputs for it.
-fn pack_release(folder: &Path) -> String {
-    fs::create_dir(folder).expect("a writable folder");
-    let binary = folder.join("etcdctl-stack");
+/// Packs the binary into `dir` as a release does, and returns the action's inputs for it.
+fn pack_release(dir: &Path) -> String {
+    fs::create_dir(dir).expect("a writable folder");
+    let binary = dir.join("etcdctl-stack");
     run(Command::new("strip").arg("-o").arg(&binary).arg(env!("CARGO_BIN_EXE_etcdctl-stack"))).expect(0);
-    let archive = folder.join(format!("etcdctl-stack-{}-unknown-linux-musl.tar.gz", std::env::consts::ARCH));
+    let archive = dir.join(format!("etcdctl-stack-{}-unknown-linux-musl.tar.gz", std::env::consts::ARCH));
     run(Command::new(Path::new(SOURCES).join("tools/release/pack")).args([&archive, &binary])).expect(0);
     let sum = run(Command::new("sha256sum").arg(archive)).expect(0).stdout;
-    format!("sha256: \"{}\"\n          release: file://{}", &sum[..64], folder.display())
+    format!("sha256: \"{}\"\n          release: file://{}", &sum[..64], dir.display())
 }
 
 fn with_secret<'c>(act: &'c mut Command, name: &str, identity: &Identity<'_>) -> &'c mut Command {

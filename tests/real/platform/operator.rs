@@ -130,22 +130,18 @@ impl Monitoring {
 
     /// Runs a Prometheus on that, outside of a pod. Alerts that wait for an hour wait for ten seconds.
     pub fn prometheus(&self, Loaded { mut config, rules }: Loaded) -> Prometheus {
-        let folder = tempfile::tempdir_in(self.home.file.with_file_name("")).expect("a folder").keep();
+        let dir = tempfile::tempdir_in(self.home.file.with_file_name("")).expect("a folder").keep();
         for (number, file) in rules.iter().enumerate() {
             let text = file.to_string().replace(r#""for":"1h""#, r#""for":"10s""#);
-            fs::write(folder.join(format!("{number}.rules")), text).expect("a writable folder");
+            fs::write(dir.join(format!("{number}.rules")), text).expect("a writable folder");
         }
-        config["rule_files"] = json!([folder.join("*.rules")]);
+        config["rule_files"] = json!([dir.join("*.rules")]);
         let jobs = config["scrape_configs"].as_array_mut().expect("jobs");
         for job in &mut *jobs {
             job["kubernetes_sd_configs"][0]["kubeconfig_file"] = json!(variable("KUBECONFIG"));
         }
         jobs.push(json!({ "job_name": "kube-state-metrics", "static_configs": [{ "targets": [self.state_metrics] }] }));
-        Prometheus::start(
-            Command::new(super::downloaded("prometheus-for-pods", "prometheus")),
-            &folder,
-            &config,
-        )
+        Prometheus::start(Command::new(super::downloaded("prometheus-for-pods", "prometheus")), &dir, &config)
     }
 }
 

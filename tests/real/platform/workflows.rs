@@ -167,7 +167,7 @@ fn soak_pull_request_that_edits_other_files_is_planned_from_its_stack_files_alon
 
 /// The names of the snapshots in the bucket. The production stack file compresses them.
 fn snapshots(bucket: &s3::Server) -> Vec<String> {
-    let files = fs::read_dir(bucket.folder.path().join("backups/etcd")).into_iter().flatten().flatten();
+    let files = fs::read_dir(bucket.dir.path().join("backups/etcd")).into_iter().flatten().flatten();
     files
         .map(|file| file.file_name().to_string_lossy().into_owned())
         .filter(|name| name.ends_with(".db.zst"))

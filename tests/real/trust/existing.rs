@@ -128,14 +128,14 @@ kubectl -n "$NAMESPACE" create secret generic peer-cert --dry-run=client -o yaml
 fn soak_peers_reject_other_certificates_from_a_shared_ca_but_accept_renewals() {
     let file = "[tls.existing]\npeer_secret = \"peer-cert\"\n[tls.peer]\ncheck_addresses = false\n";
     let place = Place::with_namespace("shared", &format!("{}{file}", members(3)));
-    let folder = place.file.parent().expect("a folder");
-    let issue = || script(&place, &format!("FOLDER={}\n{SHARED}", folder.display()));
+    let dir = place.file.parent().expect("a folder");
+    let issue = || script(&place, &format!("FOLDER={}\n{SHARED}", dir.display()));
     let is_accepted = |holder: &str| {
         let pod = place.get("pod", "shared-1");
         let url = format!("https://{}:2380/members", pod["status"]["podIP"].as_str().expect("an address"));
         let (certificate, key) = (format!("{holder}.crt"), format!("{holder}.key"));
         let curl = ["-fsk", "--http1.1", "--noproxy", "*", "--cert", &certificate, "--key", &key, &url];
-        run(Command::new("curl").current_dir(folder).args(curl)).code == 0
+        run(Command::new("curl").current_dir(dir).args(curl)).code == 0
     };
     issue();
     place.apply(&[]);

@@ -8,7 +8,7 @@ use crate::{
         log::{
             Error,
             catalog::Catalog,
-            names::{SegmentName, TimelineName, hour_folder_name},
+            names::{SegmentName, TimelineName, hour_dir_name},
             notes::Note,
             retention::Retention,
             suggest_points,
@@ -62,7 +62,7 @@ pub fn install(id: &str, random_clusters: &[u64]) -> Install {
 /// Returns a format 1 timeline that spans the hours `from..=to`, with 100 revisions per hour.
 pub fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
-    let hours = (from..=to).map(|hours| hour_folder_name(at(hours))).collect();
+    let hours = (from..=to).map(|hours| hour_dir_name(at(hours))).collect();
     let newest = segment(100 * to, 100 * to, to);
     Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
@@ -215,7 +215,7 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
         outdated_hours(&all, &all.timelines[0], at(since)).to_vec()
     };
     // The base was saved exactly on the hour. The preceding hour is kept too, to allow for clock skew.
-    assert_eq!(hours(1, 9, 6), [hour_folder_name(at(0)), hour_folder_name(at(1))]);
+    assert_eq!(hours(1, 9, 6), [hour_dir_name(at(0)), hour_dir_name(at(1))]);
     assert_eq!(hours(2, 2, 6), [""; 0]);
     assert_eq!([2, 6].map(|since| hours(3, 2, since).len()), [0, 3]);
 }

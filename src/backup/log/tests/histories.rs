@@ -18,7 +18,7 @@ use crate::{
     backup::{
         log::{
             catalog::{Catalog, name},
-            names::{SegmentName, TimelineName, hour_folder_name},
+            names::{SegmentName, TimelineName, hour_dir_name},
             notes::Note,
             retention::Retention,
             timeline::Timeline,
@@ -78,7 +78,7 @@ struct History {
     running: Vec<Cluster>,
     copied: BTreeSet<Id>,
     bucket: Vec<Kept>,
-    folder: Vec<Kept>,
+    local_snapshots: Vec<Kept>,
     timelines: Vec<Timeline>,
     /// The first revision in each hour of each timeline.
     firsts: BTreeMap<(TimelineName, String), i64>,
@@ -106,7 +106,7 @@ impl History {
             7..=9 => self.scheduled_backup(one),
             10 => {
                 let saved = self.save(one);
-                self.folder.insert(0, saved);
+                self.local_snapshots.insert(0, saved);
             }
             11 => drop(self.running[one].streamers.pop()),
             12 | 13 => self.start_streamer(one, below(2) == 0, Base::random(below)),
@@ -148,9 +148,9 @@ impl History {
             };
             let first = timeline.end().0 + 1;
             timeline.newest.name = SegmentName::new(first, revision(&cluster.data), self.now);
-            timeline.hours.push(hour_folder_name(self.now));
+            timeline.hours.push(hour_dir_name(self.now));
             timeline.hours.dedup();
-            self.firsts.entry((timeline.name, hour_folder_name(self.now))).or_insert(first);
+            self.firsts.entry((timeline.name, hour_dir_name(self.now))).or_insert(first);
             self.record.insert(timeline.name.to_string(), cluster.data.clone());
         }
     }
@@ -310,7 +310,7 @@ impl History {
     }
 
     fn all_known_backups(&self, bucket: &Catalog) -> Snapshots {
-        let mut all = Catalog::new(self.folder.clone(), Vec::new(), None).known;
+        let mut all = Catalog::new(self.local_snapshots.clone(), Vec::new(), None).known;
         all.add(bucket.known.clone());
         all
     }
@@ -325,7 +325,7 @@ impl History {
             !timeline.bases.is_empty() || self.bucket.iter().any(is_own)
         };
         let logs = catalog.timelines.iter().filter(has_base).map(|it| it.name.to_string());
-        let snapshots = self.bucket.iter().chain(&self.folder).map(|kept| name(kept).to_owned());
+        let snapshots = self.bucket.iter().chain(&self.local_snapshots).map(|kept| name(kept).to_owned());
         logs.chain(snapshots).map(|name| self.record[&name].clone()).collect()
     }
 
@@ -389,7 +389,9 @@ impl History {
         let is_clear = copies.iter().any(|data| writes([data]) == everything) && !self.is_obscure;
         holds(judge.chosen().is_some() || !is_clear, "a question is needless")?;
         holds(judge.chosen().is_none() || has_all(writes(&offered[..1])), "the chosen copy lacks a write")?;
-        for mut read in [catalog.known.clone(), Catalog::new(self.folder.clone(), Vec::new(), None).known] {
+        for mut read in
+            [catalog.known.clone(), Catalog::new(self.local_snapshots.clone(), Vec::new(), None).known]
+        {
             read.add(Snapshots { unread: Some("the other place".into()), ..Snapshots::default() });
             holds(Judge::of(&read).chosen().is_none(), "a place was not read")?;
         }

@@ -29,9 +29,8 @@ use crate::{
 const LAST: i64 = 11;
 const HASHES: (u32, u32) = (4_164_618_879, 4_078_303_768);
 
-fn files(folder: &Path) -> Vec<PathBuf> {
-    let mut all: Vec<PathBuf> =
-        fs::read_dir(folder).expect("a folder").flatten().map(|it| it.path()).collect();
+fn files(dir: &Path) -> Vec<PathBuf> {
+    let mut all: Vec<PathBuf> = fs::read_dir(dir).expect("a folder").flatten().map(|it| it.path()).collect();
     all.sort();
     all
 }
@@ -51,8 +50,8 @@ impl Stored {
         Stored::at(Path::new("tests/fixtures/log/1"))
     }
 
-    fn at(folder: &Path) -> Self {
-        let [base, log] = files(folder).try_into().expect("a snapshot and its log");
+    fn at(dir: &Path) -> Self {
+        let [base, log] = files(dir).try_into().expect("a snapshot and its log");
         let timeline = files(&log).remove(0);
         let read = |path: PathBuf| {
             (SegmentName::parse(name(&path)).expect("a segment"), fs::read(&path).expect("a file"))
@@ -100,9 +99,9 @@ fn seeded_rng() -> TestRng {
 #[test]
 fn replaying_a_format_1_change_log_reproduces_the_etcd_hash() {
     let stored = Stored::new();
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     assert_eq!((stored.hash(-1).expect("a hash"), stored.hash(LAST).expect("a hash")), HASHES);
-    let built = folder.path().join("built.db");
+    let built = dir.path().join("built.db");
     build::snapshot(&stored.base, &mut stored.segment_reader(), LAST, &built).expect("it is built");
     snapshot::sha256(&built).expect("a whole snapshot");
     assert_eq!(build::hash(&built, &mut || None, LAST, LAST).expect("a hash").hash, HASHES.1);
@@ -170,12 +169,12 @@ fn missing_or_damaged_segment_error_names_the_last_restorable_revision() {
 #[test]
 fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
     let mut stored = Stored::new();
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let mut random = seeded_rng();
     let whole = fs::read(&stored.base).expect("a snapshot");
     // Pages are mostly empty, so start the damage at a non-zero byte.
     let used: Vec<usize> = (0..whole.len()).filter(|at| whole[*at] != 0).collect();
-    stored.base = folder.path().join("base.db");
+    stored.base = dir.path().join("base.db");
     for round in 0..1500 {
         let mut bytes = whole.clone();
         let from = used[random.next_u32() as usize % used.len()];
@@ -190,7 +189,7 @@ fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
                 &stored.base,
                 &mut stored.segment_reader(),
                 LAST,
-                &folder.path().join(round.to_string()),
+                &dir.path().join(round.to_string()),
             );
         }
     }
@@ -199,12 +198,12 @@ fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
 #[test]
 fn change_log_is_not_replayed_onto_a_snapshot_from_another_history() {
     let mut stored = Stored::new();
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let mut bytes = fs::read(&stored.base).expect("a snapshot");
     while let Some(at) = bytes.windows(8).position(|found| found == b"the last") {
         bytes[at] = b'T';
     }
-    stored.base = folder.path().join("base.db");
+    stored.base = dir.path().join("base.db");
     fs::write(&stored.base, bytes).expect("room for it");
     assert!(matches!(stored.hash(LAST), Err(Error::OtherHistory(_))));
 }

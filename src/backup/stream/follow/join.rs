@@ -13,7 +13,7 @@ use crate::{
         bucket,
         log::{
             self,
-            names::{TimelineName, hour_folder_name},
+            names::{TimelineName, hour_dir_name},
             notes::Note,
             recipe,
             segment::{End, fingerprint},
@@ -185,7 +185,7 @@ impl Streamer<'_> {
         let find_divergence = async || {
             let timeline = self.spool.borrow().timeline()?;
             let listed =
-                self.log.list_segments_in_hour(&timeline, &hour_folder_name(self.clock.now())).await.ok()?;
+                self.log.list_segments_in_hour(&timeline, &hour_dir_name(self.clock.now())).await.ok()?;
             let newest = listed.into_iter().max_by_key(|segment| segment.name)?;
             let last = newest.name.last;
             let own = self.spool.borrow().position.clone()?.end;

@@ -25,9 +25,9 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     });
     let how =
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
-    let folder =
-        snapshot_dir.map(|folder| format!("--snapshot-dir {}", render::quoted(&folder.to_string_lossy())));
-    render::asked(&how).into_iter().chain(folder).chain(consent.flags()).collect()
+    let snapshot_dir_flag =
+        snapshot_dir.map(|dir| format!("--snapshot-dir {}", render::quoted(&dir.to_string_lossy())));
+    render::asked(&how).into_iter().chain(snapshot_dir_flag).chain(consent.flags()).collect()
 }
 
 #[cfg(test)]

@@ -113,8 +113,8 @@ impl Supervisor for Applying<'_> {
     }
 
     fn on_end(&self, report: &Report, plan: &Plan) {
-        let folder = self.approving.arguments.how.snapshot_dir.as_deref();
-        let mut flags = resume::flags(plan, report, self.ready.intent(), folder);
+        let snapshot_dir = self.approving.arguments.how.snapshot_dir.as_deref();
+        let mut flags = resume::flags(plan, report, self.ready.intent(), snapshot_dir);
         flags.extend(self.approving.arguments.how.strict_snapshot.then(|| "--strict-snapshot".to_owned()));
         // Print a placeholder, because the command may contain a password.
         flags.extend(

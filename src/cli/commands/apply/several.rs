@@ -225,9 +225,9 @@ impl Rollout<'_> {
         let below = &stack.entry.found.below;
         match self.arguments.record.as_deref() {
             Some(file) if is_one_file(self.arguments) => Some(file.to_owned()),
-            Some(folder) => Some(recording::path_in_folder(folder, below, loaded)),
+            Some(dir) => Some(recording::path_in_dir(dir, below, loaded)),
             None if below == Path::new("") => None,
-            None => Some(recording::path_in_folder(Path::new(recording::DEFAULT_FOLDER), below, loaded))
+            None => Some(recording::path_in_dir(Path::new(recording::DEFAULT_DIR), below, loaded))
                 .filter(|file| file.exists()),
         }
     }

@@ -91,8 +91,8 @@ mod tests {
 
     #[tokio::test]
     async fn signal_is_forwarded_and_the_command_exits_with_its_own_code() {
-        let folder = tempfile::tempdir().unwrap();
-        let ready = folder.path().join("ready");
+        let dir = tempfile::tempdir().unwrap();
+        let ready = dir.path().join("ready");
         let script = format!("trap 'exit 9' TERM; : > {}; while :; do sleep 0.02; done", ready.display());
         let mut sent = false;
         let signals = async || {

@@ -27,14 +27,14 @@ pub struct Files {
     /// The paths of the files, in the order of [`NAMES`].
     paths: [PathBuf; 3],
     _open: Vec<File>,
-    folder: Option<TempDir>,
+    dir: Option<TempDir>,
 }
 
 impl Files {
     /// Creates private files for the key, the certificate and the CA.
     pub fn new(credentials: &Credentials) -> io::Result<Self> {
         remove_abandoned_directories(&std::env::temp_dir());
-        Files::in_memory(credentials).map_or_else(|| Files::in_folder(credentials), Ok)
+        Files::in_memory(credentials).map_or_else(|| Files::in_dir(credentials), Ok)
     }
 
     /// Creates the files in memory. Returns `None` if in-memory files are unavailable.
@@ -42,23 +42,23 @@ impl Files {
         let open: Vec<_> =
             file_contents(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
         let (open, paths): (Vec<File>, Vec<PathBuf>) = open.into_iter().unzip();
-        Some(Files { paths: paths.try_into().ok()?, _open: open, folder: None })
+        Some(Files { paths: paths.try_into().ok()?, _open: open, dir: None })
     }
 
     /// Writes the files to a private directory. Each file is locked before it is written, so a non-empty key
     /// file without a lock must have been abandoned.
-    fn in_folder(credentials: &Credentials) -> io::Result<Self> {
+    fn in_dir(credentials: &Credentials) -> io::Result<Self> {
         let private = fs::Permissions::from_mode(0o700);
-        let folder = tempfile::Builder::new().prefix(DIRECTORY_PREFIX).permissions(private).tempdir()?;
+        let dir = tempfile::Builder::new().prefix(DIRECTORY_PREFIX).permissions(private).tempdir()?;
         let mut open = Vec::new();
         for (name, text) in NAMES.into_iter().zip(file_contents(credentials)) {
             let mut options = fs::OpenOptions::new();
-            let mut file = options.write(true).create_new(true).mode(0o600).open(folder.path().join(name))?;
+            let mut file = options.write(true).create_new(true).mode(0o600).open(dir.path().join(name))?;
             file.lock()?;
             file.write_all(text.as_bytes())?;
             open.push(file);
         }
-        Ok(Files { paths: NAMES.map(|name| folder.path().join(name)), _open: open, folder: Some(folder) })
+        Ok(Files { paths: NAMES.map(|name| dir.path().join(name)), _open: open, dir: Some(dir) })
     }
 
     /// Returns the variables that point etcdctl to the files.
@@ -72,9 +72,9 @@ impl Files {
 
     /// Removes the files and reports any error. Dropping `Files` also removes them, but ignores errors.
     pub fn close(self) -> io::Result<()> {
-        let Some(folder) = self.folder else { return Ok(()) };
-        let path = folder.path().to_owned();
-        folder.close().map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
+        let Some(dir) = self.dir else { return Ok(()) };
+        let path = dir.path().to_owned();
+        dir.close().map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
     }
 }
 
@@ -86,11 +86,11 @@ fn file_contents(credentials: &Credentials) -> [&str; 3] {
 
 /// Removes the directories left by killed `connect` processes. Ignores errors, since the next `connect`
 /// retries.
-fn remove_abandoned_directories(folder: &Path) {
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+fn remove_abandoned_directories(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let is_ours = entry.file_name().as_encoded_bytes().starts_with(DIRECTORY_PREFIX.as_bytes());
-        let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
-        if is_ours && is_folder && is_abandoned(&entry.path()) {
+        let is_dir = entry.file_type().is_ok_and(|kind| kind.is_dir());
+        if is_ours && is_dir && is_abandoned(&entry.path()) {
             for name in NAMES {
                 drop(fs::remove_file(entry.path().join(name)));
             }
@@ -99,8 +99,8 @@ fn remove_abandoned_directories(folder: &Path) {
     }
 }
 
-fn is_abandoned(folder: &Path) -> bool {
-    let key = File::open(folder.join(KEY_FILE));
+fn is_abandoned(dir: &Path) -> bool {
+    let key = File::open(dir.join(KEY_FILE));
     key.is_ok_and(|key| key.metadata().is_ok_and(|metadata| metadata.len() > 0) && key.try_lock().is_ok())
 }
 
@@ -151,9 +151,9 @@ mod tests {
     }
 
     #[test]
-    fn credentials_folder_is_private_and_is_deleted_on_close() {
-        let files = Files::in_folder(&credentials()).unwrap();
-        let path = files.folder.as_ref().unwrap().path().to_owned();
+    fn credentials_directory_is_private_and_is_deleted_on_close() {
+        let files = Files::in_dir(&credentials()).unwrap();
+        let path = files.dir.as_ref().unwrap().path().to_owned();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
         assert_eq!((mode(&path), files.paths.each_ref().map(|file| mode(file))), (0o700, [0o600; 3]));
         assert_eq!(read(&files), expected_contents());
@@ -162,20 +162,20 @@ mod tests {
     }
 
     #[test]
-    fn cleanup_removes_only_credentials_folders_left_by_killed_processes() {
+    fn cleanup_removes_only_credentials_directories_left_by_killed_processes() {
         let parent = tempfile::tempdir().unwrap();
-        let folder = |name: &str, key: &str| {
+        let dir = |name: &str, key: &str| {
             let path = parent.path().join(name);
             fs::create_dir(&path).unwrap();
             fs::write(path.join(KEY_FILE), key).unwrap();
             path
         };
-        let killed = folder("etcdctl-stack-a", "key");
-        let in_use = folder("etcdctl-stack-b", "key");
+        let killed = dir("etcdctl-stack-a", "key");
+        let in_use = dir("etcdctl-stack-b", "key");
         let lock = File::open(in_use.join(KEY_FILE)).unwrap();
         lock.lock().unwrap();
-        let just_made = folder("etcdctl-stack-c", "");
-        let unrelated = folder("etcd", "key");
+        let just_made = dir("etcdctl-stack-c", "");
+        let unrelated = dir("etcd", "key");
         remove_abandoned_directories(parent.path());
         let left = [killed, in_use, just_made, unrelated].map(|path| path.exists());
         assert_eq!(left, [false, true, true, true]);

@@ -16,7 +16,7 @@ use crate::{
         exit::Exit,
         files::{
             destination,
-            folders::Found,
+            directories::Found,
             plan_file::{self, Out},
             recording, snapshots,
         },

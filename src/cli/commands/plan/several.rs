@@ -10,7 +10,7 @@ use crate::{
         arguments::{Applies, Format, Global, Plan as Arguments},
         document,
         exit::Exit,
-        files::{destination, folders::Found},
+        files::{destination, directories::Found},
         fleet::{self, Entry, Refusal, changed::Changes, clashes, contexts},
         terminal::output::Output,
     },
@@ -34,7 +34,7 @@ pub async fn plan_many(
     output: &Output,
 ) -> Result<Exit, Exit> {
     if let Some(out) = &options.out {
-        out.prepare_folders(&Vec::from_iter(&files), output)?;
+        out.prepare_dirs(&Vec::from_iter(&files), output)?;
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);

@@ -7,7 +7,7 @@ use tokio::{net::lookup_host, time::sleep};
 use crate::{
     backup::this_install::Bootstrap,
     desired::install::{
-        FOLDER_VARIABLE, ID_VARIABLE, PEER_URL_VARIABLE, SERVICE_IP_VARIABLE, SERVICE_VARIABLE,
+        DATA_DIR_VARIABLE, ID_VARIABLE, PEER_URL_VARIABLE, SERVICE_IP_VARIABLE, SERVICE_VARIABLE,
         TOKEN_VARIABLE,
     },
     value::install::Install,
@@ -19,13 +19,13 @@ const DNS_CACHE_TIME: Duration = Duration::from_secs(30);
 /// Returns the container's install. Its ID is unknown if an earlier release has created the pod's template.
 pub fn from_environment(namespace: &str, stack: &str) -> Install {
     let token = variable(TOKEN_VARIABLE);
-    let folder = variable(FOLDER_VARIABLE);
+    let data_dir = variable(DATA_DIR_VARIABLE);
     let bootstrap = Bootstrap {
         namespace,
         stack,
         peer_url: &variable(PEER_URL_VARIABLE).unwrap_or_default(),
         token: token.as_deref(),
-        folder: folder.as_deref(),
+        data_dir: data_dir.as_deref(),
     };
     Install { id: variable(ID_VARIABLE), random_cluster_ids: bootstrap.random_cluster_ids() }
 }

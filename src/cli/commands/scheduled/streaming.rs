@@ -36,7 +36,7 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let bucket = bucket.with_encoding(storing.encoding());
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
     let say = |text: &str| output.say(format!("{:.3} {text}", clock.now()));
-    let place = Place { folder, namespace, stack };
+    let place = Place { dir: folder, namespace, stack };
     let install = super::install::from_environment(namespace, stack);
     let streamer =
         Streamer::new(finder, &bucket, bucket_location, place, install, clock, &say).map_err(failed)?;

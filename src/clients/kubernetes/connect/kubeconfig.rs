@@ -242,10 +242,10 @@ users: [{name: me, user: {}}]
 
     #[test]
     fn missing_files_in_the_kubeconfig_variable_are_skipped() {
-        let folder = tempfile::tempdir().unwrap();
-        let existing = folder.path().join("config");
+        let dir = tempfile::tempdir().unwrap();
+        let existing = dir.path().join("config");
         std::fs::write(&existing, CONFIG).unwrap();
-        let missing = folder.path().join("missing");
+        let missing = dir.path().join("missing");
         let list = |paths: &[&Path]| merge_files(&std::env::join_paths(paths).unwrap());
         assert_eq!(list(&[&missing, &existing]).unwrap().contexts.len(), 5);
         let error = list(&[&missing]).unwrap_err();
@@ -253,7 +253,7 @@ users: [{name: me, user: {}}]
             error.to_string(),
             format!("none of the files in KUBECONFIG exists: `{}`", missing.display())
         );
-        let error = list(&[&existing, folder.path()]).unwrap_err().to_string();
+        let error = list(&[&existing, dir.path()]).unwrap_err().to_string();
         assert!(error.contains("directory"), "{error}");
     }
 

@@ -33,8 +33,8 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
     let name = options.get("name").map_or("default", String::as_str);
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
     // A member of a released stack may still run with the path that it first started with.
-    if let Some((mount, folder)) = split_checked_path(&path) {
-        return format!("{mount}{folder}");
+    if let Some((mount, data_dir)) = split_checked_path(&path) {
+        return format!("{mount}{data_dir}");
     }
     let listed = targets().find(|(link, _)| link.ends_with("/cwd")).map(|(_, target)| target);
     // `workingDir` is only reliable without a start script, which may have changed directory.

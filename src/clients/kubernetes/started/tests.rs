@@ -56,9 +56,9 @@ fn etcd_process_is_distinguished_from_its_start_script() {
         "ETCD_WAL_DIR=/log\0ETCD_MAX_WALS=9\0ETCD_CERT_FILE=\0ETCD_ROOT_PASSWORD=hunter2\0ETCD_SERVICE_PORT=1\0",
         "cwd -> /",
     ];
-    let (process, folder) = from_script_output(&[script, etcd]).unwrap();
+    let (process, proc_dir) = from_script_output(&[script, etcd]).unwrap();
     assert_eq!(in_one_line(process.options()), "max-wals=2 name=a b pre-vote=true wal-dir=/log");
-    assert_eq!([folder, process.links], ["/proc/7", "cwd -> /"]);
+    assert_eq!([proc_dir, process.links], ["/proc/7", "cwd -> /"]);
     assert_eq!(
         from_script_output(&[script]).err().unwrap(),
         "expected one etcd process in its pod, but found 0"
@@ -167,16 +167,16 @@ fn mounted_file_is_read_from_its_config_map_unless_the_config_map_has_changed() 
             sources.file(&file_sources(sources.member, "/etc/kv/etcd.yaml"))
         })
     };
-    let folder = json!({ "name": "v", "mountPath": "/etc/kv/" });
+    let dir_mount = json!({ "name": "v", "mountPath": "/etc/kv/" });
     let single = json!({ "name": "v", "mountPath": "/etc/kv/etcd.yaml", "subPath": "other" });
     let whole = json!({ "name": "v", "configMap": { "name": "config" } });
     let renamed = json!({ "name": "config", "items": [{ "key": "other", "path": "etcd.yaml" }] });
     let projected = json!({ "name": "v", "projected": { "sources": [{ "configMap": renamed }] } });
-    assert_eq!(file(folder.clone(), whole.clone(), BEFORE), Ok(Some("first".to_owned())));
+    assert_eq!(file(dir_mount.clone(), whole.clone(), BEFORE), Ok(Some("first".to_owned())));
     assert_eq!(file(single, whole.clone(), BEFORE), Ok(Some("second".to_owned())));
-    assert_eq!(file(folder.clone(), projected, BEFORE), Ok(Some("second".to_owned())));
-    assert_eq!(file(folder.clone(), json!({ "name": "v", "emptyDir": {} }), BEFORE), Ok(None));
-    assert_eq!(file(folder, whole, AFTER), Err(Unseen::Changed { object: "ConfigMap/config".to_owned() }));
+    assert_eq!(file(dir_mount.clone(), projected, BEFORE), Ok(Some("second".to_owned())));
+    assert_eq!(file(dir_mount.clone(), json!({ "name": "v", "emptyDir": {} }), BEFORE), Ok(None));
+    assert_eq!(file(dir_mount, whole, AFTER), Err(Unseen::Changed { object: "ConfigMap/config".to_owned() }));
 }
 
 #[test]

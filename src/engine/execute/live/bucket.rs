@@ -64,10 +64,10 @@ impl LiveWorld {
     /// exist.
     pub(super) async fn store_data_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
         let stack = &self.helper_pod_runner()?.desired.stack;
-        let folder = self.snapshot_folder().ok();
+        let dir = self.snapshot_dir().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
             let in_bucket = search::in_bucket(stack, Effort::Quick).await;
-            let backups = search::with_local_snapshots(in_bucket, stack, folder).await;
+            let backups = search::with_local_snapshots(in_bucket, stack, dir).await;
             // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
             // revision.
             let (cluster_id, revision) = self.client(via).await?.cluster_id_and_revision().await?;
@@ -82,10 +82,10 @@ impl LiveWorld {
                 if backups.found.is_empty() {
                     return Ok(None);
                 }
-                let Some(folder) = folder.map(|folder| Store::in_folder(stack, folder.to_owned())) else {
+                let Some(dir) = dir.map(|dir| Store::in_dir(stack, dir.to_owned())) else {
                     return Ok(None);
                 };
-                return folder.record(&choice).await.map(|()| None).map_err(|error| refused(error.message()));
+                return dir.record(&choice).await.map(|()| None).map_err(|error| refused(error.message()));
             };
             let why = match backups.unread {
                 Some(why) => Some(why),
@@ -114,10 +114,10 @@ impl LiveWorld {
     /// Leaves the mark of a `destroy` next to the backups on this machine and in the bucket.
     pub(super) async fn store_destroy_mark(&self) -> Result<(), Failure> {
         let stack = &self.helper_pod_runner()?.desired.stack;
-        let folders = self.snapshot_folder().into_iter();
-        let folders = folders.flat_map(|folder| [folder.to_owned(), folder.join(KnownSnapshot::MOVED)]);
+        let dirs = self.snapshot_dir().into_iter();
+        let dirs = dirs.flat_map(|dir| [dir.to_owned(), dir.join(KnownSnapshot::MOVED)]);
         let stores: Vec<Store<'_>> =
-            folders.map(|folder| Store::in_folder(stack, folder)).chain(Store::in_bucket(stack)).collect();
+            dirs.map(|dir| Store::in_dir(stack, dir)).chain(Store::in_bucket(stack)).collect();
         let marked = self.while_renewing_lock(async {
             let journal = self.reader.object(&self.names.journal()).await;
             let install = journal.found().and_then(|journal| journal.uid().zip(journal.created()));

@@ -74,7 +74,7 @@ impl LiveWorld {
     pub(super) async fn upload_if_required(&self, saved: &Saved) -> Result<Location, Failure> {
         let route = *self.snapshots.route.lock().await;
         match route {
-            Route::Folder => Ok(Location::Local(saved.path.clone())),
+            Route::Local => Ok(Location::Local(saved.path.clone())),
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
                 let pods = self.helper_pod_runner()?;
@@ -134,7 +134,7 @@ impl LiveWorld {
         if let Some(why) = detour.fatal_error() {
             return Err(refused(why));
         }
-        let kept = self.while_renewing_lock(self.keep_locally(saved, self.snapshot_folder()?)).await?;
+        let kept = self.while_renewing_lock(self.keep_locally(saved, self.snapshot_dir()?)).await?;
         detour.record_local_only(&kept.to_string_lossy());
         let how = if is_encrypted { ", encrypted to `backup.encrypt_to`" } else { "" };
         report(Update::Note(format!(

@@ -33,7 +33,7 @@ impl LiveWorld {
     ) -> Result<Vec<KeyWrite>, Failure> {
         let member = self.client(via).await?;
         let stack = &self.helper_pod_runner()?.desired.stack;
-        let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
+        let sources = Sources { member: Some(&member), stack, dir: self.snapshot_dir().ok() };
         let compared = self
             .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
         match compared.await? {
@@ -56,7 +56,7 @@ impl LiveWorld {
         let sources = Sources {
             member: None,
             stack: &self.helper_pod_runner()?.desired.stack,
-            folder: self.snapshot_folder().ok(),
+            dir: self.snapshot_dir().ok(),
         };
         Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error
         {

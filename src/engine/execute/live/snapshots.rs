@@ -35,7 +35,7 @@ use crate::{
 
 /// A run's snapshot destinations, and details of the snapshots that it has saved.
 pub(super) struct SnapshotState {
-    folder: Option<PathBuf>,
+    snapshot_dir: Option<PathBuf>,
     /// The stack, whose file says how pods reach the bucket. `None` until `with_stack` is called.
     pub(super) desired: Option<Desired>,
     /// The route of the next snapshot.
@@ -53,11 +53,11 @@ pub(super) struct SnapshotState {
 }
 
 impl SnapshotState {
-    pub(super) fn new(folder: Option<PathBuf>) -> Self {
+    pub(super) fn new(snapshot_dir: Option<PathBuf>) -> Self {
         SnapshotState {
-            folder,
+            snapshot_dir,
             desired: None,
-            route: Route::Folder.into(),
+            route: Route::Local.into(),
             detour: Mutex::default(),
             idle_timeout: Duration::ZERO,
             sizes: Mutex::default(),
@@ -94,14 +94,14 @@ impl LiveWorld {
         *self.snapshots.route.lock().await = route;
     }
 
-    pub(super) fn snapshot_folder(&self) -> Result<&Path, Failure> {
-        let folder = self.snapshots.folder.as_deref();
-        folder.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
+    pub(super) fn snapshot_dir(&self) -> Result<&Path, Failure> {
+        let snapshot_dir = self.snapshots.snapshot_dir.as_deref();
+        snapshot_dir.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
     }
 
     /// Returns the directory, namespace and stack name that determine a local snapshot's path.
-    pub(super) fn place_in<'a>(&'a self, folder: &'a Path) -> Place<'a> {
-        Place { folder, namespace: &self.names.namespace, stack: &self.names.stack }
+    pub(super) fn place_in<'a>(&'a self, dir: &'a Path) -> Place<'a> {
+        Place { dir, namespace: &self.names.namespace, stack: &self.names.stack }
     }
 
     /// Returns the keys to which a snapshot that stays on this machine is encrypted, or `None` if it may stay plain.
@@ -113,17 +113,17 @@ impl LiveWorld {
 
     /// Returns where to save a new snapshot that belongs in `folder`. That is the scratch directory if the snapshot may
     /// not stay plain. The run can then restore it without a private key, even after it is uploaded or encrypted.
-    pub(super) async fn folder_for_plain_file(&self, folder: &Path) -> Result<PathBuf, Failure> {
+    pub(super) async fn dir_for_plain_file(&self, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
-            Some(_) => Ok(scratch::within(self.snapshot_folder()?)?),
-            None => Ok(folder.to_owned()),
+            Some(_) => Ok(scratch::within(self.snapshot_dir()?)?),
+            None => Ok(dir.to_owned()),
         }
     }
 
     /// Makes a new snapshot outlast this process, and returns its path in `folder`.
-    pub(super) async fn keep_locally(&self, saved: &Saved, folder: &Path) -> Result<PathBuf, Failure> {
+    pub(super) async fn keep_locally(&self, saved: &Saved, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
-            Some(public_keys) => Ok(encrypted::save(&saved.path, folder, public_keys).await?),
+            Some(public_keys) => Ok(encrypted::save(&saved.path, dir, public_keys).await?),
             None => Ok(saved.path.clone()),
         }
     }
@@ -156,8 +156,8 @@ impl LiveWorld {
         {
             return Ok(self.journal_entry(stored, saved_at).await);
         }
-        let folder = self.folder_for_plain_file(self.snapshot_folder()?).await?;
-        let place = self.place_in(&folder);
+        let dir = self.dir_for_plain_file(self.snapshot_dir()?).await?;
+        let place = self.place_in(&dir);
         let saved = self
             .download_database(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
@@ -195,8 +195,8 @@ impl LiveWorld {
         above: i64,
     ) -> Result<OnVolume, Failure> {
         let pods = self.helper_pod_runner()?;
-        let folder = self.folder_for_plain_file(self.snapshot_folder()?).await?;
-        let place = self.place_in(&folder);
+        let dir = self.dir_for_plain_file(self.snapshot_dir()?).await?;
+        let place = self.place_in(&dir);
         let saved_at = self.now();
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
@@ -285,7 +285,7 @@ impl LiveWorld {
         }
         self.while_renewing_lock(async {
             let location = Location::named(&file.path).map_err(refused)?;
-            let fetched = location.fetch_as_planned(stack, self.snapshot_folder()?, &file.sha256).await;
+            let fetched = location.fetch_as_planned(stack, self.snapshot_dir()?, &file.sha256).await;
             let (path, sha256) = fetched.map_err(|error| refused(error.with_help()))?;
             let found = store::look_for(&path.to_string_lossy(), &sha256, stack, store::Effort::Quick).await;
             found
@@ -306,7 +306,7 @@ impl LiveWorld {
         let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
             (Ok(Location::Local(path)), _) if !snapshot::is_encrypted(&path) => (path, file.sha256.clone()),
             (Ok(location), Some(desired)) => {
-                let copy = location.fetch_as_planned(&desired.stack, self.snapshot_folder()?, &file.sha256);
+                let copy = location.fetch_as_planned(&desired.stack, self.snapshot_dir()?, &file.sha256);
                 Box::pin(copy).await.map_err(|error| refused(error.with_help()))?
             }
             _ => (PathBuf::from(&file.path), file.sha256.clone()),

@@ -45,8 +45,8 @@ impl LiveWorld {
 
     /// Returns the directory for the source's snapshots. They are kept apart, because they belong to another cluster
     /// and contain its fence.
-    fn folder_for_source(&self) -> Result<PathBuf, Failure> {
-        Ok(self.snapshot_folder()?.join(KnownSnapshot::MOVED))
+    fn dir_for_source(&self) -> Result<PathBuf, Failure> {
+        Ok(self.snapshot_dir()?.join(KnownSnapshot::MOVED))
     }
 
     /// Saves a snapshot from one of the source's members. If `pod` is given, also streams the snapshot to that pod.
@@ -55,8 +55,8 @@ impl LiveWorld {
         member: &etcd::Client,
         pod: Option<&ObjectKey>,
     ) -> Result<SavedAndSent, Failure> {
-        let folder = self.folder_for_plain_file(&self.folder_for_source()?).await?;
-        let place = self.place_in(&folder);
+        let dir = self.dir_for_plain_file(&self.dir_for_source()?).await?;
+        let place = self.place_in(&dir);
         let now = self.now();
         Ok(match pod {
             Some(pod) => {
@@ -120,7 +120,7 @@ impl LiveWorld {
         // Retry once, because giving up would cost another snapshot.
         let hashes = source.hash_concurrently().or_else(|_| source.hash_concurrently());
         // Writes are blocked, so any encryption runs while the members hash their data.
-        let (hashes, kept) = join(hashes, self.keep_locally(&saved, &self.folder_for_source()?)).await;
+        let (hashes, kept) = join(hashes, self.keep_locally(&saved, &self.dir_for_source()?)).await;
         let mut hashes = hashes?;
         hashes.dedup();
         let [hash] = hashes[..] else { return Err(different_data_failure()) };

@@ -13,7 +13,7 @@
 use super::move_in_command;
 use crate::{
     desired::Desired,
-    plan::{Command, Ending, Help, Intent, data::folders},
+    plan::{Command, Ending, Help, Intent, data::data_dirs},
     value::{
         message::{Message, message},
         object::{Kind, Named},
@@ -104,8 +104,8 @@ impl<'a> Unfinished<'a> {
     pub fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let live = &observed.live;
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
-        let unknown = || Served::infer_from_journal(journal, desired.names.data_folder());
-        let served = folders::reconciled_volume_record(desired, live)
+        let unknown = || Served::infer_from_journal(journal, desired.names.default_data_dir());
+        let served = data_dirs::reconciled_volume_record(desired, live)
             .map_or_else(|_| unknown(), |record| record.served);
         let recorded = Unfinished::from_journal(journal, &served, live.pvcs.found().map(Vec::as_slice))?;
         let fence = recorded.moving.fence;

@@ -12,7 +12,7 @@ use super::{lost::is_beyond_repair, pending};
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Code, Command, Intent, Restore, data::folders, model::facts::foreign_folder_field_owners,
+        Blocked, Code, Command, Intent, Restore, data::data_dirs, model::facts::foreign_data_dir_field_owners,
     },
     value::{
         member::quorum,
@@ -37,7 +37,7 @@ pub(super) fn previous_data_directory(
     // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
     let is_abandon_enough = || {
         roster.has_quorum()
-            || !folders::may_have_newer_directory(desired, live) && !is_beyond_repair(desired, live, roster)
+            || !data_dirs::may_have_newer_directory(desired, live) && !is_beyond_repair(desired, live, roster)
     };
     if begun.is_some_and(|begun| !begun.is_undo()) && is_abandon_enough() {
         return refuse(
@@ -49,7 +49,7 @@ pub(super) fn previous_data_directory(
             ),
         );
     }
-    let Some((folder, previous)) = journal.and_then(Journal::previous) else {
+    let Some((data_dir, previous)) = journal.and_then(Journal::previous) else {
         return refuse(
             format!(
                 "the journal of stack `{}` records no restore, so there is no earlier data to return to",
@@ -59,7 +59,7 @@ pub(super) fn previous_data_directory(
         );
     };
     match why_cannot_switch_back(desired, live, previous) {
-        None => Ok(folder.to_owned()),
+        None => Ok(data_dir.to_owned()),
         Some(why) => refuse(
             why,
             "restore a snapshot instead. Run `history` to see whether an earlier run saved a snapshot, \
@@ -83,7 +83,7 @@ pub fn switch_back_intent(desired: &Desired, live: &Live) -> Option<Intent> {
         take: live
             .object(&desired.names.bootstrap())
             .into_iter()
-            .flat_map(foreign_folder_field_owners)
+            .flat_map(foreign_data_dir_field_owners)
             .collect(),
         ..Intent::default()
     })

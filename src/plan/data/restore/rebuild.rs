@@ -11,12 +11,12 @@
 
 use std::collections::BTreeSet;
 
-use super::{active_folder, cannot_restore, lost::voters, pending, version::version_for_data};
+use super::{active_data_dir, cannot_restore, lost::voters, pending, version::version_for_data};
 use crate::{
     desired::Desired,
     plan::{
         Blocked, Command, Draft, Intent, WarningCode,
-        data::folders::reconciled_volume_record,
+        data::data_dirs::reconciled_volume_record,
         model::{facts::is_scaled_to_zero, given::Given},
     },
     value::message::{Message, message},
@@ -43,16 +43,16 @@ pub(super) fn resolve(
     };
     let is_resumed =
         intent.unfinished_run(live).is_some_and(|run| run.intended.restore.as_ref() == Some(&restored));
-    if let Source::Folder(target) = &restored.source
+    if let Source::DataDir(target) = &restored.source
         && !is_resumed
     {
         let needs_rebuild = leaves_served_data(desired, live, target) && !returns_from_rebuild(live, target);
         intended.undone = if needs_rebuild { restored.instead_of } else { None };
     } else if is_outstanding(desired, live) {
-        let active = active_folder(desired, live);
+        let active = active_data_dir(desired, live);
         if intent.postpones_rebuild {
-            intended.restore = active.map(|folder| Restored {
-                source: Source::Folder(folder),
+            intended.restore = active.map(|data_dir| Restored {
+                source: Source::DataDir(data_dir),
                 instead_of: intended.undone.clone(),
                 old_version: None,
             });
@@ -145,7 +145,7 @@ pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
             }
             return;
         }
-        Some(Source::Folder(target)) => {
+        Some(Source::DataDir(target)) => {
             plan.intended.undone.is_none()
                 && (leaves_served_data(desired, live, target) || returns_from_rebuild(live, target))
         }

@@ -288,7 +288,7 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
     let who = run.who.split('/').next().unwrap_or_default();
     let resume = match restored.source {
         Source::Survivors => "resume the recovery on that machine, or ",
-        Source::Snapshot { .. } | Source::Folder(_) | Source::Rebuild | Source::Cluster(_) => "",
+        Source::Snapshot { .. } | Source::DataDir(_) | Source::Rebuild | Source::Cluster(_) => "",
     };
     Some(format!(
         "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \

@@ -14,7 +14,7 @@ use crate::{
     plan::{
         Blocked, Code,
         model::{
-            facts::{configured_version, data_folder},
+            facts::{configured_version, current_data_dir},
             given::Given,
         },
     },
@@ -66,7 +66,7 @@ fn untested_rollback_version(given: Given<'_>) -> Option<Version> {
 /// Returns the old data's etcd version, as recorded by an unfinished restore. Returns `None` once that restore has
 /// switched data directories.
 fn version_of_replaced_data(desired: &Desired, live: &Live) -> Option<Version> {
-    live.journal.found()?.version_being_replaced(&data_folder(desired, live))?.parse().ok()
+    live.journal.found()?.version_being_replaced(&current_data_dir(desired, live))?.parse().ok()
 }
 
 /// Returns the etcd version of the members' data, if this plan performs or abandons a restore. The StatefulSet may
@@ -116,7 +116,7 @@ fn upgrades_to_3_5_for_restore(given: Given<'_>) -> bool {
 /// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except the
 /// first phase of `--restore previous`.
 pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
-    given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
+    given.restore.is_some_and(|restored| !matches!(restored.source, Source::DataDir(_)))
 }
 
 /// Blocks the restore if it cannot use the etcd version in the stack file, and says which version to set.

@@ -8,12 +8,12 @@ use super::{
     stop::StopAll,
 };
 use crate::{
-    desired::{FOLDER, Window, volume_reader_pod},
+    desired::{DATA_DIR, Window, volume_reader_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, no_new_foreign_fields, pvc_uid, pvc_without_spec, uid, window},
         data::{move_in, way_back},
-        model::facts::data_folder,
+        model::facts::current_data_dir,
         objects::between_moves::with_cluster_id,
     },
     value::object::Object,
@@ -149,13 +149,13 @@ fn volume_readers(
     has_pods: bool,
 ) -> BTreeMap<String, Object> {
     let Inputs { desired, live, roster, .. } = inputs;
-    let folder = data_folder(desired, live);
+    let data_dir = current_data_dir(desired, live);
     let pod = |ordinal: &usize| {
         let pod = roster.at(*ordinal).and_then(|known| known.pod);
         let is_mounted = has_pods && pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating);
         (
             desired.names.member(*ordinal),
-            volume_reader_pod(&desired.stack, &desired.names, *ordinal, &folder, is_mounted),
+            volume_reader_pod(&desired.stack, &desired.names, *ordinal, &data_dir, is_mounted),
         )
     };
     ordinals.iter().map(pod).collect()
@@ -214,7 +214,7 @@ fn snapshot_and_label(source: &Source) -> (Option<SnapshotFile>, &str) {
             let file = path.rsplit('/').next().unwrap_or_default();
             (Some(SnapshotFile { sha256: sha256.clone(), path: path.clone() }), file)
         }
-        Source::Folder(_) | Source::Rebuild | Source::Survivors | Source::Cluster(_) => {
+        Source::DataDir(_) | Source::Rebuild | Source::Survivors | Source::Cluster(_) => {
             (None, "the saved snapshot")
         }
     }
@@ -268,7 +268,7 @@ fn switch_to_previous_directory_step(
     // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
         let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);
-        object.body["metadata"]["annotations"][FOLDER] = inputs.folder.as_deref().into();
+        object.body["metadata"]["annotations"][DATA_DIR] = inputs.data_dir.as_deref().into();
         let expects = Expects::Uid(pvc_uid(inputs, *ordinal));
         Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() }
     };

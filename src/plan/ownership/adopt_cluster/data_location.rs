@@ -62,7 +62,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
 /// follows the words "keep their data".
 pub fn describe_without_pvc(set: &Object) -> String {
     match set.etcd().and_then(|etcd| data_host_path(set, etcd)) {
-        Some(folder) => format!("in the directory `{folder}` of their nodes"),
+        Some(dir) => format!("in the directory `{dir}` of their nodes"),
         None => "inside their pods, without a PVC".to_owned(),
     }
 }

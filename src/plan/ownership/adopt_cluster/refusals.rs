@@ -17,7 +17,7 @@ use crate::{
         member::Role,
         message::{Message, message},
         object::{Object, etcd_container, items},
-        options::{Refusal, data_folder, port_of},
+        options::{Refusal, data_dir_on_volume, port_of},
         quantity::count,
         version::Version,
     },
@@ -44,12 +44,12 @@ pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent
     if !unread.is_empty() {
         return Some(unread.into_iter().map(blocked).collect());
     }
-    let folders = running_options::misplaced_data_refusals(desired, &observed.live, found).into_iter();
+    let misplaced_data = running_options::misplaced_data_refusals(desired, &observed.live, found).into_iter();
     let mut reasons: Vec<Blocked> = name_mismatches(desired, found)
         .into_iter()
         .map(|(key, refusal)| blocked(refusal).with_stack_key(key))
         .collect();
-    reasons.extend(folders.map(|refusal| blocked(refusal).with_stack_key("inherited.data_dir")));
+    reasons.extend(misplaced_data.map(|refusal| blocked(refusal).with_stack_key("inherited.data_dir")));
     if let Some(refusal) = data_location::refusal(desired, &observed.live, found) {
         // No value of `inherited.data_dir` would help, so drop the advice to change it.
         reasons.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
@@ -123,13 +123,13 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let pvc = found.pvc_template();
-    let folder = data_dir_of(found);
+    let data_dir = data_dir_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
-    let is_hidden = pvc.is_some() && folder.is_none() && names.inherited.data_dir.is_none();
+    let is_hidden = pvc.is_some() && data_dir.is_none() && names.inherited.data_dir.is_none();
     let comparisons = [
         ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
         ("inherited.claim", "its claim template", pvc.map(str::to_owned), names.inherited.claim.clone()),
-        ("inherited.data_dir", "its data directory", folder, names.data_folder().to_owned()),
+        ("inherited.data_dir", "its data directory", data_dir, names.default_data_dir().to_owned()),
     ];
     let hidden = is_hidden.then(|| {
         let help = "set `inherited.data_dir` to the data directory, relative to the volume";
@@ -307,8 +307,9 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
 fn directly_mounted_pvc(set: &Object) -> Option<&str> {
     let spec = &set.body["spec"]["template"]["spec"];
     let etcd = etcd_container(spec, "/containers")?;
-    let has_data =
-        |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
+    let has_data = |volume: &&Value| {
+        volume["name"].as_str().is_some_and(|name| data_dir_on_volume(etcd, name).is_some())
+    };
     let volume = items(&spec["volumes"]).find(has_data)?;
     let is_templated = volume["name"].as_str() == set.pvc_template();
     if is_templated { None } else { volume["persistentVolumeClaim"]["claimName"].as_str() }

@@ -85,7 +85,7 @@ pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> 
     let path =
         |set: &Object| set.etcd().and_then(data_path).unwrap_or_else(|| "its default folder".to_owned());
     let other = members.iter().find(|(_, member_set)| data_dir_of(member_set) != data_dir_of(set));
-    let folders = members.first().zip(other).map(|((first, _), (pod, member_set))| Refusal {
+    let data_dir_mismatch = members.first().zip(other).map(|((first, _), (pod, member_set))| Refusal {
         why: format!(
             "{first} keeps its data in `{}` but {pod} uses `{}`. All members of a stack must use the same \
              data directory path",
@@ -94,7 +94,7 @@ pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> 
         ),
         help: new_stack_advice(),
     });
-    log.into_iter().chain(folders).collect()
+    log.into_iter().chain(data_dir_mismatch).collect()
 }
 
 /// Checks that `inherited.wal_dir` matches the location of a member's write-ahead log.
@@ -113,9 +113,9 @@ fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, pvc: Option<&str>) -> 
         path => format!("its write-ahead log is in a separate folder, `{path}`"),
     };
     match pvc.and_then(|pvc| wal_directory_on_volume(etcd, pvc)) {
-        Some(folder) if Some(&folder) == wanted => None,
-        Some(folder) => {
-            Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{folder}\"").into() })
+        Some(wal_dir) if Some(&wal_dir) == wanted => None,
+        Some(wal_dir) => {
+            Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{wal_dir}\"").into() })
         }
         None => Some(Refusal {
             why: format!(

@@ -92,8 +92,8 @@ fn etcd_container_field_danger(segments: &[&str]) -> Option<&'static str> {
 fn shadows_etcd_directory(path: &str) -> bool {
     // Compared by component: `/var//lib` is `/var/lib`.
     let path = Path::new(path);
-    let folders = [DATA_MOUNT, "/etc/etcd/tls/server", "/etc/etcd/tls/peer"].map(Path::new);
-    folders.iter().any(|folder| path.starts_with(folder) || folder.starts_with(path))
+    let dirs = [DATA_MOUNT, "/etc/etcd/tls/server", "/etc/etcd/tls/peer"].map(Path::new);
+    dirs.iter().any(|dir| path.starts_with(dir) || dir.starts_with(path))
 }
 
 #[cfg(test)]

@@ -27,13 +27,13 @@ pub(super) fn explain_full_volume(pod: &Object, failed_container: &Value) -> Opt
     let flag =
         |name: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(name));
     let member = flag("--name=")?;
-    let folder = flag("--data-dir=")?.rsplit('/').next()?;
+    let data_dir = flag("--data-dir=")?.rsplit('/').next()?;
     Some(format!(
         "cannot write, because the volume of {member} (PVC {pvc}) is full. The volume needs room for \
          the snapshot, plus {} for etcd's write-ahead log. Free up space on the volume and resume the \
          run. The incomplete directory `{}` can be deleted. Alternatively, use `--abandon`, then either \
          apply a larger `storage.size` or get an empty volume with `--replace {member}`",
         Quantity::in_mebibytes(NEW_LOG),
-        folder.replace("$(POD_UID)", pod.uid()?),
+        data_dir.replace("$(POD_UID)", pod.uid()?),
     ))
 }

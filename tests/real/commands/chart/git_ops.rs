@@ -38,11 +38,11 @@ fn lost_nothing(mut load: Load, under: &str) {
 fn soak_argo_cd_scales_the_chart_and_stops_etcd_only_on_a_cascading_delete() {
     let place = place("sync");
     let commit = |members: usize| {
-        let folder =
+        let dir =
             place.parent("", json!({ "cluster": { "members": members }, "storage": { "size": "1Gi" } }));
         let git = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm values";
-        run(Command::new("sh").args(["-c", git]).current_dir(&folder)).expect(0);
-        PathBuf::from(folder)
+        run(Command::new("sh").args(["-c", git]).current_dir(&dir)).expect(0);
+        PathBuf::from(dir)
     };
     let argo = ArgoCd::syncing(&place, "sync", &commit(1), "label");
     comes_to(&place, 1);

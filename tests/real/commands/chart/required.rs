@@ -161,11 +161,11 @@ fn soak_rollback_to_an_earlier_chart_and_image_changes_nothing() {
     skip_unless_may_break!("an earlier image");
     let image = load_image("530aeec");
     let place = place("shop");
-    let folder = place.file.with_file_name("");
-    let unpack = format!("git archive 530aeec deploy/chart | tar -xC {}", folder.display());
+    let dir = place.file.with_file_name("");
+    let unpack = format!("git archive 530aeec deploy/chart | tar -xC {}", dir.display());
     run(Command::new("sh").args(["-c", &unpack]).current_dir(env!("CARGO_MANIFEST_DIR"))).expect(0);
     let earlier = release("stack.labels.mark=first")
-        .replace(CHART, &format!("{}deploy/chart", folder.display()))
+        .replace(CHART, &format!("{}deploy/chart", dir.display()))
         .replace(IMAGE, &image);
     place.helm(&format!("install {earlier}")).expect(0);
     place.helm(&format!("upgrade {}", release("stack.labels.mark=second"))).expect(0);

@@ -102,13 +102,13 @@ fn an_allowance_approves_one_change(major: u8) {
 
 fn a_release_of_the_first_chart_upgrades_without_a_restart(major: u8) {
     let (place, _) = under(major);
-    let folder = place.file.with_file_name("");
-    let unpack = format!("git archive f8bd728 deploy/chart | tar -xC {}", folder.display());
+    let dir = place.file.with_file_name("");
+    let unpack = format!("git archive f8bd728 deploy/chart | tar -xC {}", dir.display());
     run(Command::new("sh").args(["-c", &unpack]).current_dir(env!("CARGO_MANIFEST_DIR"))).expect(0);
     let values = format!(
         "tool.image={IMAGE},cluster.members=1,storage.size=1Gi,global.storageClass=grows,global.imageRegistry=mirror.invalid"
     );
-    place.helm(&format!("install shop {}deploy/chart --set {values}", folder.display())).expect(0);
+    place.helm(&format!("install shop {}deploy/chart --set {values}", dir.display())).expect(0);
     place.gets_the_applied_file();
     let (load, pod) = (Load::start(&place), place.uid("pod", "shop-etcd-0"));
     place.helm(&format!("upgrade shop {CHART} --reuse-values")).expect(0);

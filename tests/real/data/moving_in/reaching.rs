@@ -63,7 +63,7 @@ const SETUPS: [(&str, &str, &str, bool, &str); 16] = [
 
 fn with_certificates(place: &Place) -> Company {
     let company = Company::beside(place);
-    run(Command::new("sh").args(["-c", CERTIFICATES]).current_dir(&company.folder)).expect(0);
+    run(Command::new("sh").args(["-c", CERTIFICATES]).current_dir(&company.dir)).expect(0);
     company
 }
 
@@ -79,7 +79,7 @@ fn soak_move_in_reaches_the_source_with_etcdctl_settings_or_reports_why_it_canno
             variables.replace("PORT/", &format!("{}/", address.rsplit(':').next().expect("a port")));
         let set = || variables.split(' ').filter_map(|variable| variable.split_once('='));
         let reads = || {
-            run(Command::new("etcdctl").args(["get", "a"]).envs(set()).current_dir(&company.folder)).code == 0
+            run(Command::new("etcdctl").args(["get", "a"]).envs(set()).current_dir(&company.dir)).code == 0
         };
         wait_until("etcdctl agrees", 30, || reads() == is_readable);
         let plan = run(place.command("plan", &["--move-in", "--allow-downtime"]).envs(set()));

@@ -30,7 +30,7 @@ fn running(changes: &[(&str, &str)]) -> Place {
 
 /// The stack file has the folder of the log, and is refused without it.
 #[track_caller]
-fn keeps_the_log_folder(place: &Place) {
+fn keeps_the_wal_dir(place: &Place) {
     let text = fs::read_to_string(&place.file).expect("a stack file");
     place.tool("plan", &[&ADOPT[..], &["--allow-downtime"]].concat()).expect(0);
     fs::write(&place.file, text.replace("\nwal_dir = \"log\"", "\n")).expect("a writable file");
@@ -52,7 +52,7 @@ fn adoption_detects_a_wal_dir_that_was_since_removed_from_the_config_map() {
     for line in ["max-txn-ops = \"100\"", "accept_plain = true", "--cors: its value comes from a Secret"] {
         assert!(text.contains(line) && !text.contains("open-sesame"), "{line}\n{text}");
     }
-    keeps_the_log_folder(&place);
+    keeps_the_wal_dir(&place);
 }
 
 /// The script and the file that it writes could as well be inside the image.
@@ -70,7 +70,7 @@ fn adoption_detects_a_wal_dir_in_a_generated_config_file() {
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");
     assert!(text.contains("max-txn-ops = \"200\"") && text.contains("data_dir = \"data\""), "{text}");
-    keeps_the_log_folder(&place);
+    keeps_the_wal_dir(&place);
 }
 
 /// At this level, the log does not show the start: as if it had been rotated.
@@ -130,11 +130,11 @@ fn soak_adoption_detects_the_default_data_directory_on_the_volume() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_adoption_of_host_path_data_is_blocked_and_suggests_move_in() {
     let (_, templates) = MANIFEST.split_once("  volumeClaimTemplates:").expect("claims come last");
-    let folder = format!("/tmp/locks-{}", std::process::id());
-    let volume = format!("      volumes: [{{ name: volume, hostPath: {{ path: {folder} }} }}]\n");
+    let dir = format!("/tmp/locks-{}", std::process::id());
+    let volume = format!("      volumes: [{{ name: volume, hostPath: {{ path: {dir} }} }}]\n");
     let place = running(&[(&format!("  volumeClaimTemplates:{templates}"), &volume)]);
     described(&place);
     let refused = place.tool("plan", &ADOPT).expect(3);
     println!("{}", refused.stdout);
-    says(&refused, &[&format!("in the directory `{folder}` of their nodes"), "--move-in"]);
+    says(&refused, &[&format!("in the directory `{dir}` of their nodes"), "--move-in"]);
 }

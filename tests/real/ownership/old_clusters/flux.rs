@@ -23,14 +23,14 @@ fn adopted_once_flux_has_let_go(adoption: &Adoption<'_>) {
 fn from_a_kustomization() {
     let place = place();
     let flux = Flux::watching(&place);
-    let folder = place.file.with_file_name("repository");
-    fs::create_dir(&folder).expect("a writable folder");
+    let dir = place.file.with_file_name("repository");
+    fs::create_dir(&dir).expect("a writable folder");
     let settings = |name: &str| {
         let text = format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{ name: {name} }}\n");
-        fs::write(folder.join("settings.yaml"), text).expect("a writable folder");
-        flux.publish("GitRepository", &folder, &format!("main@sha1:{name}"));
+        fs::write(dir.join("settings.yaml"), text).expect("a writable folder");
+        flux.publish("GitRepository", &dir, &format!("main@sha1:{name}"));
     };
-    fs::write(folder.join("etcd.yaml"), plain(&ALONE)).expect("a writable folder");
+    fs::write(dir.join("etcd.yaml"), plain(&ALONE)).expect("a writable folder");
     settings("first");
     let source = json!({ "kind": "GitRepository", "name": "shop" });
     let spec = json!({ "interval": "5s", "prune": true, "sourceRef": source, "path": "repository", "targetNamespace": place.namespace });
@@ -44,7 +44,7 @@ fn from_a_kustomization() {
     settings("second");
     wait_until("Flux prunes", 60, || place.uid("configmap", "first").is_empty());
     says(&adoption.plan(), &["still manages it"]);
-    fs::remove_file(folder.join("etcd.yaml")).expect("a file of this test");
+    fs::remove_file(dir.join("etcd.yaml")).expect("a file of this test");
     settings("third");
     adopted_once_flux_has_let_go(&adoption);
     place.kubectl(&["delete", "kustomization", "shop"]).expect(0);

@@ -81,8 +81,8 @@ pub fn enable_auth(place: &Place) {
 fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) {
     let place = place();
     let chart = parent(&place, etcd);
-    for (folder, secret) in [("charts/etcd/templates", "kv-root"), ("templates", "scratch")] {
-        fs::write(format!("{chart}/{folder}/hook.yaml"), hook(secret)).expect("a writable folder");
+    for (dir, secret) in [("charts/etcd/templates", "kv-root"), ("templates", "scratch")] {
+        fs::write(format!("{chart}/{dir}/hook.yaml"), hook(secret)).expect("a writable folder");
     }
     let helm = |rest: &str| {
         place.types(&format!("HELM_DRIVER={driver} helm --namespace {} {rest}", place.namespace))

@@ -8,7 +8,7 @@ use crate::{
         commands::plan,
         exit::Exit,
         files::{
-            folders::{self, Found, Kind},
+            directories::{self, Found, Kind},
             plan_file,
         },
         fleet::{self, Entry, clashes, contexts},
@@ -180,7 +180,7 @@ pub fn load_sorted_by_wave(
 ) -> Result<Vec<Stack>, Exit> {
     let mut files = Vec::new();
     let mut plans = Vec::new();
-    for found in folders::collect_files(&arguments.files, Kind::Either, arguments.depth, output)? {
+    for found in directories::collect_files(&arguments.files, Kind::Either, arguments.depth, output)? {
         match plan_file::peek(&found.path) {
             Some(saved) => plans.push(stack_from_saved_plan(found, saved.ok())),
             None => files.push(found),

@@ -54,19 +54,19 @@ pub fn single_named_file<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'
 }
 
 /// Returns true if `path` is a folder, or does not exist and ends with `/`.
-pub fn is_folder_path(path: &Path) -> bool {
-    path.is_dir() || is_missing_folder(path)
+pub fn is_dir_path(path: &Path) -> bool {
+    path.is_dir() || is_missing_dir(path)
 }
 
 /// Returns true if `path` ends with `/` and does not exist.
-pub fn is_missing_folder(path: &Path) -> bool {
+pub fn is_missing_dir(path: &Path) -> bool {
     path.as_os_str().as_encoded_bytes().ends_with(b"/")
         && fs::metadata(path).is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
 }
 
 /// Returns the error message for a missing folder.
-pub fn missing_folder_message(folder: &Path) -> String {
-    format!("folder `{}` does not exist", folder.display())
+pub fn missing_dir_message(dir: &Path) -> String {
+    format!("folder `{}` does not exist", dir.display())
 }
 
 /// The help text for a missing folder.
@@ -83,18 +83,18 @@ pub fn collect_files(
     // A missing folder fails immediately if it is the only path. Otherwise it is reported later, with the results
     // for the other paths.
     if let [only] = named
-        && is_missing_folder(only)
+        && is_missing_dir(only)
     {
         return match kind {
             Kind::Remaining => Ok(Vec::new()),
-            _ => Err(output.error(missing_folder_message(only), Some(CHECK_THE_NAME.into()))),
+            _ => Err(output.error(missing_dir_message(only), Some(CHECK_THE_NAME.into()))),
         };
     }
     let mut all = Vec::new();
     for path in named {
         // Skip shared files if there are several paths, because a glob such as `stacks/*.toml` matches them too.
         if path.is_dir() {
-            all.extend(files_in_folder(path, kind, depth, output)?);
+            all.extend(files_in_dir(path, kind, depth, output)?);
         } else if named.len() == 1 || !is_shared_file(path) {
             all.push(Found::from_argument(path));
         }
@@ -109,9 +109,9 @@ pub fn collect_files(
     Ok(all)
 }
 
-fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
-    let unreadable = |(folder, error): (PathBuf, io::Error)| {
-        output.error(format!("cannot read folder `{}`: {error}", folder.display()), None)
+fn files_in_dir(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+    let unreadable = |(dir, error): (PathBuf, io::Error)| {
+        output.error(format!("cannot read folder `{}`: {error}", dir.display()), None)
     };
     let found = filter_by_kind(list_entries(path, Path::new(""), depth).map_err(unreadable)?, kind);
     if !found.is_empty() {
@@ -144,10 +144,9 @@ fn filter_by_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {
 }
 
 /// Lists a folder's entries in name order. The error includes the path of the unreadable folder.
-fn list_entries(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
-    let failed = |error| (folder.to_owned(), error);
-    let mut entries =
-        fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(failed)?;
+fn list_entries(dir: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
+    let failed = |error| (dir.to_owned(), error);
+    let mut entries = fs::read_dir(dir).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(failed)?;
     entries.sort_by_key(fs::DirEntry::file_name);
     let mut all = Vec::new();
     for entry in entries {

@@ -8,7 +8,7 @@ use std::{
 };
 
 use etcdctl_stack::{
-    desired::{data_folder, restored_folder},
+    desired::{bootstrap_data_dir, restored_data_dir},
     engine::execute::Failure,
     value::{
         data_directory::SHARED,
@@ -36,7 +36,7 @@ const LAG: SignedDuration = SignedDuration::from_secs(2);
 
 /// Data that members do not use, and what clients had written there.
 #[derive(Clone, Debug, Default)]
-pub struct Folders {
+pub struct DataDirs {
     /// The folder that members use.
     pub in_use: String,
     /// The others, by folder and by the uid of their claim.
@@ -71,67 +71,67 @@ impl State {
     }
 
     /// Members look for their data in the folder that the bootstrap list names.
-    pub fn use_folder(&mut self, bootstrap: &Object) {
-        let folder = data_folder(bootstrap).unwrap_or_default().to_owned();
-        let left = mem::replace(&mut self.folders.in_use, folder.clone());
-        if left.is_empty() || left == folder {
-            let is_new = left.is_empty() && self.folders.data.contains_key(&folder);
+    pub fn use_data_dir(&mut self, bootstrap: &Object) {
+        let data_dir = bootstrap_data_dir(bootstrap).unwrap_or_default().to_owned();
+        let left = mem::replace(&mut self.data_dirs.in_use, data_dir.clone());
+        if left.is_empty() || left == data_dir {
+            let is_new = left.is_empty() && self.data_dirs.data.contains_key(&data_dir);
             if !is_new {
                 return;
             }
         }
         // Members without data may fall back on the shared folder, because they leave nothing behind.
-        let falls_back = |ordinal: &usize| folder == SHARED && self.data(*ordinal).is_none();
+        let falls_back = |ordinal: &usize| data_dir == SHARED && self.data(*ordinal).is_none();
         if !self.pods.keys().all(falls_back) {
-            self.against(format!("members were sent to folder {folder} while pods were there"));
+            self.against(format!("members were sent to folder {data_dir} while pods were there"));
         }
-        let mut next = self.folders.data.remove(&folder).unwrap_or_default();
+        let mut next = self.data_dirs.data.remove(&data_dir).unwrap_or_default();
         let mut old = BTreeMap::new();
         for pvc in self.pvcs.values_mut() {
             let left = mem::replace(&mut pvc.data, next.remove(&pvc.uid));
             old.extend(left.map(|data| (pvc.uid.clone(), data)));
         }
-        self.folders.data.insert(left.clone(), old);
-        let (alarms, format) = self.folders.left.remove(&folder).unwrap_or_default();
+        self.data_dirs.data.insert(left.clone(), old);
+        let (alarms, format) = self.data_dirs.left.remove(&data_dir).unwrap_or_default();
         let old = (mem::replace(&mut self.alarms, alarms), mem::replace(&mut self.format, format));
-        self.folders.left.insert(left.clone(), old);
+        self.data_dirs.left.insert(left.clone(), old);
         let keys = self.pvcs.get(&0).and_then(|pvc| pvc.data.as_ref()).map(|data| data.log.keys.clone());
-        let known = self.folders.acknowledged.remove(&folder).or(keys).unwrap_or_default();
+        let known = self.data_dirs.acknowledged.remove(&data_dir).or(keys).unwrap_or_default();
         let acknowledged = mem::replace(&mut self.acknowledged, known);
-        self.folders.acknowledged.insert(left, acknowledged);
+        self.data_dirs.acknowledged.insert(left, acknowledged);
         (self.leader, self.foundings) = (None, self.foundings.max(1));
         self.rules.begins_anew = true;
     }
 
     /// Gives a new PVC the data of its retained volume, if there is one.
     pub fn bind_retained_volume(&mut self, ordinal: usize) {
-        let Some((folder, data)) = self.folders.retained.remove(&ordinal) else { return };
+        let Some((data_dir, data)) = self.data_dirs.retained.remove(&ordinal) else { return };
         let pvc = self.pvcs.get_mut(&ordinal).expect("a new PVC");
-        if folder == self.folders.in_use {
+        if data_dir == self.data_dirs.in_use {
             pvc.data = Some(data);
             self.foundings = self.foundings.max(1);
         } else {
-            self.folders.data.entry(folder).or_default().insert(pvc.uid.clone(), data);
+            self.data_dirs.data.entry(data_dir).or_default().insert(pvc.uid.clone(), data);
         }
     }
 
     /// Whether `path` leads through a database file on a member's volume.
     pub fn is_path_blocked(&self, ordinal: usize, path: &str) -> bool {
-        let Some((folder, _)) = path.split_once("/member/snap/db/") else { return false };
-        if folder == self.folders.in_use {
+        let Some((data_dir, _)) = path.split_once("/member/snap/db/") else { return false };
+        if data_dir == self.data_dirs.in_use {
             return self.data(ordinal).is_some();
         }
         let uid = &self.pvcs[&ordinal].uid;
-        self.folders.data.get(folder).is_some_and(|data| data.contains_key(uid))
+        self.data_dirs.data.get(data_dir).is_some_and(|data| data.contains_key(uid))
     }
 
     /// What the volumes that still exist have in this data directory.
-    pub fn data_in(&self, folder: &str) -> Vec<&Data> {
+    pub fn data_in(&self, data_dir: &str) -> Vec<&Data> {
         let pvcs = self.pvcs.values();
-        if folder == self.folders.in_use {
+        if data_dir == self.data_dirs.in_use {
             return pvcs.filter_map(|pvc| pvc.data.as_ref()).collect();
         }
-        pvcs.filter_map(|pvc| self.folders.data.get(folder)?.get(&pvc.uid)).collect()
+        pvcs.filter_map(|pvc| self.data_dirs.data.get(data_dir)?.get(&pvc.uid)).collect()
     }
 
     /// Deletes a PVC, and the pods that mount it.
@@ -140,8 +140,8 @@ impl State {
         self.pvcs.remove(&ordinal);
         if ordinal == 0 {
             self.objects.remove(&self.restorer());
-            self.folders.received = None;
-            self.folders.due = None;
+            self.data_dirs.received = None;
+            self.data_dirs.due = None;
         }
         self.excuse_lost_writes();
     }
@@ -152,8 +152,8 @@ impl State {
         let receiver =
             |started: bool| json!([{ "name": "receive", "started": started, "state": { "running": {} } }]);
         let hold = json!({ "name": "hold", "started": false, "state": { "running": {} } });
-        let is_shown = self.folders.received.as_ref().is_some_and(|(_, shown)| *shown <= self.now);
-        pod.body["status"] = match self.folders.due {
+        let is_shown = self.data_dirs.received.as_ref().is_some_and(|(_, shown)| *shown <= self.now);
+        pod.body["status"] = match self.data_dirs.due {
             _ if !is_shown => json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }),
             None => json!({ "phase": "Pending", "initContainerStatuses": [receiver(true)[0], hold] }),
             Some(due) if due > self.now => {
@@ -174,10 +174,11 @@ impl State {
     pub fn receive(&mut self, pod: &ObjectKey, path: &str) -> Result<(), Failure> {
         let found = self.objects.get(pod).ok_or_else(|| Failure::NotNow("no such pod".into()))?;
         let holds = items(&found.body["spec"]["initContainers"]).any(|one| one["name"] == "hold");
-        (self.folders.sent, self.folders.was_sent_early) = (self.folders.sent + 1, !self.pods.is_empty());
-        if self.folders.received.is_none() {
-            self.folders.received = Some((path.to_owned(), self.now + LAG));
-            self.folders.due = (!holds).then(|| self.now + RESTORING);
+        (self.data_dirs.sent, self.data_dirs.was_sent_early) =
+            (self.data_dirs.sent + 1, !self.pods.is_empty());
+        if self.data_dirs.received.is_none() {
+            self.data_dirs.received = Some((path.to_owned(), self.now + LAG));
+            self.data_dirs.due = (!holds).then(|| self.now + RESTORING);
         }
         Ok(())
     }
@@ -187,47 +188,47 @@ impl State {
         if !self.pods.is_empty() {
             self.against("a snapshot was restored while pods were there".to_owned());
         }
-        self.folders.due.get_or_insert(self.now + RESTORING);
+        self.data_dirs.due.get_or_insert(self.now + RESTORING);
         Ok(())
     }
 
     /// Puts the snapshot into its folder once it is restored.
     pub fn restore(&mut self) {
-        let is_due = self.folders.due.is_some_and(|due| due <= self.now);
-        let Some((path, _)) = self.folders.received.clone().filter(|_| is_due) else { return };
+        let is_due = self.data_dirs.due.is_some_and(|due| due <= self.now);
+        let Some((path, _)) = self.data_dirs.received.clone().filter(|_| is_due) else { return };
         let (Some(pod), Some(pvc)) = (self.objects.get(&self.restorer()), self.pvcs.get(&0)) else {
             return;
         };
         let uid = pod.uid().expect("a uid").to_owned();
-        let folder = restored_folder(&uid);
-        if self.folders.data.contains_key(&folder) {
+        let data_dir = restored_data_dir(&uid);
+        if self.data_dirs.data.contains_key(&data_dir) {
             return;
         }
-        let keys = self.snapshots.get(&path).unwrap_or(&self.folders.kept).clone();
+        let keys = self.snapshots.get(&path).unwrap_or(&self.data_dirs.kept).clone();
         let (name, url) = (self.names.member(0), self.names.peer_url(0));
         let id = id_of(&[&url, &uid]);
         let member = Listed { id, urls: vec![url], ordinal: Some(0), name, role: Role::Voter };
         let log = Rc::new(Log { term: 1, index: 4, keys, members: vec![member], ..Log::default() });
         let data = Data { id, cluster: id_of(&[&uid]), log };
-        self.folders.data.insert(folder.clone(), [(pvc.uid.clone(), data)].into());
-        self.folders.is_below.insert(folder.clone(), is_below_own_folder(&pod.body["spec"]));
-        let fence = self.folders.fences.get(&path).cloned();
-        self.folders.copies.extend(fence.is_some().then(|| folder.clone()));
+        self.data_dirs.data.insert(data_dir.clone(), [(pvc.uid.clone(), data)].into());
+        self.data_dirs.is_below.insert(data_dir.clone(), is_below_data_dir_prefix(&pod.body["spec"]));
+        let fence = self.data_dirs.fences.get(&path).cloned();
+        self.data_dirs.copies.extend(fence.is_some().then(|| data_dir.clone()));
         // Every version reads a snapshot of the tests.
         let format = Format { minor: 5, ..Format::default() };
-        self.folders.left.insert(folder, (fence.unwrap_or_default(), format));
+        self.data_dirs.left.insert(data_dir, (fence.unwrap_or_default(), format));
     }
 
     /// Whether a member's pod looks for its data where that was written.
     pub fn finds_its_data(&mut self, ordinal: usize) -> bool {
         let template = self.revisions.iter().find(|(name, _)| *name == self.pods[&ordinal].revision);
-        let looks_below = template.is_some_and(|(_, template)| is_below_own_folder(&template["spec"]));
-        *self.folders.is_below.entry(self.folders.in_use.clone()).or_insert(looks_below) == looks_below
+        let looks_below = template.is_some_and(|(_, template)| is_below_data_dir_prefix(&template["spec"]));
+        *self.data_dirs.is_below.entry(self.data_dirs.in_use.clone()).or_insert(looks_below) == looks_below
     }
 
     /// Forgets the data of a stack that has no PVC left, as a new stack would.
     pub fn forget_deleted_data(&mut self) {
-        self.folders = Folders { fences: mem::take(&mut self.folders.fences), ..Folders::default() };
+        self.data_dirs = DataDirs { fences: mem::take(&mut self.data_dirs.fences), ..DataDirs::default() };
         (self.alarms, self.format, self.acknowledged) = Default::default();
     }
 
@@ -237,15 +238,15 @@ impl State {
         if is_it && self.objects.get(key).and_then(Object::uid) == Some(uid) {
             self.restore();
             self.objects.remove(key);
-            (self.folders.received, self.folders.due) = (None, None);
+            (self.data_dirs.received, self.data_dirs.due) = (None, None);
         }
         is_it
     }
 }
 
 /// The value of `cluster.data_folder` in the tests that set it.
-pub const OWN_FOLDER: &str = "own";
+pub const DATA_DIR_PREFIX: &str = "own";
 
-fn is_below_own_folder(pod: &Value) -> bool {
-    pod["containers"][0]["args"].to_string().contains(&format!("/{OWN_FOLDER}/"))
+fn is_below_data_dir_prefix(pod: &Value) -> bool {
+    pod["containers"][0]["args"].to_string().contains(&format!("/{DATA_DIR_PREFIX}/"))
 }

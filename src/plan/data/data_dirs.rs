@@ -9,7 +9,7 @@
 use super::reconcile::{Reconciled, Sources, reconcile};
 use crate::{
     desired::{self, Desired},
-    plan::model::facts::{data_folder, recorded_cluster},
+    plan::model::facts::{current_data_dir, recorded_cluster},
     world::observed::{Journal, Live, Lookup, Pvc, VolumeRecord},
 };
 
@@ -18,7 +18,7 @@ use crate::{
 ///
 /// The updated journal describes the cluster in the data directory that the bootstrap ConfigMap names. A deleted
 /// journal is rebuilt from the volume record.
-pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
+pub fn with_reconciled_journal(desired: &Desired, mut live: Live) -> Live {
     if matches!(live.journal, Lookup::Failed(_)) {
         return live;
     }
@@ -27,7 +27,7 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
         && unreadable.is_none()
         && record.should_be_written(
             &journal,
-            journal.folder.as_deref().unwrap_or(desired.names.data_folder()),
+            journal.data_dir.as_deref().unwrap_or(desired.names.default_data_dir()),
             pvcs,
         )
         && let Some(first) = pvcs.first_mut()
@@ -43,7 +43,7 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
 fn reconcile_live_records(desired: &Desired, live: &Live) -> Reconciled {
     let sources = Sources {
         journal: live.journal.found().cloned().unwrap_or_default(),
-        bootstrap_folder: live.object(&desired.names.bootstrap()).and_then(desired::data_folder),
+        bootstrap_data_dir: live.object(&desired.names.bootstrap()).and_then(desired::bootstrap_data_dir),
         pvcs: live.pvcs.found().map_or(&[], Vec::as_slice),
     };
     reconcile(&desired.names, sources)
@@ -59,7 +59,7 @@ pub(super) fn reconciled_volume_record(desired: &Desired, live: &Live) -> Result
     let Reconciled { journal, mut record, unreadable } = reconcile_live_records(desired, live);
     // Someone may have started the members by hand.
     if live.object(&desired.names.stateful_set()).is_some_and(|set| journal.may_have_started_members(set)) {
-        record.served.mark_possibly_served(&data_folder(desired, live));
+        record.served.mark_possibly_served(&current_data_dir(desired, live));
     }
     unreadable.map_or(Ok(record), Err)
 }
@@ -75,13 +75,13 @@ pub(super) fn has_unapproved_directory_switch(desired: &Desired, live: &Live) ->
         && reconcile_live_records(desired, live)
             .record
             .served
-            .has_last_served_elsewhere(&data_folder(desired, live))
+            .has_last_served_elsewhere(&current_data_dir(desired, live))
 }
 
 /// Returns true if another data directory may have newer writes than the active one.
 pub(super) fn may_have_newer_directory(desired: &Desired, live: &Live) -> bool {
     reconciled_volume_record(desired, live).is_ok_and(|record| {
-        record.served.directories_other_than(&data_folder(desired, live)).next().is_some()
+        record.served.directories_other_than(&current_data_dir(desired, live)).next().is_some()
     })
 }
 

@@ -14,11 +14,12 @@ const NAMED: &str = "data.etcd-orders.orders";
 fn written(world: &World) -> Vec<String> {
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.needs().rollback, "{:?}", plan.blocked);
-    let folder = |action: &Action| match action {
+    let data_dir = |action: &Action| match action {
         Action::Apply { object, .. } => object.body["data"]["data-folder"].as_str().map(str::to_owned),
         _ => None,
     };
-    let mut all: Vec<String> = plan.steps.iter().flat_map(|step| &step.actions).filter_map(folder).collect();
+    let mut all: Vec<String> =
+        plan.steps.iter().flat_map(|step| &step.actions).filter_map(data_dir).collect();
     all.dedup();
     all
 }
@@ -44,11 +45,11 @@ fn new_cluster_with_a_data_folder_or_without_volumes_gets_no_named_directory() {
 
 #[test]
 fn stack_that_is_recreated_on_its_pvcs_keeps_its_directory_with_or_without_a_journal() {
-    for folder in [None, Some(NAMED), Some("data.other-namespace.orders")] {
+    for data_dir in [None, Some(NAMED), Some("data.other-namespace.orders")] {
         for has_journal in [true, false] {
             let mut world = World::founded();
-            world.journal().folder = folder.map(str::to_owned);
-            world.pvcs().iter_mut().for_each(|pvc| pvc.folder = folder.map(str::to_owned));
+            world.journal().data_dir = data_dir.map(str::to_owned);
+            world.pvcs().iter_mut().for_each(|pvc| pvc.data_dir = data_dir.map(str::to_owned));
             world.delete(&world.desired.names.stateful_set());
             world.delete(&world.desired.names.bootstrap());
             world.live.pods = Lookup::Found(Vec::new());
@@ -56,7 +57,7 @@ fn stack_that_is_recreated_on_its_pvcs_keeps_its_directory_with_or_without_a_jou
             if !has_journal {
                 world.live.journal = Lookup::Absent;
             }
-            assert_eq!(written(&world), [folder.unwrap_or("data")], "journal: {has_journal}");
+            assert_eq!(written(&world), [data_dir.unwrap_or("data")], "journal: {has_journal}");
         }
     }
 }
