@@ -36,7 +36,7 @@ pub enum Window {
     /// No member can start without data.
     Sealed,
     /// Ordinal 0, as the first and only member.
-    Founding,
+    Bootstrapping,
     /// One member, which joins the cluster as a learner.
     Joining {
         /// The member that joins.
@@ -50,7 +50,7 @@ pub enum Window {
 pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
     let (list, state) = match window {
         Window::Sealed => (SEALED.to_owned(), "existing"),
-        Window::Founding => (format!("{}={}", names.member(0), names.peer_url(0)), "new"),
+        Window::Bootstrapping => (format!("{}={}", names.member(0), names.peer_url(0)), "new"),
         Window::Joining { ordinal, members } => (member_list_for_join(names, *ordinal, members), "existing"),
     };
     let mut data = json!({ "initial-cluster": list, "initial-cluster-state": state });
@@ -111,7 +111,7 @@ impl Window {
             return Some(Window::Sealed);
         }
         if state == "new" && list == format!("{}={}", names.member(0), names.peer_url(0)) {
-            return Some(Window::Founding);
+            return Some(Window::Bootstrapping);
         }
         let entries: Vec<(&str, &str)> =
             list.split(',').map(|entry| entry.split_once('=')).collect::<Option<_>>()?;

@@ -77,7 +77,7 @@ fn bootstrap_list_round_trips_through_its_config_map() {
     let names = Names::of(&stack);
     for open in [
         Window::Sealed,
-        Window::Founding,
+        Window::Bootstrapping,
         Window::Joining { ordinal: 1, members: vec![0, 1] },
         Window::Joining { ordinal: 1, members: vec![0, 1, 2] },
         Window::Joining { ordinal: 6, members: vec![0, 1, 2, 3, 4, 5, 6] },

@@ -166,7 +166,7 @@ pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object 
 /// does not matter.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
-    let joins_first_member = inputs.starts_empty && *window != Window::Founding;
+    let joins_first_member = inputs.starts_empty && *window != Window::Bootstrapping;
     let token_fill = if joins_first_member { Fill::LiveToken } else { Fill::NewToken };
     let window = with_live_cluster_token(
         desired::window(stack, names, window),

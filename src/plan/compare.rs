@@ -336,13 +336,13 @@ impl Comparison {
     ) -> Verdict {
         let Given { desired, observed, now, .. } = given;
         // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
-        let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
+        let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
         // Members that await adoption do not use our CAs.
         let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
         let is_ca_in_use = given.has_had_running_cluster()
             && theirs.is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
-            || founding.is_some_and(|founding| founding.pvc_uid.is_some());
+            || bootstrap.is_some_and(|bootstrap| bootstrap.pvc_uid.is_some());
         let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(given, secret);
         let frozen = found.and_then(immutable::immutable_secret_change);
         let judge = Judge {

@@ -68,7 +68,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
             let returns = remaining_steps
                 .iter()
                 .flat_map(|step| &step.after)
-                .any(|wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. }));
+                .any(|wait| matches!(wait, Wait::Bootstrapped { .. } | Wait::Back { .. }));
             step.after
                 .iter()
                 .filter_map(|wait| match wait {
@@ -100,7 +100,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
         | Action::Apply { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact
@@ -154,7 +154,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
         | Action::Apply { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact

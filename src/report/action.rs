@@ -14,7 +14,7 @@ pub fn describe(action: &Action) -> String {
         Action::SetAside { release, .. } => format!("hide release {release} from Helm"),
         Action::TakeOutOfRelease { release, .. } => format!("take etcd out of Helm release {release}"),
         Action::DisarmStopHook { name, .. } => format!("disable the preStop hook of {name}"),
-        Action::BeginFounding => "record the start of the bootstrap".to_owned(),
+        Action::BeginBootstrap => "record the start of the bootstrap".to_owned(),
         Action::RecordCluster => "record the cluster ID".to_owned(),
         Action::AddLearner { name, .. } => format!("add {name} as a learner"),
         Action::Promote { name, .. } => format!("promote {name}"),

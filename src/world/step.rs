@@ -71,7 +71,7 @@ impl Step {
 
     /// Returns true if the step allows the first member to bootstrap a cluster.
     pub(crate) fn begins_bootstrap(&self) -> bool {
-        self.actions.contains(&Action::BeginFounding)
+        self.actions.contains(&Action::BeginBootstrap)
     }
 
     /// Returns true if the step is part of adding, removing or replacing a member.

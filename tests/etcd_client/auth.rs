@@ -54,7 +54,7 @@ async fn eventually_not(mut ask: impl AsyncFnMut() -> Result<(), Error>) -> Resu
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn user_and_role_changes_are_idempotent_and_can_be_read_back() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     assert_eq!(eventually(async || client.auth().await).await, Auth::default());
     assert_eq!(client.auth_before_3_5().await, Ok(Auth::default()));
@@ -120,7 +120,7 @@ async fn user_and_role_changes_are_idempotent_and_can_be_read_back() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcd_identifies_a_client_by_its_common_name_once_auth_is_enabled() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let operator = world.client(&etcd);
     let [app, stranger] = ["app", "stranger"].map(|name| named(&world, &etcd, name));
     eventually(async || stranger.put("payments/1", "paid").await).await;
@@ -176,7 +176,7 @@ async fn etcd_identifies_a_client_by_its_common_name_once_auth_is_enabled() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcd_client_authenticates_with_the_root_password_without_tls() {
     let world = World::new();
-    let etcd = Etcd { tls: Tls::Off, ..world.founder() }.start();
+    let etcd = Etcd { tls: Tls::Off, ..world.first_member() }.start();
     let client = |password: Option<&str>| {
         Client::plain(SERVER_NAME, etcd.dial(etcd.client_port), password.map(str::to_owned))
             .expect("a client")

@@ -49,7 +49,7 @@ async fn member_needs_a_restart_after_ca_renewal_only_when_the_old_ca_expires() 
         world.write("server.key", &leaf.key_pem);
     };
     put(&old, &old.certificate_pem);
-    let mut etcd = world.found();
+    let mut etcd = world.bootstrap();
     let before = operator(&old, &old.certificate_pem);
     let ask = async |credentials: &Credentials| {
         let client = Client::new(SERVER_NAME, etcd.dial(etcd.client_port), credentials)?;

@@ -23,7 +23,7 @@ use crate::{World, eventually};
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn tls_handshake_reveals_which_cas_a_member_has_loaded() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     eventually(async || client.status().await).await;
     let port = etcd.dial(etcd.client_port);

@@ -53,7 +53,7 @@ const SERVER_NAME: &str = "orders-0.orders-peer.shop.svc";
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcd_client_reads_the_status_and_the_member_list_and_stored_values() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     let status = eventually(async || client.status().await).await;
     assert_eq!((status.role, status.leader, status.errors.len()), (Role::Voter, status.member_id, 0));
@@ -93,7 +93,7 @@ async fn etcd_client_reads_the_status_and_the_member_list_and_stored_values() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn invalid_membership_changes_return_distinct_errors() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     let voter = eventually(async || client.status().await).await.member_id;
     let (first, second) = ("http://127.0.0.1:1", "http://127.0.0.1:2");
@@ -118,7 +118,7 @@ async fn invalid_membership_changes_return_distinct_errors() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn learner_can_be_promoted_and_made_leader_once_it_has_caught_up() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let leader = world.client(&etcd);
     eventually(async || leader.status().await).await;
 
@@ -148,7 +148,7 @@ async fn learner_can_be_promoted_and_made_leader_once_it_has_caught_up() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcd_client_reconnects_after_the_member_restarts() {
     let world = World::new();
-    let mut etcd = world.found();
+    let mut etcd = world.bootstrap();
     let client = world.client(&etcd);
     let before = eventually(async || client.status().await).await;
     etcd.stop();
@@ -165,7 +165,7 @@ async fn etcd_client_reconnects_after_the_member_restarts() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn write_without_quorum_returns_an_ambiguous_error() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     eventually(async || client.status().await).await;
     let joiner = world.joiner(&etcd);
@@ -183,7 +183,7 @@ async fn write_without_quorum_returns_an_ambiguous_error() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn an_untrusted_certificate_is_refused_with_the_reason() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let ours = world.client(&etcd);
     eventually(async || ours.status().await).await;
     let dial = || etcd.dial(etcd.client_port);
@@ -223,7 +223,7 @@ async fn an_untrusted_certificate_is_refused_with_the_reason() {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcd_client_works_with_server_only_tls_and_without_tls() {
     let world = World::new();
-    let etcd = Etcd { tls: Tls::ServerOnly, ..world.founder() }.start();
+    let etcd = Etcd { tls: Tls::ServerOnly, ..world.first_member() }.start();
     let client = world.client(&etcd);
     eventually(async || client.status().await).await;
     assert_eq!(client.members(true).await.unwrap().voters(), 1);
@@ -231,7 +231,7 @@ async fn etcd_client_works_with_server_only_tls_and_without_tls() {
     assert!(hello.presents.is_some() && hello.accepts.is_none(), "{hello:?}");
 
     let world = World::new();
-    let etcd = Etcd { tls: Tls::Off, ..world.founder() }.start();
+    let etcd = Etcd { tls: Tls::Off, ..world.first_member() }.start();
     let client = Client::plain(SERVER_NAME, etcd.dial(etcd.client_port), None).unwrap();
     eventually(async || client.status().await).await;
     assert_eq!(client.members(true).await.unwrap().voters(), 1);
@@ -294,12 +294,12 @@ impl World {
     }
 
     /// A running cluster of one.
-    fn found(&self) -> Etcd {
-        self.founder().start()
+    fn bootstrap(&self) -> Etcd {
+        self.first_member().start()
     }
 
     /// The first member, not running yet.
-    fn founder(&self) -> Etcd {
+    fn first_member(&self) -> Etcd {
         let etcd = Etcd::new("m0", self.directory.path());
         let list = format!("m0={}", etcd.peer_url());
         Etcd { list, state: "new", ..etcd }

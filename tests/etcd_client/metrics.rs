@@ -40,7 +40,7 @@ async fn a_member_serves_every_metric_of_the_alerts_and_the_dashboard() {
 
     // Some metrics are about a peer.
     let world = World::new();
-    let first = world.found();
+    let first = world.bootstrap();
     let client = world.client(&first);
     let second = world.joiner(&first);
     eventually(async || client.add_learner(&second.peer_url()).await).await;

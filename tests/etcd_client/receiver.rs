@@ -14,7 +14,7 @@ use super::{Etcd, World, eventually};
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn interrupted_snapshot_transfer_leaves_no_file_and_a_retry_succeeds() {
     let world = World::new();
-    let etcd = Etcd { flags: vec!["--max-snapshots=0".to_owned()], ..world.founder() }.start();
+    let etcd = Etcd { flags: vec!["--max-snapshots=0".to_owned()], ..world.first_member() }.start();
     let client = world.client(&etcd);
     eventually(async || client.status().await).await;
     let bytes: Vec<u8> = (0..1_000_000_u32).flat_map(u32::to_le_bytes).collect();
@@ -32,7 +32,7 @@ async fn interrupted_snapshot_transfer_leaves_no_file_and_a_retry_succeeds() {
 /// Answers that a healthy etcd does not give. Without one, the connection breaks off.
 #[tokio::test]
 async fn snapshot_transfer_succeeds_only_if_the_response_shows_that_etcd_kept_the_file() {
-    let etcd = World::new().founder();
+    let etcd = World::new().first_member();
     for (answer, is_kept) in [
         (Some((204, "")), true),
         (Some((500, "cannot process message to mismatch member")), true),

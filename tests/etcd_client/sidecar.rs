@@ -23,7 +23,7 @@ async fn answers(rest: &str, own: &str, from: &str) -> bool {
     world.write("peer.key", &peer.key_pem);
     let [ca, certificate, key] = ["ca.crt", "peer.crt", "peer.key"]
         .map(|name| world.directory.path().join(name).display().to_string());
-    let mut etcd = world.founder();
+    let mut etcd = world.first_member();
     etcd.flags = vec![
         format!("--listen-peer-urls=https://127.0.0.1:{}", etcd.peer_port),
         format!("--peer-trusted-ca-file={ca}"),

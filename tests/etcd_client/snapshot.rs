@@ -24,7 +24,7 @@ const VALUE: usize = 8 << 10;
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     let world = World::new();
-    let etcd = world.found();
+    let etcd = world.bootstrap();
     let client = world.client(&etcd);
     let revision = fill(&client).await;
     let dir = world.directory.path().join("snapshots");
@@ -58,7 +58,7 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
 /// Restores a cluster from it. Unlike `status`, `restore` checks the hash.
 async fn restores(saved: &Saved, revision: i64) {
     let world = World::new();
-    let etcd = world.founder();
+    let etcd = world.first_member();
     let flags = [
         format!("--data-dir={}", etcd.directory.join(etcd.name).display()),
         format!("--name={}", etcd.name),
@@ -79,7 +79,7 @@ async fn restores(saved: &Saved, revision: i64) {
 #[ignore = "needs a real etcd: ETCD_BIN"]
 async fn snapshot_fails_and_leaves_no_file_if_the_member_dies_during_it() {
     let world = World::new();
-    let mut etcd = world.found();
+    let mut etcd = world.bootstrap();
     fill(&world.client(&etcd)).await;
     let dir = world.directory.path().join("snapshots");
     let half = Arc::new(Half::default());

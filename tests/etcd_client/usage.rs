@@ -27,7 +27,7 @@ const LEVELS: [(&[u8], &[&[u8]]); 5] = [
 async fn usage_agrees_with_the_writes_before_and_after_a_compaction_and_during_nospace() {
     let world = World::new();
     let flags = vec![format!("--quota-backend-bytes={}", 8 << 20)];
-    let etcd = Etcd { tls: Tls::Off, flags, ..world.founder() }.start();
+    let etcd = Etcd { tls: Tls::Off, flags, ..world.first_member() }.start();
     let client = Client::plain(SERVER_NAME, etcd.dial(etcd.client_port), None).unwrap();
     eventually(async || client.members(true).await).await;
     let snapshot_dir = world.directory.path().join("snapshots");

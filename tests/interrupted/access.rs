@@ -4,7 +4,7 @@
 use etcdctl_stack::value::access::Change;
 
 use crate::{
-    drive::{Goal, founded, stack},
+    drive::{Goal, bootstrapped, stack},
     operations::{all, wanting},
     simulator::Simulator,
     users::password,
@@ -72,7 +72,7 @@ fn with_passwords(world: Simulator) -> Simulator {
 
 /// A cluster of this size with auth enabled.
 pub fn with_auth(members: usize) -> Simulator {
-    let world = with_passwords(wanting(&founded(members), members, ACCESS));
+    let world = with_passwords(wanting(&bootstrapped(members), members, ACCESS));
     let goal = Goal { members, downtime: members < 3, ..Goal::default() };
     goal.reached_from(&world).expect("auth is enabled");
     world
@@ -83,7 +83,7 @@ fn auth_is_enabled_while_clients_are_connected() {
     all(
         "auth on",
         [(1, 1), (3, 3), (3, 5)].map(|(from, to)| {
-            let world = with_passwords(wanting(&founded(from), to, ACCESS));
+            let world = with_passwords(wanting(&bootstrapped(from), to, ACCESS));
             let goal = Goal { members: to, downtime: from < 3, ..Goal::default() };
             (format!("{from} to {to}"), world, goal)
         }),

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::{
-    drive::{Goal, founded, stack, survives_faults},
+    drive::{Goal, bootstrapped, stack, survives_faults},
     simulator::Simulator,
 };
 
@@ -44,7 +44,7 @@ fn all(name: &str, world: &Simulator, keys: &[ObjectKey], usual: usize) {
 
 #[test]
 fn helm_objects_are_adopted_into_a_running_stack() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let names = &world.desired.names;
     let keys = [names.client_service(), names.peer_service(), names.budget(), names.server_secret()];
     all("adopted in a founded cluster", &world, &keys, 1);

@@ -34,7 +34,7 @@ use etcdctl_stack::{
 
 use crate::{
     ailments::Damage,
-    drive::{Goal, founded, nothing_wrong, stack, stride, titles},
+    drive::{Goal, bootstrapped, nothing_wrong, stack, stride, titles},
     incidents::{self, Incident, Part},
     simulator::{Ended, Simulator},
 };
@@ -402,7 +402,7 @@ fn ordinal(name: &str) -> usize {
 
 /// A cluster with keys, of which a snapshot may have the first few.
 fn in_use(members: usize, has_snapshot: bool) -> Simulator {
-    let world = founded(members);
+    let world = bootstrapped(members);
     (0..3).for_each(|_| world.write_a_key());
     if has_snapshot {
         world.by_hand(|state| {

@@ -17,7 +17,7 @@ use proptest::{
 };
 
 use crate::{
-    drive::{Goal, founded, stack, stride},
+    drive::{Goal, bootstrapped, stack, stride},
     operations::replacing,
     simulator::{Fault, Simulator},
 };
@@ -239,7 +239,7 @@ fn apply_after_random_disruptions_converges_or_stops_safely() {
     let config = Config { cases, failure_persistence: None, max_shrink_iters: 60, ..Config::default() };
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
     let mut runner = TestRunner::new_with_rng(config, rng);
-    let worlds: Vec<Simulator> = (1..=5).map(founded).collect();
+    let worlds: Vec<Simulator> = (1..=5).map(bootstrapped).collect();
     let ends = std::cell::RefCell::new([0, 0, 0]);
     let strategy = (1..=5_usize, vec(mishap(), 0..4), wish());
     let result = runner.run(&strategy, |(members, mishaps, wish)| {

@@ -11,7 +11,7 @@ use etcdctl_stack::{
 use crate::{
     access::with_auth,
     drafts::finished,
-    drive::{Goal, founded, stack, titles},
+    drive::{Goal, bootstrapped, stack, titles},
     ending::{destroy, ended},
     forgotten::forgotten,
     in_pods,
@@ -68,7 +68,7 @@ fn resumed_restore_of_a_cluster_with_auth_starts_a_member_first() {
 
 #[test]
 fn apply_restarts_a_stack_that_was_destroyed_during_a_restore() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     half_restored(&world);
     destroyed(&world);
     resumes(&world);
@@ -76,7 +76,7 @@ fn apply_restarts_a_stack_that_was_destroyed_during_a_restore() {
 
 #[test]
 fn restore_supersedes_an_unfinished_member_replacement() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     save(&world);
     interrupted_after(&world, &replacing(2), |action| *action == Action::Snapshot);
     interrupted_after(&world, &restoring(snapshot(), 3).intent, |action| *action == Action::RecordCluster);
@@ -99,7 +99,7 @@ fn member_replacement_during_a_downgrade_completes() {
     let restarts = |action: &Action| matches!(action, Action::Restart { .. });
     for (from, to) in [("3.7.3", "3.6.16"), ("3.6.16", "3.5.35")] {
         for restarted in 0..3 {
-            let mut world = upgrading::founded(from);
+            let mut world = upgrading::bootstrapped(from);
             world.desired = stack(3, &format!("version = \"{to}\"\n"));
             (0..restarted).for_each(|_| interrupted_after(&world, &Intent::default(), restarts));
             match restarted {
@@ -117,7 +117,7 @@ fn member_replacement_during_a_downgrade_completes() {
 #[test]
 fn lost_member_is_replaced_during_a_peer_tls_change() {
     for wanted in [PEERS_WITHOUT_TLS, ""] {
-        let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
+        let world = wanting(&bootstrapped(3), 3, PEERS_WITHOUT_TLS);
         interrupted_after(&world, &Intent::default(), |action| matches!(action, Action::Restart { .. }));
         let world = wanting(&world, 3, wanted);
         world.state.borrow_mut().names = world.desired.names.clone().into();
@@ -127,7 +127,7 @@ fn lost_member_is_replaced_during_a_peer_tls_change() {
 
 #[test]
 fn destroyed_stack_restarts_with_one_pvc_missing() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     destroyed(&world);
     world.state.borrow_mut().pvcs.remove(&0);
     let plan = world.plan();
@@ -146,7 +146,7 @@ fn scale_down_does_not_re_add_a_partly_replaced_member() {
         |action| matches!(action, Action::AddLearner { .. }),
     ];
     for (ordinal, moment) in [3, 4].into_iter().flat_map(|ordinal| moments.map(|moment| (ordinal, moment))) {
-        let world = founded(5);
+        let world = bootstrapped(5);
         interrupted_after(&world, &replacing(ordinal), moment);
         let world = wanting(&world, 3, "");
         let plan = world.plan();
@@ -161,7 +161,7 @@ fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
         let state = world.read();
         bootstrap_data_dir(&state.objects[&world.desired.names.bootstrap()]).map(str::to_owned)
     };
-    let world = founded(3);
+    let world = bootstrapped(3);
     save(&world);
     for restore in [snapshot(), Restore::Previous, Restore::Previous] {
         restoring(restore, 3).reached_from(&world).expect("without faults");
@@ -173,7 +173,7 @@ fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
 
 #[test]
 fn destroy_does_not_record_a_version_that_never_ran() {
-    let world = wanting(&founded(3), 3, "version = \"3.7.3\"\n");
+    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.3\"\n");
     destroyed(&world);
     assert!(world.plan().blocked.iter().any(|stop| stop.code == "plan::upgrade"));
     resumes(&wanting(&world, 3, ""));
@@ -181,7 +181,7 @@ fn destroy_does_not_record_a_version_that_never_ran() {
 
 #[test]
 fn peer_tls_change_is_blocked_while_members_are_stopped() {
-    let mut world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
+    let mut world = wanting(&bootstrapped(3), 3, PEERS_WITHOUT_TLS);
     resumes(&world);
     destroyed(&world);
     world.desired = stack(3, "");
@@ -203,7 +203,7 @@ fn peer_tls_change_is_blocked_while_members_are_stopped() {
 
 #[test]
 fn data_location_change_is_blocked_while_members_are_stopped() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     destroyed(&world);
     for (key, edit) in [
         ("storage.kind", "[storage]\nkind = \"memory\"\n"),
@@ -220,7 +220,7 @@ fn data_location_change_is_blocked_while_members_are_stopped() {
 
 #[test]
 fn peer_url_change_is_blocked_while_members_are_stopped() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     save(&world);
     destroyed(&world);
     world.desired = stack(3, "[ports]\npeer = 12380\n");
@@ -239,7 +239,7 @@ fn peer_url_change_is_blocked_while_members_are_stopped() {
 
 #[test]
 fn restore_can_be_undone_after_an_earlier_peer_tls_change() {
-    let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
+    let world = wanting(&bootstrapped(3), 3, PEERS_WITHOUT_TLS);
     resumes(&world);
     world.state.borrow_mut().names = world.desired.names.clone().into();
     save(&world);
@@ -259,7 +259,7 @@ fn hibernation_is_blocked_while_a_user_deletion_is_pending() {
 /// Each is replaced twice, and its second identity is unknown until the first replacement is done.
 #[test]
 fn rotating_the_peer_ca_of_an_in_memory_cluster_needs_a_second_plan() {
-    let world = in_pods::founded(3);
+    let world = in_pods::bootstrapped(3);
     let plan = world.plan_with(&Intent { rotate: [Side::Peer].into(), ..Intent::default() });
     let ended = world.run(&plan);
     assert!(matches!(ended, Ended::Report(Report { outcome: Outcome::Completed, .. })), "{ended:?}");
@@ -269,7 +269,7 @@ fn rotating_the_peer_ca_of_an_in_memory_cluster_needs_a_second_plan() {
 
 #[test]
 fn destroy_forgets_the_version_of_an_upgrade_that_never_began() {
-    let world = wanting(&founded(3), 3, "version = \"3.7.3\"\n");
+    let world = wanting(&bootstrapped(3), 3, "version = \"3.7.3\"\n");
     interrupted_after(&world, &Intent::default(), |action| *action == Action::Snapshot);
     let world = wanting(&world, 3, "");
     destroyed(&world);
@@ -279,7 +279,7 @@ fn destroy_forgets_the_version_of_an_upgrade_that_never_began() {
 /// As after a `--restore previous` that was abandoned in the middle of its step.
 #[test]
 fn pvc_annotation_with_the_wrong_data_directory_is_corrected() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     save(&world);
     restoring(snapshot(), 3).reached_from(&world).expect("without faults");
     let in_use = world.state.borrow_mut().pvcs.get_mut(&0).expect("a claim").data_dir.replace("data".into());
@@ -297,7 +297,7 @@ fn restore_is_blocked_until_the_cluster_is_adopted() {
 
 #[test]
 fn restore_previous_skips_a_restored_cluster_that_never_started() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     half_restored(&world);
     let other = Restore::Snapshot {
         path: "other.db".into(),

@@ -99,7 +99,7 @@ impl State {
         let known = self.data_dirs.acknowledged.remove(&data_dir).or(keys).unwrap_or_default();
         let acknowledged = mem::replace(&mut self.acknowledged, known);
         self.data_dirs.acknowledged.insert(left, acknowledged);
-        (self.leader, self.foundings) = (None, self.foundings.max(1));
+        (self.leader, self.bootstraps) = (None, self.bootstraps.max(1));
         self.rules.begins_anew = true;
     }
 
@@ -109,7 +109,7 @@ impl State {
         let pvc = self.pvcs.get_mut(&ordinal).expect("a new PVC");
         if data_dir == self.data_dirs.in_use {
             pvc.data = Some(data);
-            self.foundings = self.foundings.max(1);
+            self.bootstraps = self.bootstraps.max(1);
         } else {
             self.data_dirs.data.entry(data_dir).or_default().insert(pvc.uid.clone(), data);
         }

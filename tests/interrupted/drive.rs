@@ -25,7 +25,7 @@ pub fn goal(members: usize) -> Goal {
 
 /// A cluster with this many members, bootstrapped and idle.
 #[track_caller]
-pub fn founded(members: usize) -> Simulator {
+pub fn bootstrapped(members: usize) -> Simulator {
     let world = Simulator::new(stack(members, ""));
     goal(members).reached_from(&world).unwrap_or_else(|why| panic!("founding {members}: {why}"));
     world
@@ -189,8 +189,8 @@ impl Goal {
     pub fn is_unharmed(&self, world: &Simulator) -> Result<(), String> {
         let mut wrong = world.violations();
         wrong.extend(world.read().history.harm());
-        if world.foundings() != 1 {
-            wrong.push(format!("{} foundings", world.foundings()));
+        if world.bootstraps() != 1 {
+            wrong.push(format!("{} foundings", world.bootstraps()));
         }
         if wrong.is_empty() { Ok(()) } else { Err(wrong.join("; ")) }
     }

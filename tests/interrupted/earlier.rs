@@ -4,13 +4,13 @@
 use serde_json::json;
 
 use crate::{
-    drive::{Goal, founded},
+    drive::{Goal, bootstrapped},
     operations::{all, replacing, wanting},
     simulator::Simulator,
 };
 
 fn unprotected(members: usize) -> Simulator {
-    let world = wanting(&founded(3), members, "");
+    let world = wanting(&bootstrapped(3), members, "");
     world.edit(&world.desired.names.stateful_set(), |set| {
         set["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = json!({});
     });

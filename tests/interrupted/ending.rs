@@ -9,7 +9,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{founded, nothing_wrong, stack, titles},
+    drive::{bootstrapped, nothing_wrong, stack, titles},
     simulator::{Ended, Fault, Simulator},
 };
 
@@ -101,7 +101,7 @@ fn left(world: &Simulator) -> Vec<String> {
 #[test]
 fn destroy_keeps_the_pvcs_and_the_cas_and_the_journal_by_default() {
     for members in [1, 3] {
-        let world = founded(members);
+        let world = bootstrapped(members);
         world.write_a_key();
         interrupted(&format!("destroy {members}"), &world, &destroy(&[]), &|world| {
             let pvcs = (0..members).map(|ordinal| world.desired.names.pvc(ordinal).name);
@@ -128,7 +128,7 @@ const EVERYTHING: [&str; 5] = [
 
 #[test]
 fn destroy_that_deletes_all_pvcs_and_cas_leaves_only_the_namespace() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     interrupted("destroy all", &world, &destroy(&EVERYTHING), &|world| {
         assert_eq!(left(world), Vec::<String>::new());
         let state = world.read();
@@ -139,7 +139,7 @@ fn destroy_that_deletes_all_pvcs_and_cas_leaves_only_the_namespace() {
 #[test]
 fn destroy_that_also_deletes_the_namespace_leaves_nothing() {
     let named = [&EVERYTHING[..], &["Namespace/ns"]].concat();
-    interrupted("destroy the namespace", &founded(3), &destroy(&named), &|world| {
+    interrupted("destroy the namespace", &bootstrapped(3), &destroy(&named), &|world| {
         assert!(world.read().objects.is_empty() && left(world).is_empty());
     });
 }
@@ -164,7 +164,7 @@ fn destroy_cleans_up_an_interrupted_bootstrap() {
 #[test]
 fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
     for (when, reasons) in [("whenDeleted", 2), ("whenScaled", 1)] {
-        let world = founded(3);
+        let world = bootstrapped(3);
         world.begin();
         world.write_a_key();
         // If clients are disconnected first, that step applies the StatefulSet.
@@ -185,7 +185,7 @@ fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
 
 #[test]
 fn unfinished_destroy_blocks_apply_unless_it_is_abandoned() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.begin();
     world.fault(3, Fault::CrashAfter);
     let plan = world.plan_with(&destroy(&[]));
@@ -200,7 +200,7 @@ fn unfinished_destroy_blocks_apply_unless_it_is_abandoned() {
 
 #[test]
 fn release_removes_the_labels_and_journal_but_keeps_specs_and_data() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let before = world.read().objects.clone();
     let whole = interrupted("release", &world, &release(), &|world| {
         let state = world.read();

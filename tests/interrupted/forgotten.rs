@@ -8,7 +8,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, fault_stride, founded, nothing_wrong},
+    drive::{Goal, bootstrapped, fault_stride, nothing_wrong},
     operations::wanting,
     simulator::{Ended, Fault, Simulator},
 };
@@ -51,14 +51,14 @@ fn comes_back(world: &Simulator, members: usize) {
 #[test]
 fn members_restart_from_their_pvcs_after_the_journal_is_deleted() {
     for members in [1, 3] {
-        comes_back(&forgotten(founded(members)), members);
+        comes_back(&forgotten(bootstrapped(members)), members);
     }
 }
 
 /// Claims of removed members look the same, but etcd does not let them in.
 #[test]
 fn removed_members_do_not_rejoin_from_leftover_pvcs_without_a_journal() {
-    let smaller = wanting(&founded(5), 3, "");
+    let smaller = wanting(&bootstrapped(5), 3, "");
     Goal { members: 3, ..Goal::default() }.reached_from(&smaller).expect("shrinks");
     let world = forgotten(smaller);
     assert_eq!(world.read().pvcs.len(), 5);

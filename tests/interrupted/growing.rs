@@ -6,7 +6,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, goal},
+    drive::{Goal, bootstrapped, goal},
     operations::{all, wanting},
     resizer::Resizer,
     simulator::{Ended, Simulator},
@@ -18,7 +18,7 @@ const LARGER_AND_QUOTA: &str = "[storage]\nsize = '16Gi'\n";
 
 /// Returns a cluster whose first run for `edit` has stopped at the driver's refusal, and that run's message.
 fn refused(resizer: Resizer, edit: &str) -> (Simulator, String) {
-    let world = wanting(&founded(3), 3, edit);
+    let world = wanting(&bootstrapped(3), 3, edit);
     world.state.borrow_mut().obstacles.resizer = resizer;
     let began = world.read().now;
     let Ended::Report(Report { outcome: Outcome::Stopped { reason, details, .. }, .. }) =
@@ -33,7 +33,7 @@ fn refused(resizer: Resizer, edit: &str) -> (Simulator, String) {
 /// Returns a cluster in which the driver has already failed to grow the first PVC to `size`. Unlike with `refused`, no
 /// run is unfinished, so the next plan is not taken for the rest of an approved one.
 fn with_failed_request(resizer: Resizer, size: &str, edit: &str) -> Simulator {
-    let world = wanting(&founded(3), 3, edit);
+    let world = wanting(&bootstrapped(3), 3, edit);
     world.state.borrow_mut().obstacles.resizer = resizer;
     request(&world, 0, size);
     world.let_time_pass(10);
@@ -82,7 +82,7 @@ fn interrupted_run_lowers_a_refused_request_without_restarts() {
 
 #[test]
 fn request_that_someone_raises_after_the_plan_is_not_lowered() {
-    let world = wanting(&founded(3), 3, LARGER);
+    let world = wanting(&bootstrapped(3), 3, LARGER);
     let plan = world.plan();
     request(&world, 2, "32Gi");
     world.run(&plan);

@@ -10,7 +10,7 @@ use crate::{
 
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 
-pub fn founded(members: usize) -> Simulator {
+pub fn bootstrapped(members: usize) -> Simulator {
     let world = Simulator::new(stack(members, MEMORY));
     goal(members).reached_from(&world).unwrap_or_else(|why| panic!("founding {members}: {why}"));
     world.write_a_key();
@@ -27,7 +27,7 @@ pub fn is_over(world: &Simulator) -> Result<(), String> {
     world.let_time_pass(40);
     let plan = world.plan();
     let codes: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect();
-    match (world.foundings(), world.leader(), codes.contains(&"plan::data_gone")) {
+    match (world.bootstraps(), world.leader(), codes.contains(&"plan::data_gone")) {
         (1, None, true) => Ok(()),
         (all, leader, _) => {
             Err(format!("{all} bootstraps, leader {leader:?}, {codes:?}, {:?}", titles(&plan)))
@@ -46,17 +46,17 @@ fn interrupted_bootstrap_of_an_in_memory_cluster_completes() {
 
 #[test]
 fn in_memory_cluster_keeps_its_data_through_a_template_change_or_restart() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     world.desired = stack(3, &format!("{MEMORY}[etcd]\nquota = \"100Mi\"\n"));
     all("another quota in memory", &world, &goal(3));
     let intent = Intent { restart: true, ..Intent::default() };
-    all("--restart in memory", &founded(3), &Goal { intent, ..goal(3) });
+    all("--restart in memory", &bootstrapped(3), &Goal { intent, ..goal(3) });
 }
 
 #[test]
 fn in_memory_member_is_replaced_after_its_pod_is_lost() {
     for ordinal in [0, 2] {
-        let world = founded(3);
+        let world = bootstrapped(3);
         world.lose_pod(ordinal);
         all(&format!("pod {ordinal} lost with its data"), &world, &goal(3));
     }
@@ -65,7 +65,7 @@ fn in_memory_member_is_replaced_after_its_pod_is_lost() {
 #[test]
 fn interrupted_resize_of_an_in_memory_cluster_completes() {
     for (from, to) in [(3, 5), (5, 3)] {
-        let mut world = founded(from);
+        let mut world = bootstrapped(from);
         world.desired = stack(to, MEMORY);
         all(&format!("{from} -> {to} in memory"), &world, &goal(to));
     }
@@ -74,7 +74,7 @@ fn interrupted_resize_of_an_in_memory_cluster_completes() {
 #[test]
 fn no_empty_cluster_forms_when_all_pods_are_deleted_at_once() {
     for members in [3, 5] {
-        let world = founded(members);
+        let world = bootstrapped(members);
         lose_all_pods(&world);
         is_over(&world).unwrap();
     }
@@ -83,7 +83,7 @@ fn no_empty_cluster_forms_when_all_pods_are_deleted_at_once() {
 /// The run dies too, so the bootstrap list stays as it is.
 #[test]
 fn no_empty_cluster_forms_when_all_pods_are_deleted_after_a_run_is_killed() {
-    let (first, last, mut grown) = (founded(3), founded(3), founded(3));
+    let (first, last, mut grown) = (bootstrapped(3), bootstrapped(3), bootstrapped(3));
     first.lose_pod(0);
     last.lose_pod(2);
     grown.desired = stack(5, MEMORY);

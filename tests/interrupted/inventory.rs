@@ -4,13 +4,13 @@
 use etcdctl_stack::value::object::{Kind, Object, ObjectKey};
 
 use crate::{
-    drive::{Goal, founded, stack, survives_faults},
+    drive::{Goal, bootstrapped, stack, survives_faults},
     simulator::Simulator,
 };
 
 #[test]
 fn journal_records_the_uid_of_every_created_object() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let state = world.read();
     let inventory = &state.journal.as_ref().expect("a journal").inventory;
     let objects: Vec<_> = world.desired.objects().into_iter().map(|object| &object.key).collect();

@@ -15,7 +15,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, survives_faults},
+    drive::{Goal, bootstrapped, survives_faults},
     restoring::snapshot,
     simulator::{Simulator, State},
 };
@@ -176,21 +176,21 @@ fn all(name: &str, world: Simulator, intent: Intent) {
 fn interrupted_prefix_restore_writes_each_key_at_most_once() {
     for overwrite in [false, true] {
         let (restore, prefix) = (Some(Restore::Revision(1)), Some(Key(b"/app/".to_vec())));
-        all("a prefix", founded(3), Intent { restore, prefix, overwrite, ..Intent::default() });
+        all("a prefix", bootstrapped(3), Intent { restore, prefix, overwrite, ..Intent::default() });
     }
 }
 
 #[test]
 fn interrupted_restore_into_a_new_or_running_in_memory_stack_restores_all_keys() {
     let (running, intent) =
-        (crate::in_pods::founded(3), Intent { restore: Some(snapshot()), ..Intent::default() });
+        (crate::in_pods::bootstrapped(3), Intent { restore: Some(snapshot()), ..Intent::default() });
     all("a new stack in memory", Simulator::new(running.desired.clone()), intent.clone());
     all("a stack in memory", running, intent);
 }
 
 #[test]
 fn in_memory_cluster_without_quorum_is_rebuilt_from_a_survivor_or_snapshot() {
-    let world = crate::in_pods::founded(3);
+    let world = crate::in_pods::bootstrapped(3);
     world.let_time_pass(5);
     [0, 1].into_iter().for_each(|ordinal| world.lose_pod(ordinal));
     world.let_time_pass(40);

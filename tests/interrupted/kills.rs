@@ -13,7 +13,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     ailments::OUT_OF_MEMORY,
-    drive::founded,
+    drive::bootstrapped,
     incidents::Incident,
     simulator::{Pod, Simulator, State},
     texts::Texts as _,
@@ -120,7 +120,7 @@ fn advice_for_periodic_kills_is_the_same_in_each_phase() {
         (3, Incident::Killed(1), "find out what stops etcd on orders-0."),
         (3, Incident::Killed(3), "find out what stops etcd on orders-0, orders-1 and orders-2."),
     ] {
-        let world = founded(members);
+        let world = bootstrapped(members);
         incident.befalls(&world);
         let advice = advice_in_every_phase(&world);
         assert!(advice.starts_with(expected), "{incident:?}: {advice}");

@@ -7,7 +7,7 @@ use etcdctl_stack::plan::Intent;
 
 use crate::{
     adopting_clusters::made_by_others,
-    drive::{Goal, founded, nothing_wrong, stack, stride},
+    drive::{Goal, bootstrapped, nothing_wrong, stack, stride},
     simulator::{Blow, Simulator},
 };
 
@@ -60,7 +60,7 @@ fn all(what: &str, cases: impl IntoIterator<Item = (String, Simulator, Goal, usi
 const ANY: [Blow; 3] = [Blow::Wipe, Blow::Hold, Blow::Cut];
 
 fn wanting(members: usize, wanted: usize, more: &str) -> Simulator {
-    Simulator { desired: stack(wanted, more), ..founded(members) }
+    Simulator { desired: stack(wanted, more), ..bootstrapped(members) }
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn member_failure_during_a_replacement_is_handled_safely() {
     let intent = Intent { replace, ..Intent::default() };
     let case = |ordinal| {
         let goal = Goal { members: 3, intent: intent.clone(), data_loss: true, ..Goal::default() };
-        (format!("replace, {ordinal}"), founded(3), goal, ordinal)
+        (format!("replace, {ordinal}"), bootstrapped(3), goal, ordinal)
     };
     all("struck while a member is replaced", [0, 1, 2].map(case), &ANY);
 }

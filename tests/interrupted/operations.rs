@@ -9,7 +9,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
+    drive::{Goal, bootstrapped, fault_stride, interrupted, nothing_wrong, stack},
     simulator::Simulator,
 };
 
@@ -30,7 +30,7 @@ pub fn all(what: &str, operations: impl IntoIterator<Item = (String, Simulator, 
 }
 
 pub fn worlds() -> Vec<Simulator> {
-    (1..=5).map(founded).collect()
+    (1..=5).map(bootstrapped).collect()
 }
 
 /// The same world with another stack file.
@@ -174,7 +174,7 @@ fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
 
 #[test]
 fn two_dead_members_out_of_five_are_replaced_at_once() {
-    let world = founded(5);
+    let world = bootstrapped(5);
     world.wipe(1);
     world.replace_pvc(3);
     world.let_time_pass(20);
@@ -304,7 +304,7 @@ fn manually_added_voter_is_replaced_or_removed() {
 
 #[test]
 fn apply_regains_quorum_by_starting_a_second_voter_that_was_added_manually() {
-    let world = wanting(&founded(1), 2, "");
+    let world = wanting(&bootstrapped(1), 2, "");
     world.add_member(&world.desired.names.peer_url(1), Role::Voter);
     world.let_time_pass(10);
     let goal = Goal { members: 2, intent: replacing(1), data_loss: true, ..Goal::default() };
@@ -313,7 +313,7 @@ fn apply_regains_quorum_by_starting_a_second_voter_that_was_added_manually() {
 
 #[test]
 fn unknown_member_is_removed_on_request() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.add_member("https://elsewhere.example:2380", Role::Voter);
     let stranger = world.read().furthest().and_then(|log| Some(log.members.last()?.id));
     let intent = Intent { remove: stranger.into_iter().collect(), ..Intent::default() };
@@ -322,7 +322,7 @@ fn unknown_member_is_removed_on_request() {
 
 #[test]
 fn stateful_set_gets_its_new_storage_class_before_a_dead_member_is_replaced() {
-    let world = wanting(&founded(3), 3, "[storage]\nclass = \"local\"\n");
+    let world = wanting(&bootstrapped(3), 3, "[storage]\nclass = \"local\"\n");
     world.wipe(2);
     world.let_time_pass(20);
     let plan = world.plan_with(&replacing(2));

@@ -335,7 +335,7 @@ impl State {
             return Err(format!("couldn't find local name \"{name}\" in the initial cluster configuration"));
         }
         let data = match env.state.as_str() {
-            "new" => self.found(ordinal, name, url, &env.token),
+            "new" => self.bootstrap(ordinal, name, url, &env.token),
             _ => self.join(ordinal, &name, &list)?,
         };
         self.pvcs.get_mut(&ordinal).expect("a pod has one").data = Some(data);
@@ -343,11 +343,11 @@ impl State {
     }
 
     /// The IDs only depend on the peer URL and the token.
-    fn found(&mut self, ordinal: usize, name: String, url: String, token: &str) -> Data {
-        if self.foundings > 0 {
+    fn bootstrap(&mut self, ordinal: usize, name: String, url: String, token: &str) -> Data {
+        if self.bootstraps > 0 {
             self.rules.violations.push(format!("{name} founded a second cluster"));
         }
-        self.foundings += 1;
+        self.bootstraps += 1;
         self.alarms.clear();
         self.data_dirs.copies.remove(&self.data_dirs.in_use);
         self.watch_new_cluster();

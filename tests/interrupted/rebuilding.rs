@@ -10,7 +10,7 @@ use crate::{
     ailments::Damage,
     combined::{half_restored, interrupted_after},
     drafts::finished,
-    drive::{Goal, founded, survives_faults},
+    drive::{Goal, bootstrapped, survives_faults},
     incidents::Incident,
     restoring::{restoring, save, snapshot},
     simulator::{Ended, Fault, Simulator},
@@ -45,7 +45,7 @@ fn completes(world: &Simulator, intent: &Intent) {
 
 /// Returns a cluster whose clients have written since the first phase, and the keys of the restored cluster.
 fn switched_back(members: usize) -> (Simulator, Vec<u64>) {
-    let world = founded(members);
+    let world = bootstrapped(members);
     save(&world);
     (0..3).for_each(|_| world.write_a_key());
     restoring(snapshot(), members).reached_from(&world).expect("without faults");
@@ -132,7 +132,7 @@ fn rebuild_fails_rather_than_skip_a_volume_that_may_have_the_last_write() {
 
 #[test]
 fn undo_of_a_restore_that_never_started_needs_no_rebuild() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     half_restored(&world);
     restoring(Restore::Previous, 3).reached_from(&world).expect("without faults");
     assert_eq!(current_data_dir(&world), FIRST_DATA_DIR);

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::{drive::founded, simulator::Simulator};
+use crate::{drive::bootstrapped, simulator::Simulator};
 
 /// Stores a bootstrap ConfigMap, but keeps the data directory.
 fn store(world: &Simulator, object: &Object) {
@@ -48,7 +48,7 @@ fn not_now(text: &str) -> Result<(), Failure> {
 
 #[test]
 fn simulator_loses_acknowledged_writes_if_a_wiped_voter_rejoins() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.hold(2);
     world.let_time_pass(10);
     world.write_a_key();
@@ -66,7 +66,7 @@ fn simulator_loses_acknowledged_writes_if_a_wiped_voter_rejoins() {
 
 #[test]
 fn simulated_wiped_voter_cannot_start_unless_the_initial_cluster_names_it() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.wipe(1);
     world.let_time_pass(30);
     assert!(!world.runs(1));
@@ -82,7 +82,7 @@ fn simulated_wiped_voter_cannot_start_unless_the_initial_cluster_names_it() {
 
 #[test]
 fn simulator_refuses_to_add_a_member_until_voters_are_connected_for_five_seconds() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let url = world.desired.names.peer_url(3);
     let add = |world: &Simulator| world.state.borrow_mut().add(0, &url, Role::Learner);
     let uid = world.pod_of(2).expect("a pod").uid;
@@ -101,7 +101,7 @@ fn simulator_refuses_to_add_a_member_until_voters_are_connected_for_five_seconds
 
 #[test]
 fn simulator_rejects_a_member_removal_that_would_lose_quorum() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.hold(2);
     world.let_time_pass(10);
     let leader = world.leader().expect("one");
@@ -113,7 +113,7 @@ fn simulator_rejects_a_member_removal_that_would_lose_quorum() {
 
 #[test]
 fn simulator_rejects_membership_changes_without_a_quorum() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.hold(1);
     world.hold(2);
     world.let_time_pass(10);
@@ -129,7 +129,7 @@ fn simulator_rejects_membership_changes_without_a_quorum() {
 
 #[test]
 fn simulated_member_exits_permanently_once_removed() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.let_lead(0);
     world.let_time_pass(10);
     assert_eq!(remove(&world, 0, 2), Ok(()));
@@ -143,7 +143,7 @@ fn simulated_member_exits_permanently_once_removed() {
 #[test]
 fn simulator_promotes_a_dead_learner_and_reports_a_violation() {
     for kill in [Simulator::hold, Simulator::cut] {
-        let world = founded(3);
+        let world = bootstrapped(3);
         world.add_member(&world.desired.names.peer_url(3), Role::Learner);
         open(&world, 3, &[0, 1, 2, 3]);
         world.scale(4);
@@ -159,7 +159,7 @@ fn simulator_promotes_a_dead_learner_and_reports_a_violation() {
 
 #[test]
 fn simulator_rejects_promoting_a_learner_that_never_started() {
-    let world = founded(1);
+    let world = bootstrapped(1);
     world.add_member(&world.desired.names.peer_url(1), Role::Learner);
     let id = world.id_at(1).expect("listed");
     assert_eq!(world.state.borrow_mut().promote(0, id), not_now("the learner is not in sync with leader"));
@@ -167,7 +167,7 @@ fn simulator_rejects_promoting_a_learner_that_never_started() {
 
 #[test]
 fn simulated_single_member_loses_quorum_when_a_voter_is_added() {
-    let world = founded(1);
+    let world = bootstrapped(1);
     world.add_member(&world.desired.names.peer_url(1), Role::Voter);
     world.let_time_pass(5);
     assert_eq!(world.leader(), None);
@@ -176,23 +176,23 @@ fn simulated_single_member_loses_quorum_when_a_voter_is_added() {
 
 #[test]
 fn simulated_bootstraps_with_the_same_token_produce_the_same_ids() {
-    let world = founded(1);
+    let world = bootstrapped(1);
     let (id, cluster) = (world.id_at(0), world.status_of(0).map(|status| status.cluster_id));
     let names = &world.desired.names;
-    let mut founding = window(&world.desired.stack, names, &Window::Founding);
-    founding.body["data"]["initial-cluster-token"] =
+    let mut bootstrap_list = window(&world.desired.stack, names, &Window::Bootstrapping);
+    bootstrap_list.body["data"]["initial-cluster-token"] =
         world.read().objects[&names.bootstrap()].body["data"]["initial-cluster-token"].clone();
-    store(&world, &founding);
+    store(&world, &bootstrap_list);
     world.wipe(0);
     world.let_time_pass(30);
     assert_eq!((id, cluster), (world.id_at(0), world.status_of(0).map(|status| status.cluster_id)));
-    assert_eq!(world.foundings(), 2);
+    assert_eq!(world.bootstraps(), 2);
     assert!(!world.lost_keys().is_empty());
 }
 
 #[test]
 fn simulated_pvc_is_deleted_after_its_pod_and_recreated_empty() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let names = &world.desired.names;
     let (pvc, pod) = (world.pvc_of(2).expect("a claim"), world.pod_of(2).expect("a pod"));
     world.state.borrow_mut().delete(&names.pvc(2), "another").expect("nothing to do");
@@ -208,7 +208,7 @@ fn simulated_pvc_is_deleted_after_its_pod_and_recreated_empty() {
 
 #[test]
 fn simulator_transfers_leadership_only_from_the_leader_to_a_running_member() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.let_lead(0);
     world.hold(2);
     let id = |ordinal| world.id_at(ordinal).expect("listed");
@@ -224,7 +224,7 @@ fn simulator_transfers_leadership_only_from_the_leader_to_a_running_member() {
 
 #[test]
 fn simulator_reports_a_violation_when_a_run_loses_quorum() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.let_time_pass(10);
     for ordinal in [1, 2] {
         let uid = world.pod_of(ordinal).expect("a pod").uid;

@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::{
     drafts::finished,
-    drive::{Goal, founded, titles},
+    drive::{Goal, bootstrapped, titles},
     operations::{all, replacing, wanting, worlds},
     simulator::{Ended, Fault, Simulator},
 };
@@ -73,7 +73,7 @@ fn volume_expansion_completes_alongside_a_template_change_and_resize() {
 
 #[test]
 fn volume_expansion_completes_alongside_a_member_replacement() {
-    let world = wanting(&founded(3), 3, LARGER);
+    let world = wanting(&bootstrapped(3), 3, LARGER);
     let goal = Goal { members: 3, intent: replacing(1), data_loss: true, ..Goal::default() };
     all("a larger size and --replace", [("1 of 3".to_owned(), world, goal)]);
 }
@@ -129,7 +129,7 @@ fn deleted_stateful_set_is_recreated_for_all_members_before_a_resize() {
 
 #[test]
 fn learner_finishes_joining_after_the_stateful_set_is_deleted() {
-    let world = wanting(&founded(3), 4, "");
+    let world = wanting(&bootstrapped(3), 4, "");
     world.add_member(&world.desired.names.peer_url(3), Role::Learner);
     world.delete_stateful_set(false);
     world.let_time_pass(5);
@@ -139,7 +139,7 @@ fn learner_finishes_joining_after_the_stateful_set_is_deleted() {
 
 #[test]
 fn services_with_the_wrong_headless_setting_are_recreated() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let names = &world.desired.names;
     let address = |value: &str| {
         let value = value.to_owned();
@@ -153,7 +153,7 @@ fn services_with_the_wrong_headless_setting_are_recreated() {
 
 #[test]
 fn certificate_secret_with_the_wrong_type_is_reissued() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let key = world.desired.names.server_secret();
     world.edit(&key, |body| body["type"] = json!("kubernetes.io/tls"));
     let goal = same_pods(&world, 3);
@@ -162,7 +162,7 @@ fn certificate_secret_with_the_wrong_type_is_reissued() {
 
 #[test]
 fn manual_scale_down_is_reverted_before_the_stateful_set_is_recreated() {
-    let world = wanting(&founded(3), 3, LARGER);
+    let world = wanting(&bootstrapped(3), 3, LARGER);
     world.scale(1);
     world.let_time_pass(20);
     let take = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");
@@ -185,7 +185,7 @@ fn stops(world: &Simulator, plan: &Plan) -> bool {
 
 #[test]
 fn stateful_set_is_not_recreated_if_the_cluster_changed_after_planning() {
-    let world = wanting(&founded(3), 3, "[storage]\nclass = \"fast\"\n");
+    let world = wanting(&bootstrapped(3), 3, "[storage]\nclass = \"fast\"\n");
     let plan = world.plan();
     let changed = |change: &dyn Fn(&Simulator)| {
         let copy = world.clone();
@@ -206,7 +206,7 @@ fn stateful_set_is_not_recreated_if_the_cluster_changed_after_planning() {
 
 #[test]
 fn service_is_not_recreated_if_a_foreign_field_was_added_after_planning() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     let key = world.desired.names.peer_service();
     world.edit(&key, |body| body["spec"]["clusterIP"] = json!("10.0.0.7"));
     let plan = world.plan();
@@ -240,7 +240,7 @@ fn ends_with(world: &Simulator, keys: &[ObjectKey]) {
 
 #[test]
 fn destroy_and_release_include_objects_recreated_by_an_interrupted_run() {
-    let world = wanting(&founded(3), 3, "[storage]\nclass = \"fast\"\n");
+    let world = wanting(&bootstrapped(3), 3, "[storage]\nclass = \"fast\"\n");
     let names = &world.desired.names;
     world.edit(&names.peer_service(), |body| body["spec"]["clusterIP"] = json!("10.0.0.7"));
     let keys = [names.stateful_set(), names.peer_service()];
@@ -260,7 +260,7 @@ fn destroy_and_release_include_objects_recreated_by_an_interrupted_run() {
 
 #[test]
 fn run_refuses_to_recreate_a_stateful_set_with_too_few_replicas() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.delete_stateful_set(false);
     world.let_time_pass(5);
     let mut plan = world.plan().into_draft();

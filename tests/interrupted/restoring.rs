@@ -12,7 +12,7 @@ use etcdctl_stack::{
 
 use crate::{
     ailments::Damage,
-    drive::{Goal, founded, stack, survives_faults},
+    drive::{Goal, bootstrapped, stack, survives_faults},
     ending::{destroy, ended},
     incidents::{Incident, Part},
     simulator::{Fault, Simulator},
@@ -44,7 +44,7 @@ fn all(name: &str, world: &Simulator, goal: &Goal) -> Simulator {
 
 #[test]
 fn restore_into_a_running_cluster_can_be_undone_and_redone() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     (0..5).for_each(|_| world.write_a_key());
     let saved = save(&world);
     (0..5).for_each(|_| world.write_a_key());
@@ -64,7 +64,7 @@ fn restore_into_a_running_cluster_can_be_undone_and_redone() {
 #[test]
 fn snapshot_to_restore_is_uploaded_once_and_by_default_before_the_members_stop() {
     for stop_first in [false, true] {
-        let (world, mut goal) = (founded(3), restoring(snapshot(), 3));
+        let (world, mut goal) = (bootstrapped(3), restoring(snapshot(), 3));
         goal.intent.stop_first = stop_first;
         save(&world);
         goal.reached_from(&world).expect("without faults");
@@ -76,7 +76,7 @@ fn snapshot_to_restore_is_uploaded_once_and_by_default_before_the_members_stop()
 /// Its data is in a folder that later restores had left.
 #[test]
 fn member_removed_after_several_restores_can_rejoin() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     save(&world);
     for restore in [snapshot(), snapshot(), Restore::Previous] {
         restoring(restore, 3).reached_from(&world).expect("without faults");
@@ -91,7 +91,7 @@ fn member_removed_after_several_restores_can_rejoin() {
 
 #[test]
 fn restore_into_a_destroyed_stack_can_be_undone() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     (0..5).for_each(|_| world.write_a_key());
     save(&world);
     (0..5).for_each(|_| world.write_a_key());
@@ -106,7 +106,7 @@ fn restore_into_a_destroyed_stack_can_be_undone() {
 #[test]
 fn recovery_from_one_survivor_of_three_keeps_all_writes() {
     for left in [0, 2] {
-        let world = founded(3);
+        let world = bootstrapped(3);
         (0..5).for_each(|_| world.write_a_key());
         world.let_time_pass(2);
         let before = world.read().acknowledged.clone();
@@ -120,7 +120,7 @@ fn recovery_from_one_survivor_of_three_keeps_all_writes() {
 
 #[test]
 fn recovery_uses_the_newest_database_when_every_wal_is_damaged() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     for ordinal in 0..3 {
         (0..2).for_each(|_| world.write_a_key());
         Incident::Damaged(ordinal, Damage::Log).befalls(&world);
@@ -133,7 +133,7 @@ fn recovery_uses_the_newest_database_when_every_wal_is_damaged() {
 
 #[test]
 fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     (0..3).for_each(|_| world.write_a_key());
     let before = world.read().acknowledged.clone();
     [0, 1].into_iter().for_each(|ordinal| Incident::Hung(ordinal).befalls(&world));
@@ -163,7 +163,7 @@ fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
 #[test]
 fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable() {
     const LARGER: &str = "[storage]\nsize = '16Gi'\n";
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     [0, 1].into_iter().for_each(|ordinal| Incident::Hung(ordinal).befalls(&world));
     world.let_time_pass(130);
     world.state.borrow_mut().ailments.are_full = true;
@@ -192,7 +192,7 @@ fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable(
 
 #[test]
 fn lost_cas_are_replaced_and_all_members_restart_together() {
-    let world = founded(3);
+    let world = bootstrapped(3);
     Incident::Deleted(Side::BOTH.map(Part::Ca).into()).befalls(&world);
     let intent = Intent { allow_new_certificates: true, ..Intent::default() };
     all("new certificates", &world, &Goal { members: 3, intent, downtime: true, ..Goal::default() });
@@ -200,7 +200,7 @@ fn lost_cas_are_replaced_and_all_members_restart_together() {
 
 #[test]
 fn a_cluster_hibernates_and_wakes_with_all_keys() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     (0..5).for_each(|_| world.write_a_key());
     let before = world.read().acknowledged.clone();
     world.desired = stack(3, "hibernate = true\n");
@@ -226,7 +226,7 @@ fn a_cluster_hibernates_and_wakes_with_all_keys() {
 #[test]
 fn interrupted_database_maintenance_completes() {
     let intent = Intent { maintain: true, ..Intent::default() };
-    all("maintain", &founded(3), &Goal { members: 3, intent, ..Goal::default() });
+    all("maintain", &bootstrapped(3), &Goal { members: 3, intent, ..Goal::default() });
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn new_cluster_is_bootstrapped_from_a_snapshot() {
 
 #[test]
 fn restore_without_a_quorum_completes_at_the_same_or_a_larger_size() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     save(&world);
     (1..3).for_each(|ordinal| world.lose_pvc(ordinal));
     all("restore after two volumes were lost", &world, &restoring(snapshot(), 3));

@@ -10,7 +10,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, fault_stride, founded, goal, interrupted, nothing_wrong, stack, titles},
+    drive::{Goal, bootstrapped, fault_stride, goal, interrupted, nothing_wrong, stack, titles},
     operations::{replacing, wanting},
     platform::Platform,
     simulator::{Ended, Fault, Simulator, State},
@@ -22,7 +22,7 @@ const LARGER_WITHOUT_PROVISIONER: &str = "[storage]\nclass = 'gp2'\nsize = '16Gi
 const LARGER: &str = "[storage]\nsize = '16Gi'\n";
 
 fn cluster() -> Simulator {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.state.borrow_mut().platform = Some(Platform { default_class: "local", has_add_on: false });
     world.begin();
     world
@@ -177,7 +177,7 @@ fn pvc_of_a_joining_member_is_kept_if_it_is_bound_after_the_plan_was_made() {
 
 #[test]
 fn pod_template_stays_while_a_volume_does_not_grow() {
-    let world = wanting(&founded(3), 3, LARGER);
+    let world = wanting(&bootstrapped(3), 3, LARGER);
     world.state.borrow_mut().obstacles.lacks_resizer = true;
     let template = |world: &Simulator| {
         world.read().objects[&world.desired.names.stateful_set()].body["spec"]["template"].clone()

@@ -195,8 +195,8 @@ impl State {
         }
         for ordinal in has..wanted {
             let listed = log.at(&self.urls[ordinal]).is_some();
-            let founds = self.foundings == 0 && ordinal == 0;
-            let alone = wanted == has + 1 && (listed || founds);
+            let is_first_member = self.bootstraps == 0 && ordinal == 0;
+            let alone = wanted == has + 1 && (listed || is_first_member);
             // The StatefulSet only adopts the pod of this joining member, which cannot start without a volume.
             let awaits_volume = listed
                 && absent
@@ -254,8 +254,8 @@ impl State {
         match Window::read(&self.names, object) {
             None => self.against(format!("a window that nobody can read: {}", object.body["data"])),
             Some(Window::Sealed) => {}
-            Some(Window::Founding) if self.foundings == 0 || is_unchanged => {}
-            Some(Window::Founding) => self.against("a founding window after the founding".to_owned()),
+            Some(Window::Bootstrapping) if self.bootstraps == 0 || is_unchanged => {}
+            Some(Window::Bootstrapping) => self.against("a founding window after the founding".to_owned()),
             Some(Window::Joining { ordinal, .. }) => {
                 let member = log.at(&self.urls[ordinal]);
                 if member.is_none_or(|member| !member.name.is_empty()) {
@@ -308,7 +308,7 @@ impl State {
         if !self.names.data_in_pods || !self.pods.is_empty() || !self.snapshots.values().any(all) {
             self.against(format!("the cluster was forgotten with {}", self.last_call()));
         }
-        (self.foundings, self.acknowledged, self.found_by_clients) = (0, Vec::new(), false);
+        (self.bootstraps, self.acknowledged, self.found_by_clients) = (0, Vec::new(), false);
         self.watch_new_cluster();
     }
 

@@ -252,7 +252,7 @@ pub struct State {
     pub bound: BTreeSet<ObjectKey>,
     /// What another tool still has around the cluster.
     pub former: Option<Former>,
-    pub foundings: usize,
+    pub bootstraps: usize,
     /// Whether clients have ever found the cluster.
     pub found_by_clients: bool,
     /// When auth was last enabled while clients could have watches open.
@@ -323,7 +323,7 @@ impl Simulator {
             leaderless: now,
             alarms: Vec::new(),
             acknowledged: Vec::new(),
-            foundings: 0,
+            bootstraps: 0,
             found_by_clients: false,
             enabled_at: None,
             revoked_at: None,

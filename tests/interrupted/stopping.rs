@@ -7,7 +7,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, nothing_wrong},
+    drive::{Goal, bootstrapped, nothing_wrong},
     obstacles::Obstacles,
     operations::{replacing, wanting},
     simulator::{Ended, Happening as Fault, Simulator},
@@ -35,7 +35,7 @@ fn half_seen_cut() -> Obstacles {
 }
 
 fn three() -> Simulator {
-    let world = founded(3);
+    let world = bootstrapped(3);
     world.let_lead(LEADER);
     world.let_time_pass(10);
     world
@@ -109,7 +109,7 @@ fn rolling_restart_that_becomes_unsafe_stops_with_all_members_serving() {
 
 #[test]
 fn dead_member_is_replaced_despite_a_partition_between_two_others() {
-    let world = founded(5);
+    let world = bootstrapped(5);
     world.let_lead(LEADER);
     world.state.borrow_mut().obstacles.severed = [(0, 2)].into();
     world.wipe(4);

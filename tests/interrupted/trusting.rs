@@ -4,7 +4,7 @@
 use jiff::SignedDuration;
 
 use crate::{
-    drive::{Goal, founded, stack},
+    drive::{Goal, bootstrapped, stack},
     operations::all,
     simulator::{Fault, Simulator},
 };
@@ -13,7 +13,7 @@ const DAY: SignedDuration = SignedDuration::from_hours(24);
 
 /// A cluster whose authorities expire in this many days.
 fn with_days_left(members: usize, days: i32) -> Simulator {
-    let world = founded(members);
+    let world = bootstrapped(members);
     world.state.borrow_mut().now += DAY * (3650 - days);
     world.let_time_pass(10);
     world

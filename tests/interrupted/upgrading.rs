@@ -11,7 +11,7 @@ fn version(version: &str) -> String {
 }
 
 /// Three members that run this version.
-pub fn founded(runs: &str) -> Simulator {
+pub fn bootstrapped(runs: &str) -> Simulator {
     let world = Simulator::new(stack(3, &version(runs)));
     let goal = Goal { members: 3, ..Goal::default() };
     goal.reached_from(&world).unwrap_or_else(|why| panic!("founding with {runs}: {why}"));
@@ -45,7 +45,7 @@ fn interrupted_upgrade_of_an_in_memory_cluster_completes() {
 
 #[test]
 fn cluster_upgrades_and_downgrades_through_every_minor_version() {
-    let oldest = founded("3.5.35");
+    let oldest = bootstrapped("3.5.35");
     let middle = to(&oldest, "3.6.16");
     let newest = to(&middle, "3.7.3");
     to(&to(&newest, "3.6.16"), "3.5.35");
@@ -53,7 +53,7 @@ fn cluster_upgrades_and_downgrades_through_every_minor_version() {
 
 #[test]
 fn one_plan_upgrades_3_5_to_3_7_with_a_snapshot_before_each_minor_version() {
-    let mut world = founded("3.5.20");
+    let mut world = bootstrapped("3.5.20");
     world.desired = stack(3, &version("3.7.3"));
     let plan = world.plan();
     let names = |version: &str| {

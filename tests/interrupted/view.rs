@@ -166,8 +166,8 @@ impl Simulator {
         self.read().rules.violations.clone()
     }
 
-    pub fn foundings(&self) -> usize {
-        self.read().foundings
+    pub fn bootstraps(&self) -> usize {
+        self.read().bootstraps
     }
 
     pub fn runs(&self, ordinal: usize) -> bool {

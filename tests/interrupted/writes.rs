@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 
 use crate::{
     adopting_clusters::made_by_others,
-    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
+    drive::{Goal, bootstrapped, fault_stride, interrupted, nothing_wrong, stack},
     simulator::{Simulator, State},
 };
 
@@ -140,7 +140,7 @@ fn after_every_fault(name: &str, world: &Simulator, goal: &Goal, usual: usize) {
 
 #[test]
 fn application_secret_is_created_and_deleted_with_its_tls_user() {
-    let mut world = founded(3);
+    let mut world = bootstrapped(3);
     let goal = Goal { members: 3, deletes: true, ..Goal::default() };
     for (lines, secrets) in [(APPLICATION, 1), ("", 0)] {
         world.desired = stack(3, lines);

@@ -18,7 +18,7 @@ use crate::space::{ClusterWide, Space, cluster, eventually, live, refused, same,
 
 /// Stores the StatefulSet of a stack without pods, and a journal that says that
 /// the cluster was bootstrapped.
-async fn founded(space: &Space, wanted: &Desired) -> Object {
+async fn bootstrapped(space: &Space, wanted: &Desired) -> Object {
     let writer = cluster().await.writer();
     let mut set = with_replicas(&wanted.stateful_set, 0);
     set.body["metadata"]["annotations"][CLUSTER_ID] = json!("c1");
@@ -45,7 +45,7 @@ async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
 async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it() {
     let space = Space::new("template");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
-    founded(&space, &space.stack()).await;
+    bootstrapped(&space, &space.stack()).await;
     let larger = space.stack_with("[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n");
     let key = larger.names.stateful_set();
 
@@ -74,7 +74,7 @@ async fn plan_names_the_immutable_field_that_the_api_server_error_omits() {
     let space = Space::new("never");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();
-    let made = founded(&space, &wanted).await;
+    let made = bootstrapped(&space, &wanted).await;
     let table = [
         ("serviceName", json!("other"), "spec.serviceName", false),
         ("podManagementPolicy", json!("OrderedReady"), "spec.podManagementPolicy", true),
@@ -136,7 +136,7 @@ async fn edited_update_strategy_or_pvc_retention_policy_is_a_conflict() {
     let space = Space::new("policies");
     let reader = cluster().await.reader();
     let wanted = space.stack();
-    founded(&space, &wanted).await;
+    bootstrapped(&space, &wanted).await;
     let edits = [
         (json!({ "persistentVolumeClaimRetentionPolicy": { "whenScaled": "Delete" } }), "whenScaled"),
         (json!({ "updateStrategy": { "type": "RollingUpdate" } }), "updateStrategy.type"),
@@ -218,7 +218,7 @@ async fn headless_client_service_is_recreated_because_an_apply_cannot_give_it_an
     let space = Space::new("headless");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();
-    founded(&space, &wanted).await;
+    bootstrapped(&space, &wanted).await;
     let mut headless = wanted.client_service.clone();
     headless.body["spec"]["clusterIP"] = json!("None");
     let made = writer.create(&headless).await.unwrap();
@@ -254,7 +254,7 @@ async fn stateful_set_is_not_recreated_when_a_policy_adds_fields_to_its_pvc_temp
         _ => None,
     };
     eventually("the policy is obeyed", obeyed).await;
-    let made = founded(&space, &wanted).await;
+    let made = bootstrapped(&space, &wanted).await;
     assert!(team(&made.body), "{}", made.body);
 
     let of_the_set = async |wanted: &Desired| {

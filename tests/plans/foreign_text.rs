@@ -55,7 +55,7 @@ const PIECES: [&str; 16] = [
 ];
 
 fn logs(text: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     dies(&mut world, 1, &json!({ "level": "fatal", "msg": text }).to_string());
     let entry = json!({
         "msg": "rejected connection on client endpoint", "remote-addr": "10.0.1.1:1",
@@ -67,7 +67,7 @@ fn logs(text: &str) -> World {
 }
 
 fn certificates(text: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let certificate = world.certificate(&world.desired.names.server_secret());
     certificate.subject = text.to_owned();
     certificate.dns_names = [text.to_owned()].into();
@@ -75,7 +75,7 @@ fn certificates(text: &str) -> World {
 }
 
 fn field_managers(text: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     world.body(&key)["spec"]["selector"] = json!({ "app": "other" });
     sets(&mut world, &key, text, json!({ "f:spec": { "f:selector": {} } }));
@@ -118,7 +118,7 @@ fn charts(text: &str) -> World {
 }
 
 fn guard_and_journal(text: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let obstacles = json!([{ "text": text, "is_of_access": true }, { "text": text, "is_of_access": false }]);
     world.live.guard_obstacles = Lookup::Found(serde_json::from_value(obstacles).expect("obstacles"));
     world.journal().run = Some(Run { who: text.to_owned(), ..run(Default::default(), None) });

@@ -2,11 +2,11 @@
 //! members.
 
 pub mod attention;
+pub mod bootstrapping;
 pub mod budgets;
 mod clients;
 mod evictions;
 pub mod evidence;
-pub mod founding;
 pub mod growth;
 pub mod in_pods;
 pub mod leaving;

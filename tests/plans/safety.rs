@@ -32,7 +32,7 @@ fn position(plan: &Plan, start: &str) -> usize {
 
 #[test]
 fn membership_change_over_the_step_limit_is_blocked_instead_of_truncated() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     // No stack file may have so many members, but their joins take more moves than a plan may have.
     world.desired.stack.members = 99;
     let plan = planned(&world);
@@ -43,7 +43,7 @@ fn membership_change_over_the_step_limit_is_blocked_instead_of_truncated() {
 
 #[test]
 fn unresponsive_member_without_a_pvc_is_removed_before_its_pod_is_deleted() {
-    let mut world = in_pods::founded();
+    let mut world = in_pods::bootstrapped();
     dies(&mut world, 1, "out of memory");
     world.intent.restart = true;
     let plan = planned(&world);
@@ -65,7 +65,7 @@ fn corrupt_last_voter_is_removed_only_after_another_is_promoted() {
 
 #[test]
 fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
-    let mut world = in_pods::founded();
+    let mut world = in_pods::bootstrapped();
     world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
     world.pvcs().pop();
@@ -80,14 +80,14 @@ fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
 #[test]
 fn scale_up_from_zero_with_a_lost_pvc_is_blocked_if_members_may_start_without_data() {
     let with_state = |is_sealed: bool| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let names = world.desired.names.clone();
         world.body(&names.stateful_set())["spec"]["replicas"] = 0.into();
         (world.members, world.live.pods) = (Members::NotRunning, Lookup::Found(Vec::new()));
         world.handshakes.clear();
         world.pvcs().remove(0);
         if !is_sealed {
-            let open = window(&world.desired.stack, &names, &Window::Founding);
+            let open = window(&world.desired.stack, &names, &Window::Bootstrapping);
             world.store(open);
         }
         planned(&world)
@@ -110,7 +110,7 @@ fn cut(world: &mut World, members: u64, ends: [u64; 2]) {
 
 #[test]
 fn broken_peer_connection_blocks_defragmentation_but_not_a_restart() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     cut(&mut world, 3, [1, 2]);
     world.intent.restart = true;
     assert_eq!(codes(&planned(&world)), [""; 0]);

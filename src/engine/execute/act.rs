@@ -55,7 +55,7 @@ impl<W: World> Run<'_, W> {
                 .await
             }
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_pre_stop_hook(*ordinal).await,
-            Action::BeginFounding => self.begin_bootstrap().await,
+            Action::BeginBootstrap => self.begin_bootstrap().await,
             Action::DiscardBootstrapPvc { pvc: _, uid, may_hold_data } => {
                 self.discard_bootstrap_pvc(uid, *may_hold_data).await
             }

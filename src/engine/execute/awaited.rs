@@ -31,7 +31,7 @@ impl<W: World> Run<'_, W> {
     /// Checks a wait's condition once. Returns what to keep waiting for, or `None` if the condition is met.
     pub(super) async fn check_wait_condition(&mut self, wait: &Wait) -> Result<Missing, Halt> {
         let (ordinal, missing) = match wait {
-            Wait::Founded { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
+            Wait::Bootstrapped { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
             Wait::Joined { ordinal, peer_url } => (*ordinal, self.why_not_joined(*ordinal, peer_url).await?),
             Wait::Voting { ordinal, peer_url } => (*ordinal, self.why_not_voting(*ordinal, peer_url).await?),
             Wait::Gone { ordinal } => {
@@ -355,8 +355,9 @@ mod tests {
     #[test]
     fn bootstrap_waits_until_the_first_pod_is_ready() {
         let fake = Fake::of(1);
-        let lacks =
-            || fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await).unwrap();
+        let lacks = || {
+            fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await).unwrap()
+        };
         assert_eq!(lacks(), None);
         fake.state().pods.get_mut(&0).unwrap().ready = false;
         assert_eq!(lacks(), Some((0, "orders-0 to be Ready".to_owned())));
@@ -366,7 +367,7 @@ mod tests {
     fn corrupt_alarm_in_restored_data_fails_the_run_immediately() {
         let fake = Fake::of(1);
         fake.raise_alarm(2, "CORRUPT");
-        let ended = fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await);
+        let ended = fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await);
         assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
     }
 
@@ -382,7 +383,8 @@ mod tests {
     fn auth_error_after_a_restore_fails_the_run_unless_the_pod_is_outdated() {
         let fake = Fake::of(1);
         fake.state().requires_auth = true;
-        let lacks = || fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await);
+        let lacks =
+            || fake.run(async |run| run.check_wait_condition(&Wait::Bootstrapped { ordinal: 0 }).await);
         fake.set_observed_template(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
         assert!(format!("{:?}", lacks()).contains("has auth enabled"));

@@ -28,7 +28,7 @@ impl<W: World> Run<'_, W> {
     /// Fails unless the precondition holds. The variants are documented on `Precondition`.
     pub(super) async fn require_precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         match precondition {
-            Precondition::NeverFounded => self.require_never_bootstrapped().await,
+            Precondition::NeverBootstrapped => self.require_never_bootstrapped().await,
             Precondition::Replicas { one_of } => self.require_replica_count(one_of).await,
             Precondition::Listed { peer_url } => match self.wait_for_member_list().await?.at(peer_url) {
                 Some(_) => Ok(()),
@@ -225,7 +225,7 @@ impl<W: World> Run<'_, W> {
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(pvc.as_ref(), recorded, self.journal.cluster_id);
         // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
-        let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
+        let bootstrap_uid = self.journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
         let is_bootstrap_pvc = pvc.is_some_and(|pvc| Some(&pvc.uid) == bootstrap_uid);
         Ok(match doubt {
             Some(Doubt::Recreated) => None,

@@ -24,7 +24,7 @@ impl<W: World> Run<'_, W> {
     /// may hold the cluster's data.
     pub(super) async fn begin_bootstrap(&mut self) -> Result<(), Halt> {
         let started_at = self.world.now();
-        self.journal.founding.get_or_insert(BootstrapRecord { started_at, pvc_uid: None, snapshot: None });
+        self.journal.bootstrap.get_or_insert(BootstrapRecord { started_at, pvc_uid: None, snapshot: None });
         // A new cluster has no users.
         self.journal.auth = Made::default();
         self.write_journal().await
@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods {
             return Ok(());
         }
-        let recorded_uid = self.journal.founding.as_ref().and_then(|founding| founding.pvc_uid.clone());
+        let recorded_uid = self.journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.clone());
         let name = self.names.pvc(0).name;
         let danger = "the original volume may have held the cluster's data";
         match (self.read_member_pvc(0).await?, recorded_uid) {
@@ -50,8 +50,8 @@ impl<W: World> Run<'_, W> {
             }
             (None, None) => Ok(()),
             (Some(pvc), None) => {
-                if let Some(founding) = &mut self.journal.founding {
-                    founding.pvc_uid = Some(pvc.uid);
+                if let Some(bootstrap) = &mut self.journal.bootstrap {
+                    bootstrap.pvc_uid = Some(pvc.uid);
                     self.write_journal().await?;
                 }
                 Ok(())
@@ -72,7 +72,7 @@ impl<W: World> Run<'_, W> {
         let key = self.names.pvc(0);
         self.retry_transient_failures(SECOND, async |run| {
             let pvc = run.read_member_pvc(0).await?.filter(|pvc| pvc.uid == uid);
-            let Some(bootstrap) = &mut run.journal.founding else { return Ok(Ok(())) };
+            let Some(bootstrap) = &mut run.journal.bootstrap else { return Ok(Ok(())) };
             if !may_hold_data {
                 let Some(pvc) = &pvc else { return Ok(Ok(())) };
                 if !was_never_bound(pvc, bootstrap) {
@@ -110,7 +110,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// Waits for the first member to become leader, because a resumed run may get here during the initial election.
     pub(super) async fn record_cluster_id(&mut self) -> Result<(), Halt> {
-        self.wait(&Wait::Founded { ordinal: 0 }).await?;
+        self.wait(&Wait::Bootstrapped { ordinal: 0 }).await?;
         self.record_bootstrap_pvc().await?;
         let status = self.wait_for_status(0).await?;
         if status.repeats_alarms() {

@@ -199,7 +199,8 @@ impl<W: World> Run<'_, W> {
         // Only compare with the bootstrap PVC while no member is recorded. After that, the first member's PVC may
         // legitimately have been replaced, or restored by a backup tool.
         let none_recorded = self.journal.members.is_empty();
-        let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.pvc_uid.as_ref());
+        let bootstrapped_on =
+            self.journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
         if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_pvc.uid) {
             return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", live_pvc.name)));
         }

@@ -140,7 +140,7 @@ impl<W: World> Run<'_, W> {
     /// Adds the cluster ID and the voters to the journal, in case an interrupted run did not record them. The IDs
     /// cannot be queried once the members have stopped. The caller writes the journal.
     async fn record_voters(&mut self, etcd: &Etcd) -> Result<(), Halt> {
-        if self.journal.cluster_id.is_none() && self.journal.founding.is_some() {
+        if self.journal.cluster_id.is_none() && self.journal.bootstrap.is_some() {
             self.journal.cluster_id = Some(etcd.cluster_id);
             self.journal.moving = None;
         }
@@ -179,7 +179,7 @@ impl<W: World> Run<'_, W> {
     /// If `step` has waited for the members to serve clients, records that they are serving. If the members have
     /// switched data directories, also records that the user chose the data in the active directory.
     pub(super) async fn record_serving_after_step(&mut self, step: &Step) -> Result<(), Halt> {
-        let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
+        let proves_serving = |wait: &Wait| matches!(wait, Wait::Bootstrapped { .. } | Wait::Back { .. });
         let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // Skip runs that explicitly choose the cluster's data, such as a restore. They record the user's choice
         // themselves.

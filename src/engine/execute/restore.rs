@@ -200,10 +200,10 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn find_restored_data_dir(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(pvc) = self.read_member_pvc(0).await? else { return Ok(None) };
         let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
-            dormant.founding.as_ref().is_some_and(|founding| {
+            dormant.bootstrap.as_ref().is_some_and(|bootstrap| {
                 dormant.is_new
-                    && founding.snapshot.as_deref() == Some(sha256)
-                    && founding.pvc_uid.as_ref() == Some(&pvc.uid)
+                    && bootstrap.snapshot.as_deref() == Some(sha256)
+                    && bootstrap.pvc_uid.as_ref() == Some(&pvc.uid)
             })
         };
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(data_dir, _)| data_dir.clone()))
@@ -250,14 +250,15 @@ impl<W: World> Run<'_, W> {
                 "PVC `{name}` was deleted while the snapshot was restored to it"
             )));
         }
-        let founding =
+        let bootstrap =
             BootstrapRecord { started_at: self.world.now(), pvc_uid, snapshot: Some(sha256.to_owned()) };
-        let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
+        let restored =
+            DormantCluster { is_new: true, bootstrap: Some(bootstrap), ..DormantCluster::default() };
         // Also record the current data directory, or no run could roll back to it. A destroyed stack has no bootstrap
         // ConfigMap, but its PVC annotations may still name the directory.
         let live = self.read_live_object(&self.names.bootstrap()).await?;
         let in_use = live.as_ref().and_then(bootstrap_data_dir).or_else(|| pvc.as_ref()?.data_dir.as_deref());
-        let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
+        let was_used = self.journal.cluster_id.is_some() || self.journal.bootstrap.is_some();
         let in_use = in_use.or(was_used.then(|| self.names.default_data_dir()));
         self.journal.data_dir = self.journal.data_dir.take().or(in_use.map(str::to_owned));
         self.journal.set_aside.retain(|_, dormant| !dormant.is_new);

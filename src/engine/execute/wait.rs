@@ -16,16 +16,16 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut last_nudge_check = self.world.now();
         let holds = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
-            if let Wait::Founded { .. } = wait {
+            if let Wait::Bootstrapped { .. } = wait {
                 run.record_bootstrap_pvc().await?;
             }
             let Some((ordinal, missing)) = run.check_wait_condition(wait).await? else {
                 return Ok(Probe::Done(()));
             };
-            if let Wait::Founded { .. } = wait {
+            if let Wait::Bootstrapped { .. } = wait {
                 run.switch_to_shared_data_if_found().await?;
             }
-            if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
+            if let Wait::Bootstrapped { .. } | Wait::Joined { .. } = wait {
                 run.delete_outdated_pod(ordinal).await?;
             }
             if let Wait::Joined { .. } | Wait::Voting { .. } = wait {

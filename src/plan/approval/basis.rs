@@ -163,7 +163,7 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         Action::AddLearner { .. }
         | Action::AdoptCluster { .. }
         | Action::Apply { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact

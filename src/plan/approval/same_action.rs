@@ -224,7 +224,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::AdoptCluster { .. }
         | Action::SetAside { .. }
         | Action::DisarmStopHook { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::DiscardBootstrapPvc { .. }
         | Action::RecordCluster
         | Action::AddLearner { .. }

@@ -88,10 +88,10 @@ pub(super) fn may_have_newer_directory(desired: &Desired, live: &Live) -> bool {
 /// Returns true if a bootstrap has started on the first member's PVC. That PVC might hold data even if no cluster ID
 /// was recorded. If the bootstrap has not recorded a PVC's UID yet, the current PVC is assumed to match.
 pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
-    let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
-    founding
+    let bootstrap = live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
+    bootstrap
         .zip(first_member_pvc(desired, live))
-        .is_some_and(|(founding, pvc)| founding.pvc_uid.as_ref().is_none_or(|uid| *uid == pvc.uid))
+        .is_some_and(|(bootstrap, pvc)| bootstrap.pvc_uid.as_ref().is_none_or(|uid| *uid == pvc.uid))
 }
 
 /// Returns true if a restore would replace data that clients may have used.

@@ -291,7 +291,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     }
     if request.cluster_id.is_none()
         && given.bootstrapped
-        && given.observed.live.journal.found().is_none_or(|journal| journal.founding.is_none())
+        && given.observed.live.journal.found().is_none_or(|journal| journal.bootstrap.is_none())
     {
         return Some(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",

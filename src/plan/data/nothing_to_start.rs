@@ -34,7 +34,7 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
                  or replaced"
             ),
         )
-    } else if journal.cluster_id.is_none() && journal.founding.is_none() {
+    } else if journal.cluster_id.is_none() && journal.bootstrap.is_none() {
         let (recorded, _) = journal.previous()?;
         let bootstrap = desired.names.bootstrap();
         (

@@ -145,7 +145,7 @@ fn is_record_outdated(record: &VolumeRecord, annotations: &PvcAnnotations<'_>) -
 }
 
 fn has_cluster(journal: &Journal) -> bool {
-    journal.cluster_id.is_some() || journal.founding.is_some()
+    journal.cluster_id.is_some() || journal.bootstrap.is_some()
 }
 
 /// Which is more recent: the stored journal, or the volume record on the PVCs.

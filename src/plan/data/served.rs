@@ -203,11 +203,11 @@ fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str
 /// Describes a data directory by its cluster ID. If the ID is unknown, names the snapshot that was restored into the
 /// directory.
 fn describe_data_dir_contents(journal: &Journal, record: &VolumeRecord, data_dir: &str) -> String {
-    let (founding, cluster) = match journal.set_aside.get(data_dir) {
-        Some(dormant) => (&dormant.founding, dormant.cluster_id),
-        None => (&journal.founding, journal.cluster_id),
+    let (bootstrap, cluster) = match journal.set_aside.get(data_dir) {
+        Some(dormant) => (&dormant.bootstrap, dormant.cluster_id),
+        None => (&journal.bootstrap, journal.cluster_id),
     };
-    let snapshot = founding.as_ref().and_then(|founding| founding.snapshot.as_ref());
+    let snapshot = bootstrap.as_ref().and_then(|bootstrap| bootstrap.snapshot.as_ref());
     let what = match (cluster, snapshot.map(|sha256| record.snapshots.get(sha256))) {
         (Some(id), _) => format!("the data of cluster {id}"),
         (None, Some(Some(name))) => format!("the snapshot {name}"),
@@ -266,7 +266,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         Action::AddLearner { .. }
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact

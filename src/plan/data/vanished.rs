@@ -40,7 +40,7 @@ fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
 }
 
 fn has_bootstrap_begun(live: &Live) -> bool {
-    live.journal.found().is_some_and(|journal| journal.founding.is_some())
+    live.journal.found().is_some_and(|journal| journal.bootstrap.is_some())
 }
 
 /// Returns true if the plan begins the bootstrap of a cluster, and restores no data into it.

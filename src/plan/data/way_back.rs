@@ -201,7 +201,7 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
         | Action::Apply { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact

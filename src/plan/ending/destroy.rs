@@ -260,7 +260,7 @@ fn holds_cluster_data(plan: &Draft, live: &Live, pvc: &Pvc) -> bool {
     let journal = live.journal.found();
     let is_member_pvc =
         journal.is_some_and(|journal| journal.members.values().any(|record| record.pvc_uid == pvc.uid));
-    let bootstrap_pvc_uid = journal.and_then(|journal| journal.founding.as_ref()?.pvc_uid.as_ref());
+    let bootstrap_pvc_uid = journal.and_then(|journal| journal.bootstrap.as_ref()?.pvc_uid.as_ref());
     is_member_pvc
         || bootstrap_pvc_uid == Some(&pvc.uid)
         || (plan.recorded.is_some() && pvc.cluster_id == plan.recorded)

@@ -116,7 +116,7 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }
         | Action::Apply { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::Bind { .. }
         | Action::ChangeAuth { .. }
         | Action::Compact

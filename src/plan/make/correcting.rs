@@ -61,7 +61,7 @@ fn stuck_bootstrap(given: Given<'_>) -> Option<&BootstrapRecord> {
     let is_down = given.roster.reading.is_none() && live.pods.found()?.iter().all(cannot_start);
     let is_first_cluster = given.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
     let has_pvcs = !given.desired.names.data_in_pods && live.pvcs.found().is_some();
-    if is_down && is_first_cluster && has_pvcs { journal.founding.as_ref() } else { None }
+    if is_down && is_first_cluster && has_pvcs { journal.bootstrap.as_ref() } else { None }
 }
 
 /// Whether the stack file names no class, and the cluster's default is now another class than the PVC's.

@@ -394,11 +394,11 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
 
 /// During bootstrap, explains why the first member is not running, if the cause is known.
 pub fn first_member_down_warning(given: Given<'_>) -> Option<Warning> {
-    let founder = given.roster.at(0)?;
+    let first_member = given.roster.at(0)?;
     (!given.bootstrapped).then_some(WarningCode::FirstMemberDown.warning(format!(
         "{} is not running: {}",
-        founder.name,
-        founder.trouble()?.describe()
+        first_member.name,
+        first_member.trouble()?.describe()
     )))
 }
 

@@ -327,13 +327,13 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
         // The unreadable journal may still list the members, so do not guess.
         Lookup::Failed(_) => return BTreeSet::new(),
     };
-    if !journal.members.is_empty() || journal.founding.is_some() && journal.cluster_id.is_none() {
+    if !journal.members.is_empty() || journal.bootstrap.is_some() && journal.cluster_id.is_none() {
         return BTreeSet::new();
     }
     let is_current = |pvc: &&Pvc| !pvc.cluster_id.is_some_and(|id| journal.is_dormant(id));
     let mut pvcs = live.pvcs.found().into_iter().flatten();
     // Bootstrap records the cluster ID before it records the first member. In between, only ordinal 0 exists.
-    if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.pvc_uid.as_ref()) {
+    if let Some(first) = journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref()) {
         let is_there = pvcs.clone().any(|pvc| pvc.uid == *first && !pvc.terminating);
         let is_alone = pvcs.filter(is_current).all(|pvc| pvc.uid == *first);
         return if is_there && is_alone { [0].into() } else { BTreeSet::new() };
@@ -353,8 +353,8 @@ pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
     let ordinals = members_inferred_from_pvcs(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.pvc.is_some());
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
-    let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let is_deleted = founding.is_none_or(|founding| founding.pvc_uid.is_none());
+    let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
+    let is_deleted = bootstrap.is_none_or(|bootstrap| bootstrap.pvc_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
         WarningCode::MembersInferredFromPvcs.warning(format!(
             "the journal, which records the members, was deleted. The members whose PVCs are annotated \

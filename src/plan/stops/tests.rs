@@ -10,7 +10,7 @@ fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
     let action = Action::StopMembers { object: stateful_set, expects: Expects::MadeBefore, take: Vec::new() };
     let steps = [
         Step::new("stop", vec![action]).waits_for([Wait::Gone { ordinal: 0 }]),
-        Step::new("start", Vec::new()).waits_for([Wait::Founded { ordinal: 0 }]),
+        Step::new("start", Vec::new()).waits_for([Wait::Bootstrapped { ordinal: 0 }]),
     ];
     let returns =
         |steps: &[Step]| Vec::from_iter(stops_of_first_step(&names, steps).iter().map(|stop| stop.returns));

@@ -40,7 +40,7 @@ fn side_of_secret(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
 
 /// Resolves `--allow-new-certificates` to the sides whose CA is lost. The flag has no effect if no CA is lost.
 pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended, now: Timestamp) {
-    let has_begun = live.journal.found().is_some_and(|journal| journal.founding.is_some())
+    let has_begun = live.journal.found().is_some_and(|journal| journal.bootstrap.is_some())
         || live.object(&desired.names.bootstrap()).is_some();
     if intent.allow_new_certificates && (has_begun || !matches!(recorded_cluster(desired, live), Ok(None))) {
         intended.reissue.extend(sides_with_lost_ca(desired, live, now));

@@ -78,7 +78,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     let is_bootstrapping = live
         .journal
         .found()
-        .is_some_and(|journal| journal.founding.is_some() && journal.cluster_id.is_none());
+        .is_some_and(|journal| journal.bootstrap.is_some() && journal.cluster_id.is_none());
     let staying =
         roster.members().filter(|known| !is_bootstrapping && known.ordinal < desired.stack.members.into());
     status.add_notes(plan::old_class::describe_old_class_pvcs(

@@ -24,7 +24,7 @@ impl Journal {
         self.from_version = None;
         let outgoing = DormantCluster {
             is_new: false,
-            founding: mem::replace(&mut self.founding, next.founding),
+            bootstrap: mem::replace(&mut self.bootstrap, next.bootstrap),
             cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
             members: mem::replace(&mut self.members, next.members),
             left: mem::replace(&mut self.left, next.left),
@@ -42,7 +42,7 @@ impl Journal {
     /// During the bootstrap of an empty cluster, records that the members use `data_dir`. That is a named directory, or
     /// the shared directory if the first member has found data there. Neither change leaves a dormant cluster behind.
     pub(crate) fn follow_bootstrap(&mut self, data_dir: &str) {
-        if self.founding.is_none() || self.cluster_id.is_some() || self.is_restored() {
+        if self.bootstrap.is_none() || self.cluster_id.is_some() || self.is_restored() {
             return;
         }
         match self.data_dir.as_deref() {
@@ -108,7 +108,7 @@ impl Journal {
     pub(crate) fn has_lost_moved_data(&self, pvcs: &[Pvc]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
         let mut bootstraps =
-            self.set_aside.values().flat_map(|cluster| &cluster.founding).chain(&self.founding);
+            self.set_aside.values().flat_map(|cluster| &cluster.bootstrap).chain(&self.bootstrap);
         is_stopped
             && bootstraps.any(|bootstrap| {
                 bootstrap.pvc_uid.as_ref().is_some_and(|uid| !Pvc::is_listed_with_volume(pvcs, uid))
@@ -121,7 +121,7 @@ impl Journal {
         let Some(moving) = self.moving.as_mut().filter(|moving| moving.phase > Phase::Open) else { return };
         moving.phase = Phase::Fenced;
         moving.copied = None;
-        self.founding = None;
+        self.bootstrap = None;
         self.data_dir = None;
         self.set_aside.clear();
     }
@@ -145,7 +145,7 @@ impl Journal {
 
     /// Whether the current cluster was restored from a snapshot.
     pub fn is_restored(&self) -> bool {
-        self.founding.as_ref().is_some_and(|founding| founding.snapshot.is_some())
+        self.bootstrap.as_ref().is_some_and(|bootstrap| bootstrap.snapshot.is_some())
     }
 
     /// Returns the data directory and the cluster that `--restore previous` returns to.

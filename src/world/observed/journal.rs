@@ -80,7 +80,8 @@ pub struct Journal {
     #[serde(default)]
     pub history: Vec<PastRun>,
     /// The cluster's bootstrap. A run records it just before the bootstrap makes its first change.
-    pub founding: Option<BootstrapRecord>,
+    #[serde(rename = "founding")]
+    pub bootstrap: Option<BootstrapRecord>,
     /// The cluster ID, recorded as soon as the first member serves clients.
     pub cluster_id: Option<Id>,
     /// The etcd version that the members were last meant to run. It is recorded in case the StatefulSet is deleted.
@@ -138,7 +139,8 @@ pub struct DormantCluster {
     #[serde(default)]
     pub is_new: bool,
     /// How the cluster was bootstrapped.
-    pub founding: Option<BootstrapRecord>,
+    #[serde(rename = "founding")]
+    pub bootstrap: Option<BootstrapRecord>,
     /// The cluster ID, if one was recorded.
     pub cluster_id: Option<Id>,
     /// The cluster's members, by name.

@@ -46,7 +46,7 @@ impl Served {
             may_have_started(rollback.instead_of.as_deref())
         } else if journal.cluster_id.is_some() {
             Served::seen_serving_from(data_dir)
-        } else if journal.founding.is_some() {
+        } else if journal.bootstrap.is_some() {
             may_have_started(journal.previous().map(|(before, _)| before))
         } else {
             Served::default()

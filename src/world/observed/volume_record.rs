@@ -101,7 +101,7 @@ impl VolumeRecord {
         if pvcs_can_identify_members(&journal, pvcs, data_dir) {
             journal.members.clear();
             journal.version = None;
-            if let Some(bootstrap) = &mut journal.founding {
+            if let Some(bootstrap) = &mut journal.bootstrap {
                 bootstrap.pvc_uid = None;
             }
         }
@@ -126,7 +126,7 @@ fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_data_dir: O
     }
 
     // Every recorded PVC that still exists must carry this cluster's ID, or we would lose track of its member.
-    let bootstrap_uid = journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
+    let bootstrap_uid = journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
     let recorded_uids: Vec<&String> =
         journal.members.values().map(|member| &member.pvc_uid).chain(bootstrap_uid).collect();
     let is_annotated = |pvc: &Pvc| pvc.cluster_id == Some(cluster_id);
@@ -139,8 +139,8 @@ fn has_cluster_restored_from(journal: &Journal, sha256: &str) -> bool {
     journal
         .set_aside
         .values()
-        .filter_map(|cluster| cluster.founding.as_ref())
-        .chain(&journal.founding)
+        .filter_map(|cluster| cluster.bootstrap.as_ref())
+        .chain(&journal.bootstrap)
         .any(|bootstrap| bootstrap.snapshot.as_deref() == Some(sha256))
 }
 
@@ -173,7 +173,7 @@ fn journal_subset_to_store(journal: &Journal) -> Journal {
         .and_then(|data_dir| journal.version_being_replaced(data_dir))
         .or(journal.version.as_deref());
     Journal {
-        founding: journal.founding.clone(),
+        bootstrap: journal.bootstrap.clone(),
         cluster_id: journal.cluster_id,
         version: version.map(str::to_owned),
         place: journal.place.clone(),

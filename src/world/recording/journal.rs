@@ -28,7 +28,8 @@ pub struct Past {
     finished: Option<Finished>,
     /// The last run, if it did not finish its plan.
     unfinished: Option<Run>,
-    founding: Option<BootstrapRecord>,
+    #[serde(rename = "founding")]
+    bootstrap: Option<BootstrapRecord>,
     cluster_id: Option<Id>,
     version: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -75,7 +76,7 @@ impl Past {
         let Journal {
             run,
             history: _,
-            founding,
+            bootstrap,
             cluster_id,
             version,
             from_version,
@@ -110,7 +111,7 @@ impl Past {
         Past {
             finished,
             unfinished,
-            founding,
+            bootstrap,
             cluster_id,
             version,
             from_version,
@@ -136,7 +137,7 @@ impl Past {
 
     /// Rebuilds the journal from the recorded fields.
     pub fn journal(&self) -> Journal {
-        let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
+        let Past { finished, unfinished, bootstrap, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
         let Past {
             from_version,
@@ -153,7 +154,7 @@ impl Past {
         Journal {
             run: unfinished.or_else(|| finished.map(rebuild_finished_run)),
             history: Vec::new(),
-            founding,
+            bootstrap,
             cluster_id,
             version,
             from_version,

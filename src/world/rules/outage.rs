@@ -31,9 +31,9 @@ pub fn infer_outage(steps: &[Step], done: usize, acted: Option<usize>, data: Exi
     let replaces = data == ExistingData::Replaced;
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {
-        step.after
-            .iter()
-            .any(|wait| matches!(wait, Wait::Back { .. }) || replaces && matches!(wait, Wait::Founded { .. }))
+        step.after.iter().any(|wait| {
+            matches!(wait, Wait::Back { .. }) || replaces && matches!(wait, Wait::Bootstrapped { .. })
+        })
     };
     let is_start_pending = steps.iter().position(starts).is_some_and(|start| done <= start);
     match steps.iter().position(stops) {

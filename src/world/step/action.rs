@@ -156,7 +156,8 @@ pub enum Action {
     },
     /// Records in the journal that the bootstrap begins. From now on, the PVC of
     /// ordinal 0 may contain data.
-    BeginFounding,
+    #[serde(rename = "begin_founding")]
+    BeginBootstrap,
     /// Deletes the first member's PVC before a cluster is recorded, so that the bootstrap can continue on a new PVC.
     #[serde(rename = "discard_bootstrap_claim")]
     DiscardBootstrapPvc {

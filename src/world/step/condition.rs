@@ -11,7 +11,8 @@ use crate::value::{certificate::Side, field::takeover::Predecessor, object::Obje
 #[schemars(rename = "Guard")]
 pub enum Precondition {
     /// Neither the journal nor the StatefulSet records a cluster ID.
-    NeverFounded,
+    #[serde(rename = "never_founded")]
+    NeverBootstrapped,
     /// The StatefulSet has an expected replica count. A missing StatefulSet counts as zero.
     Replicas {
         /// The accepted replica counts.
@@ -153,7 +154,8 @@ pub enum Precondition {
 #[serde(rename_all = "snake_case", tag = "wait")]
 pub enum Wait {
     /// The member responds and is the leader.
-    Founded {
+    #[serde(rename = "founded")]
+    Bootstrapped {
         /// The member's ordinal.
         ordinal: usize,
     },

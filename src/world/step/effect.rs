@@ -30,7 +30,7 @@ impl Action {
             Action::Adopt { .. }
             | Action::AdoptCluster { .. }
             | Action::Apply { .. }
-            | Action::BeginFounding
+            | Action::BeginBootstrap
             | Action::Bind { .. }
             | Action::ChangeAuth { .. }
             | Action::Compact

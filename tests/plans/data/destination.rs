@@ -76,7 +76,7 @@ fn ci_runner_blocks_a_run_that_deletes_data_or_changes_the_version_but_plan_only
         (upgrading::world("3.5.35", "3.6.16"), "apply FILE"),
         (upgrading::world("3.7.3", "3.6.16"), "apply FILE"),
         (World::of(5, &format!("{SCALE_DOWN}[storage]\non_scale_down = 'delete'\n")), "apply FILE"),
-        (World { intent: replace, ..World::founded() }, "apply FILE --replace orders-1"),
+        (World { intent: replace, ..World::bootstrapped() }, "apply FILE --replace orders-1"),
         (destroyed(World::wanting(DELETES_DATA), &[]), "destroy FILE"),
     ] {
         for is_strict in [false, true] {
@@ -102,7 +102,7 @@ fn ci_runner_allows_a_plan_that_keeps_every_pvc_and_the_version() {
     let restore = Intent { restore: snapshot(), ..Intent::default() };
     for world in [
         World::of(5, SCALE_DOWN),
-        World { intent: restore, ..World::founded() },
+        World { intent: restore, ..World::bootstrapped() },
         // `destroy` ignores the version in the stack file.
         destroyed(upgrading::world("3.5.35", "3.6.16"), &[]),
     ] {
@@ -144,7 +144,7 @@ fn failed_upload_only_falls_back_to_the_disk_of_a_ci_runner_if_the_pvcs_are_kept
 #[test]
 fn later_destroy_does_not_rely_on_a_final_snapshot_on_the_ci_runner() {
     for finished_at in [Some(NOW), None] {
-        let keeping = destroyed(World::founded(), &[]).plan();
+        let keeping = destroyed(World::bootstrapped(), &[]).plan();
         let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
         world.journal().run =
             Some(Run { finished_at, ..begun(Ending::Destroy, &keeping, snapshot_on_runner()) });

@@ -53,7 +53,7 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
 
 #[test]
 fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
-    let plan = destroyed(World::founded(), &[]).plan();
+    let plan = destroyed(World::bootstrapped(), &[]).plan();
     assert!(plan.is_applicable() && plan.complete, "{:?}", plan.blocked);
     assert_eq!(
         titles(&plan),
@@ -71,7 +71,7 @@ fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
         ]
     );
     let stop = &plan.steps[3];
-    let set = World::founded().desired.names.stateful_set();
+    let set = World::bootstrapped().desired.names.stateful_set();
     assert_eq!(
         stop.actions,
         [Action::Delete { uid: uid(&set), key: set }, Action::EndPods { ordinals: vec![0, 1, 2] }]
@@ -93,7 +93,7 @@ fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
 #[test]
 fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
     let all = with_pvcs(&["Secret/orders-client-ca", "Secret/orders-peer-ca"]);
-    let plan = destroyed(World::founded(), &named(&all)).plan();
+    let plan = destroyed(World::bootstrapped(), &named(&all)).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let last: Vec<&str> = titles(&plan).into_iter().skip(6).collect();
     assert_eq!(
@@ -130,19 +130,19 @@ fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
 
 #[test]
 fn delete_flag_rejects_unknown_objects_but_accepts_missing_member_pvcs() {
-    let plan = destroyed(World::founded(), &["Secret/payments-ca"]).plan();
+    let plan = destroyed(World::bootstrapped(), &["Secret/payments-ca"]).plan();
     assert_eq!(reasons(&plan), [("plan::no_such_object", "there is no `Secret/payments-ca` to delete")]);
-    let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-1"]).plan();
+    let plan = destroyed(World::bootstrapped(), &["PersistentVolumeClaim/data-orders-1"]).plan();
     assert!(
         plan.warning_texts()[0].contains("Without the deleted PVCs, `apply` cannot bring the cluster back")
     );
-    let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-5"]).plan();
+    let plan = destroyed(World::bootstrapped(), &["PersistentVolumeClaim/data-orders-5"]).plan();
     assert!(plan.is_applicable(), "the stack may have had it");
 }
 
 #[test]
 fn destroy_does_not_delete_recreated_objects_or_those_of_another_stack() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     let names = world.desired.names.clone();
     world.body(&names.budget())["metadata"]["labels"][STACK_LABEL] = json!("payments");
     world.body(&names.bootstrap())["metadata"]["uid"] = json!("another");
@@ -161,7 +161,7 @@ fn destroy_does_not_delete_recreated_objects_or_those_of_another_stack() {
 
 #[test]
 fn foreign_fields_do_not_block_destroy() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.stateful_set()["metadata"]["managedFields"] =
         json!([{ "manager": "kubectl-rollout", "operation": "Update", "fieldsV1": { "f:spec": {} } }]);
     assert!(world.plan().is_applicable());
@@ -169,7 +169,7 @@ fn foreign_fields_do_not_block_destroy() {
 
 #[test]
 fn destroy_without_a_journal_identifies_objects_by_their_labels() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
     assert!(plan.is_applicable() && plan.steps.len() == 6, "{:?}", plan.blocked);
@@ -201,7 +201,7 @@ fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());
     assert!(
-        !titles(&destroyed(World { intent: world.intent, ..World::founded() }, &[]).plan())[0]
+        !titles(&destroyed(World { intent: world.intent, ..World::bootstrapped() }, &[]).plan())[0]
             .contains("snapshot")
     );
 }
@@ -209,7 +209,7 @@ fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
 /// A member that answers without a quorum may not answer again after it has stopped.
 #[test]
 fn destroy_without_quorum_is_blocked_and_suggests_a_snapshot_of_the_surviving_member() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     let reading = world.reading();
     reading.linearizable = false;
     for name in ["orders-0", "orders-1"] {
@@ -287,7 +287,7 @@ fn destroy_warns_when_it_deletes_data_without_a_snapshot() {
 
 #[test]
 fn destroying_a_stopped_cluster_does_not_count_as_a_shutdown() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     assert!(world.plan().shuts_down());
     world.delete(&world.desired.names.stateful_set());
     world.pods().clear();
@@ -381,7 +381,7 @@ fn resumed_destroy_reuses_its_snapshot_only_if_the_stateful_set_is_deleted() {
 /// from the old template.
 #[test]
 fn restart_that_disconnects_clients_includes_members_without_a_pod() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.pods().remove(1);
     let plan = world.plan();
     assert!(titles(&plan)[1].starts_with("disconnect all clients: restart orders-0, orders-2 together"));
@@ -391,7 +391,7 @@ fn restart_that_disconnects_clients_includes_members_without_a_pod() {
 /// The foreign field stays until the end, but our own apply does not include it.
 #[test]
 fn template_that_disconnects_clients_omits_foreign_environment_variables() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     adds_env(&mut world, "TZ", "(not shown)");
     let plan = world.plan();
     let Action::Apply { object, .. } = &plan.steps[1].actions[0] else { panic!("{plan:?}") };
@@ -412,7 +412,7 @@ fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let pvc_uid = Some(world.pvcs()[0].uid.clone());
     *world.journal() = Journal {
-        founding: Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: None }),
+        bootstrap: Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: None }),
         ..Journal::default()
     };
     world.stateful_set()["metadata"]["annotations"] = json!({});
@@ -424,7 +424,7 @@ fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
 
 #[test]
 fn destroy_is_blocked_if_owner_references_would_delete_objects_outside_the_stack() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
     let reason = "Kubernetes would also delete objects that do not belong to this stack, because they have \
                   owner references to this stack's objects: PersistentVolumeClaim/backups";
@@ -443,7 +443,7 @@ pub fn stop(world: &mut World) {
 #[test]
 fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     let all = with_pvcs(&[]);
-    let mut world = destroyed(World::founded(), &named(&all));
+    let mut world = destroyed(World::bootstrapped(), &named(&all));
     let whole = world.plan();
     let mut run = begun(Ending::Destroy, &whole, saved().map(|saved| Snapshot { saved_at: NOW, ..saved }));
     run.intended = whole.intended.clone();
@@ -461,7 +461,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
 
 #[test]
 fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.delete_stateful_set();
     let plan = world.plan();
     assert_eq!(
@@ -476,8 +476,8 @@ fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
 
 #[test]
 fn interrupted_destroy_blocks_apply_and_release_until_it_is_abandoned() {
-    let mut world = World::founded();
-    let plan = destroyed(World::founded(), &[]).plan();
+    let mut world = World::bootstrapped();
+    let plan = destroyed(World::bootstrapped(), &[]).plan();
     world.journal().run = Some(begun(Ending::Destroy, &plan, None));
     let plan = world.plan();
     assert_eq!(
@@ -498,8 +498,8 @@ fn interrupted_destroy_blocks_apply_and_release_until_it_is_abandoned() {
 /// were kept, then only the StatefulSet.
 #[test]
 fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
-    let mut world = World::founded();
-    let goes = destroyed(World::founded(), &[]).plan();
+    let mut world = World::bootstrapped();
+    let goes = destroyed(World::bootstrapped(), &[]).plan();
     for change in &goes.changes {
         world.delete(&change.key);
     }
@@ -514,7 +514,7 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
 
 pub fn with_namespace(neighbours: Neighbours) -> World {
     let all = with_pvcs(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
-    let mut world = destroyed(World::founded(), &named(&all));
+    let mut world = destroyed(World::bootstrapped(), &named(&all));
     world.live.neighbours = neighbours;
     world
 }
@@ -570,7 +570,7 @@ fn namespace_is_deleted_last_and_only_if_empty_and_created_by_the_stack() {
 
 #[test]
 fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_digest() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     let names = ["a".to_owned(), "b".to_owned()];
     world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();
     let plan = world.plan();
@@ -593,15 +593,15 @@ fn destroying_or_releasing_an_absent_stack_has_no_changes() {
 
 #[test]
 fn destroy_and_its_delete_flags_change_the_plan_digest() {
-    let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().into_draft().digest;
-    let apply = World::founded().plan().into_draft().digest;
+    let digest = |delete: &[&str]| destroyed(World::bootstrapped(), delete).plan().into_draft().digest;
+    let apply = World::bootstrapped().plan().into_draft().digest;
     let (destroy, pvc) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
     assert!(apply != destroy && destroy != pvc && apply != pvc);
 }
 
 #[test]
 fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.end = Some(Ending::Release);
     let budget = world.desired.names.budget();
     world.body(&budget)["metadata"]["labels"][STACK_LABEL] = json!("payments");
@@ -639,7 +639,7 @@ fn destroy_warns_that_it_cannot_stop_a_member_whose_node_is_not_ready() {
 
 #[test]
 fn destroy_does_not_tell_the_source_of_a_move_to_start_again() {
-    let mut keeping = destroyed(World::founded(), &[]);
+    let mut keeping = destroyed(World::bootstrapped(), &[]);
     stop(&mut keeping);
     warns_of(&keeping.plan(), "with `--move-in`, do not apply this stack file again");
 

@@ -27,7 +27,7 @@ fn deletes_pvcs(world: &mut World) {
 
 #[test]
 fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     deletes_pvcs(&mut world);
     assert_eq!(
         reasons(&world.plan()),
@@ -48,7 +48,7 @@ fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
 
 #[test]
 fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     world.pvcs()[1].owners = vec!["StatefulSet/orders".to_owned()];
     let told = "Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
                 PersistentVolumeClaim/data-orders-1 belongs to StatefulSet/orders";
@@ -56,7 +56,7 @@ fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     world.intent.delete = ["PersistentVolumeClaim/data-orders-1".parse().expect("a claim")].into();
     assert!(world.plan().is_applicable(), "it goes anyway");
 
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     let precondition = Precondition::PvcsStay { ordinals: vec![0, 1, 2] };
     assert_eq!(world.plan().steps[3].before, [precondition]);
     world.pvcs()[2].terminating = true;
@@ -92,7 +92,7 @@ fn resumed_destroy_reuses_its_snapshot_only_after_all_pods_are_gone() {
 
 #[test]
 fn ca_cannot_be_deleted_while_a_kept_pvc_holds_cluster_data() {
-    let plan = destroyed(World::founded(), &["Secret/orders-peer-ca"]).plan();
+    let plan = destroyed(World::bootstrapped(), &["Secret/orders-peer-ca"]).plan();
     assert_eq!(
         reasons(&plan),
         [(
@@ -102,12 +102,12 @@ fn ca_cannot_be_deleted_while_a_kept_pvc_holds_cluster_data() {
         )]
     );
     let two = ["Secret/orders-client-ca", "PersistentVolumeClaim/data-orders-0"];
-    assert_eq!(codes(&destroyed(World::founded(), &two).plan()), ["plan::authority_needed"]);
+    assert_eq!(codes(&destroyed(World::bootstrapped(), &two).plan()), ["plan::authority_needed"]);
     // A claim without data of this cluster needs none.
-    let mut world = destroyed(World::founded(), &["Secret/orders-peer-ca"]);
+    let mut world = destroyed(World::bootstrapped(), &["Secret/orders-peer-ca"]);
     let pvc = world.pvcs()[0].clone();
     world.journal().members.clear();
-    world.journal().founding = None;
+    world.journal().bootstrap = None;
     *world.pvcs() = vec![Pvc { cluster_id: None, ..pvc }];
     assert_eq!(codes(&world.plan()), [""; 0]);
 }
@@ -127,7 +127,7 @@ fn deleting_a_secret_that_cannot_be_recreated_requires_an_allowance() {
     );
     assert_eq!(plan.needs().delete, [Named::from(&key)].into());
 
-    let mut world = destroyed(World::founded(), &[]);
+    let mut world = destroyed(World::bootstrapped(), &[]);
     let names = world.desired.names.clone();
     let facts = world.live.secrets.get_mut(&names.server_secret()).expect("read");
     facts.keys.insert("keystore.jks".into());

@@ -47,7 +47,7 @@ fn new_cluster_with_a_data_folder_or_without_volumes_gets_no_named_directory() {
 fn stack_that_is_recreated_on_its_pvcs_keeps_its_directory_with_or_without_a_journal() {
     for data_dir in [None, Some(NAMED), Some("data.other-namespace.orders")] {
         for has_journal in [true, false] {
-            let mut world = World::founded();
+            let mut world = World::bootstrapped();
             world.journal().data_dir = data_dir.map(str::to_owned);
             world.pvcs().iter_mut().for_each(|pvc| pvc.data_dir = data_dir.map(str::to_owned));
             world.delete(&world.desired.names.stateful_set());

@@ -26,7 +26,7 @@ use crate::{
 
 #[test]
 fn recover_needs_no_wait_if_an_unstarted_voter_and_a_lost_pvc_make_quorum_impossible() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[1]);
     world.intent.restore = Some(Restore::Survivors);
     assert_eq!(codes(&world.plan()), ["plan::cannot_recover"]);
@@ -38,7 +38,7 @@ fn recover_needs_no_wait_if_an_unstarted_voter_and_a_lost_pvc_make_quorum_imposs
 
 #[test]
 fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_quorum"]);
@@ -63,7 +63,7 @@ fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
 fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() {
     let saves = "save a snapshot of orders-0, the only voter that answers, and verify it";
     for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         losing(&mut world, lost);
         world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
         world.intent.restore = snapshot();
@@ -83,7 +83,7 @@ fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() 
 
 #[test]
 fn restore_without_quorum_saves_snapshots_of_voters_but_not_learners() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.reading().linearizable, world.intent.restore) = (false, snapshot());
     world.status("orders-2").role = Role::Learner;
     let saves = "save a snapshot of each voter that answers (orders-0, orders-1), and verify each one";
@@ -104,7 +104,7 @@ fn saved_by_a_restore(world: &mut World) -> Plan {
 #[test]
 fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
     for lost in [&[][..], &[1, 2]] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         losing(&mut world, lost);
         world.reading().linearizable = lost.is_empty();
         let first = saved_by_a_restore(&mut world);
@@ -120,7 +120,7 @@ fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
 
 #[test]
 fn abandoning_a_restore_points_to_the_snapshot_saved_from_the_last_survivor() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[1, 2]);
     saved_by_a_restore(&mut world);
     losing(&mut world, &[0]);
@@ -132,7 +132,7 @@ fn abandoning_a_restore_points_to_the_snapshot_saved_from_the_last_survivor() {
 
 #[test]
 fn restore_needs_a_new_approval_if_the_planned_snapshot_of_the_survivor_cannot_be_saved() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[1, 2]);
     let first = saved_by_a_restore(&mut world);
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
@@ -147,7 +147,7 @@ fn restore_needs_a_new_approval_if_the_planned_snapshot_of_the_survivor_cannot_b
 #[test]
 fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
     let refused = |change: &dyn Fn(&mut World)| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         change(&mut world);
         world.intent.restore = Some(Restore::Survivors);
         world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
@@ -219,7 +219,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
 
 #[test]
 fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
     world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, Some(saved)));
@@ -235,7 +235,7 @@ fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data()
 
 #[test]
 fn rebound_pvcs_are_reported_individually_instead_of_as_total_data_loss() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();
     (world.members, world.handshakes) = (Members::NotRunning, Default::default());
@@ -245,7 +245,7 @@ fn rebound_pvcs_are_reported_individually_instead_of_as_total_data_loss() {
 
 #[test]
 fn recover_reads_the_volume_of_an_unreachable_survivor() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     (world.members, world.intent.restore) = (Members::Failed("no tunnel".into()), Some(Restore::Survivors));
@@ -255,7 +255,7 @@ fn recover_reads_the_volume_of_an_unreachable_survivor() {
 
 #[test]
 fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     world.pvcs()[2].terminating = true;
     world.intent.restore = Some(Restore::Survivors);
@@ -264,7 +264,7 @@ fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
 
 #[test]
 fn run_summary_mentions_the_recovery_and_the_version_change() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     world.intent.restore = Some(Restore::Survivors);
     let line = run_summary(&world.plan(), false, Some("3.6.1"));
@@ -273,7 +273,7 @@ fn run_summary_mentions_the_recovery_and_the_version_change() {
 
 #[test]
 fn recovering_a_database_at_its_quota_warns_that_the_run_may_stop_early() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     world.intent.restore = Some(Restore::Survivors);
     world.status("orders-2").db_size = i64::try_from(world.desired.stack.etcd.quota).expect("small");

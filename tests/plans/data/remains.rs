@@ -23,7 +23,7 @@ use crate::harness::{
 
 /// Every member exits, because its log is damaged.
 pub fn after_a_power_cut() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     for pod in world.pods() {
         let (reason, last_words) = ("Error".into(), Some("walpb: crc mismatch".into()));
         pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
@@ -91,7 +91,7 @@ fn advice_reports_no_backup_only_after_checking_every_location() {
 
 #[test]
 fn replacing_a_lost_ca_requires_allow_new_certificates() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.allow_new_certificates = true;
     assert!(world.plan().is_empty(), "it means nothing while the CAs are there");
 
@@ -126,7 +126,7 @@ fn advice_leaves_the_snapshot_choice_to_the_user_if_the_bucket_was_not_listed() 
 
 #[test]
 fn advice_for_a_member_on_a_cordoned_node_is_to_uncordon_it() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let message =
         "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict";
     let reason = "Unschedulable".into();
@@ -166,7 +166,7 @@ fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
         Saved::read(include_str!("../../fixtures/saved/1.2.json")).unwrap().text().contains("read_volumes")
     );
     // Older tools can share the stack at all other times.
-    assert_eq!(World::founded().journal().format(), "1.0");
+    assert_eq!(World::bootstrapped().journal().format(), "1.0");
 }
 
 #[test]
@@ -243,8 +243,8 @@ fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
         (status.state, status.problems)
     };
     let mut begun = World::with_namespace();
-    let founding = Some(BootstrapRecord { started_at: NOW, pvc_uid: None, snapshot: None });
-    begun.live.journal = Lookup::Found(Journal { founding, ..Journal::default() });
+    let bootstrap = Some(BootstrapRecord { started_at: NOW, pvc_uid: None, snapshot: None });
+    begun.live.journal = Lookup::Found(Journal { bootstrap, ..Journal::default() });
     assert_eq!(told(&begun), (State::Absent, Vec::new()));
     for (ordinal, file) in [(0, ""), (1, ""), (0, "[cluster]\nhibernate = true\n")] {
         let mut world = World::with_namespace();

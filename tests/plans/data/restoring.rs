@@ -20,11 +20,11 @@ use crate::harness::{
 
 /// A cluster that was restored; what it had before is on all of its volumes.
 pub fn restored() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let journal = world.journal();
     let earlier = DormantCluster {
         is_new: false,
-        founding: journal.founding.clone(),
+        bootstrap: journal.bootstrap.clone(),
         cluster_id: Some(Id(0xa1)),
         members: journal.members.clone(),
         ..DormantCluster::default()
@@ -32,8 +32,8 @@ pub fn restored() -> World {
     journal.data_dir = Some("data-1".into());
     journal.before = Some("data".into());
     journal.set_aside.insert("data".into(), earlier);
-    let pvc_uid = journal.founding.as_ref().and_then(|founding| founding.pvc_uid.clone());
-    journal.founding = Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: Some("5a".into()) });
+    let pvc_uid = journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.clone());
+    journal.bootstrap = Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: Some("5a".into()) });
     let bootstrap = world.desired.names.bootstrap();
     world.body(&bootstrap)["data"]["data-folder"] = "data-1".into();
     world
@@ -48,7 +48,7 @@ pub fn needs(plan: &Plan, downtime: usize, rollback: bool) {
 
 #[test]
 fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
     let plan = world.plan();
     needs(&plan, 3, true);
@@ -74,7 +74,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
 #[test]
 fn restore_plan_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
     let digest = |path: &str, sha256: &str| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.intent.restore = snapshot_at(path, sha256, 9);
         world.plan().into_draft().digest
     };
@@ -95,7 +95,7 @@ fn bootstrapping_from_a_snapshot_requires_no_allowance() {
 
 #[test]
 fn restore_stops_an_unavailable_cluster_without_saving_a_snapshot() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
     world.members = Members::Failed("nobody answers".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
@@ -135,7 +135,7 @@ fn second_restore_bumps_the_revision_further_than_the_first() {
         let rest = pod.split_once("--bump-revision=").expect("it skips some").1;
         rest.split('"').next().expect("a number").to_owned()
     };
-    assert_eq!([skipped(World::founded()), skipped(restored())], ["1000000000", "3000000000"]);
+    assert_eq!([skipped(World::bootstrapped()), skipped(restored())], ["1000000000", "3000000000"]);
 }
 
 #[test]
@@ -195,10 +195,10 @@ fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
 
 #[test]
 fn restore_is_blocked_if_the_snapshot_is_too_large() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot_at("large.db", "5a", 9 << 30);
     assert_eq!(codes(&world.plan()), ["plan::no_room"]);
-    for mut world in [World::founded(), World::with_namespace()] {
+    for mut world in [World::bootstrapped(), World::with_namespace()] {
         world.intent.restore = snapshot_at("a.db", "5a", 5 << 30);
         assert!(reasons(&world.plan())[0].1.contains("leaves no room for writes"));
     }
@@ -243,7 +243,7 @@ fn restore_is_blocked_if_the_snapshot_is_incompatible_with_the_cluster() {
 /// Its claims are still there, and a restore must not take their data out of reach.
 #[test]
 fn restore_after_destroy_preserves_the_old_data_directory() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     for key in [world.desired.names.bootstrap(), world.desired.names.stateful_set()] {
         world.delete(&key);
     }
@@ -283,7 +283,7 @@ fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_join
 
 #[test]
 fn restore_is_blocked_by_orphaned_pods_or_an_upgrade_or_missing_previous_data() {
-    let mut never = World::founded();
+    let mut never = World::bootstrapped();
     never.intent.restore = Some(Restore::Previous);
     assert_eq!(codes(&never.plan()), ["plan::nothing_to_restore"]);
 
@@ -291,7 +291,7 @@ fn restore_is_blocked_by_orphaned_pods_or_an_upgrade_or_missing_previous_data() 
     newer.intent.restore = snapshot();
     assert_eq!(reasons(&newer.plan())[0].1, "a restore cannot also change etcd from 3.6.16 to 3.7.3");
 
-    let mut orphaned = World::founded();
+    let mut orphaned = World::bootstrapped();
     orphaned.intent.restore = snapshot();
     orphaned.delete(&orphaned.desired.names.stateful_set());
     assert!(codes(&orphaned.plan()).contains(&"plan::cannot_restore"));
@@ -328,7 +328,7 @@ fn undoing_a_restore_is_blocked_until_a_second_restore_has_switched_data_directo
 
 #[test]
 fn restore_cannot_be_combined_with_maintain() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.intent.restore, world.intent.maintain) = (snapshot(), true);
     assert_eq!(codes(&world.plan()), ["plan::cannot_restore"]);
 }
@@ -336,7 +336,7 @@ fn restore_cannot_be_combined_with_maintain() {
 #[test]
 fn undoing_a_restore_is_only_offered_if_all_members_have_their_data() {
     let promises = |world: &World| world.plan().warning_texts().concat().contains("--restore previous");
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
     world.members = Members::Failed("nobody answers".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
@@ -348,7 +348,7 @@ fn undoing_a_restore_is_only_offered_if_all_members_have_their_data() {
 
 #[test]
 fn restoring_over_ready_but_unreachable_members_requires_skip_snapshot() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.intent.restore, world.members) = (snapshot(), Members::Failed("no tunnel".into()));
     assert!(!world.plan().is_applicable());
     world.intent.skip_snapshot = true;
@@ -373,7 +373,7 @@ fn restore_cannot_be_combined_with_a_storage_size_change() {
 
 #[test]
 fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.nodes()[2].ready = false;
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
@@ -397,7 +397,7 @@ fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
 
 #[test]
 fn restore_deletes_a_pvc_whose_volume_is_lost() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[1].phase = "Lost".into();
     world.intent.restore = snapshot();
     assert!(world.plan().needs().data_loss.contains("data-orders-1"));
@@ -405,7 +405,7 @@ fn restore_deletes_a_pvc_whose_volume_is_lost() {
 
 #[test]
 fn ca_rotation_is_deferred_to_the_plan_after_a_restore() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
     world.intent.rotate = [etcdctl_stack::value::certificate::Side::Peer].into();
     assert!(!world.plan().complete);
@@ -413,8 +413,8 @@ fn ca_rotation_is_deferred_to_the_plan_after_a_restore() {
 
 #[test]
 fn restore_does_not_replace_the_lost_ca_of_an_adopted_cluster() {
-    let mut world = World::founded();
-    world.journal().founding = None;
+    let mut world = World::bootstrapped();
+    world.journal().bootstrap = None;
     world.delete(&world.desired.names.client_ca());
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::authority_lost"));
@@ -426,7 +426,7 @@ fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first()
     world.pvcs()[1].terminating = true;
     world.intent.restore = Some(Restore::Previous);
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     losing(&mut world, &[0, 1]);
     world.pvcs()[2].terminating = true;
     world.intent.restore = snapshot();
@@ -457,7 +457,7 @@ fn restore_pod_inherits_pod_labels_and_settings_that_disable_sidecar_injection()
 
 #[test]
 fn restore_is_blocked_if_admission_would_reject_its_pod() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
     let refused = Proposal::Rejected { message: "denied by a policy".into(), fields: Vec::new() };
     world.answers.insert(restorer(&world.desired.names), refused);
@@ -469,7 +469,7 @@ fn restore_is_blocked_if_a_member_that_it_needs_is_unscheduled() {
     for (ordinal, quorum, is_blocked) in
         [(0, true, true), (1, true, true), (2, true, false), (0, false, true), (1, false, false)]
     {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.intent.restore = snapshot();
         world.pods()[ordinal].node = None;
         world.reading().linearizable = quorum;
@@ -510,7 +510,7 @@ fn releasing_a_stack_warns_that_the_last_restore_can_no_longer_be_undone() {
 #[test]
 fn restore_reports_the_space_it_needs_and_is_blocked_if_a_volume_lacks_it() {
     let with = |free: [Result<u64, &str>; 3]| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let (path, sha256) = ("a.db".into(), "5a".into());
         world.intent.restore =
             Some(Restore::Snapshot { path, sha256, bytes: 10 << 20, contents: Default::default() });

@@ -270,7 +270,7 @@ fn plan_announces_a_schedule_with_which_keep_covers_less_time() {
 
 #[test]
 fn first_schedule_announces_a_deletion_only_if_the_cluster_already_exists() {
-    assert!(deletion_warning(&plan_to(World::founded(), &file("keep = 3"))).is_some());
+    assert!(deletion_warning(&plan_to(World::bootstrapped(), &file("keep = 3"))).is_some());
     assert_eq!(deletion_warning(&plan_to(World::with_namespace(), &file("keep = 3"))), None);
 }
 
@@ -321,10 +321,10 @@ fn every_format_says_which_backups_are_deleted_and_when() {
 
 #[test]
 fn cron_job_records_the_cluster_ip_of_the_client_service_and_waits_for_a_missing_service() {
-    let world = World::founded();
+    let world = World::bootstrapped();
     let names = world.desired.names.clone();
     let with_service = |service: Lookup<Object>| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.live.objects.insert(names.client_service(), service);
         plan_to(world, &file(""))
     };
@@ -353,8 +353,8 @@ fn cron_job_records_the_cluster_ip_of_the_client_service_and_waits_for_a_missing
 
 #[test]
 fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
-    let mut world = World::founded();
-    let before_journal = plan_to(World::founded(), &file(""));
+    let mut world = World::bootstrapped();
+    let before_journal = plan_to(World::bootstrapped(), &file(""));
     world.live.install_id = Some("a-1".into());
     world.journal().run = Some(Run { finished_at: Some(NOW), ..run(Intended::default(), None) });
     let with_journal = plan_to(world, &file(""));

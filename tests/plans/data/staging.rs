@@ -47,7 +47,7 @@ fn rejected(message: &str) -> Proposal {
 #[test]
 fn restore_downtime_is_estimated_from_the_snapshot_size() {
     let stop = |bytes: u64, stop_first: bool| {
-        let mut world = restoring(World::founded(), bytes);
+        let mut world = restoring(World::bootstrapped(), bytes);
         world.intent.stop_first = stop_first;
         let plan = world.plan();
         assert_eq!(staged(&plan).is_none(), stop_first);
@@ -64,7 +64,7 @@ fn restore_downtime_is_estimated_from_the_snapshot_size() {
 
 #[test]
 fn staging_pod_runs_beside_the_first_member_and_its_init_containers_mount_no_data() {
-    let world = restoring(World::founded(), GIB);
+    let world = restoring(World::bootstrapped(), GIB);
     let plan = world.plan();
     let pod = staged(&plan).expect("a pod");
     let spec = &pod.body["spec"];
@@ -76,7 +76,7 @@ fn staging_pod_runs_beside_the_first_member_and_its_init_containers_mount_no_dat
 
 #[test]
 fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
-    let mut world = restoring(World::founded(), GIB);
+    let mut world = restoring(World::bootstrapped(), GIB);
     world.pvcs()[0].is_exclusive = true;
     let plan = world.plan();
     let pod = with_disk(staged(&plan).expect("a pod").clone(), GIB);
@@ -100,7 +100,7 @@ fn restore_suggests_the_stop_first_flag_if_the_staging_pod_is_rejected() {
     let no_disk = "exceeded quota: team, requested: requests.ephemeral-storage=2Gi";
     let too_large = "maximum ephemeral-storage usage per Container is 1Gi, but limit is 2196Mi";
     for (message, members_free_it) in [(full, true), (no_disk, false), (too_large, false)] {
-        let mut world = restoring(World::founded(), GIB);
+        let mut world = restoring(World::bootstrapped(), GIB);
         world.answers.insert(restorer(&world.desired.names), rejected(message));
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::pod_refused"]);
@@ -115,7 +115,7 @@ fn restore_suggests_the_stop_first_flag_if_the_staging_pod_is_rejected() {
 
 #[test]
 fn restore_pod_requests_the_same_resources_as_a_member() {
-    let desired = World::founded().desired;
+    let desired = World::bootstrapped().desired;
     let spec = restore_pod(&desired.stack, &desired.names, 0).body["spec"].clone();
     for (name, of_member) in &desired.stack.resources.requests {
         let amount =
@@ -129,7 +129,7 @@ fn restore_pod_requests_the_same_resources_as_a_member() {
 
 #[test]
 fn drill_pod_requests_about_twice_the_snapshot_size_in_disk() {
-    let desired = World::founded().desired;
+    let desired = World::bootstrapped().desired;
     let pod = with_disk(drill_pod(&desired.stack, &desired.names, "1"), GIB);
     assert!((2 * GIB..=22 * GIB / 10).contains(&disk(&pod.body["spec"])));
 }
@@ -164,7 +164,7 @@ fn default_disk_limit_of_the_backup_job_is_enough_for_a_full_database() {
 
 #[test]
 fn status_reports_a_helper_pod_that_has_waited_for_its_volume() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = ObjectKey::new(Kind::Pod, "etcd-orders", "orders-incoming");
     let event = Event {
         pvc: Some("incoming".into()),
@@ -191,7 +191,7 @@ fn ephemeral_pvc_is_as_large_as_the_snapshot_needs_and_no_smaller_than_the_data_
         let pod = with_disk(staged(&world.plan()).expect("a pod").clone(), bytes);
         pod.body["spec"]["volumes"][0]["ephemeral"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"].clone()
     };
-    let mut world = restoring(World::founded(), GIB);
+    let mut world = restoring(World::bootstrapped(), GIB);
     world.pvcs()[0].is_exclusive = true;
     assert_eq!([request(&world, 1), request(&world, 4 * GIB)], ["8Gi", "9Gi"]);
     // The class has not accepted a request that its driver has yet to meet.

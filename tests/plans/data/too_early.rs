@@ -9,7 +9,7 @@ use crate::harness::{
 
 /// These members exit with a damaged log, and a recovery is requested.
 fn recovering(damaged: [usize; 2]) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     for ordinal in damaged {
         dies(&mut world, ordinal, "walpb: crc mismatch");
     }

@@ -52,7 +52,7 @@ const RISKY: &str = "[cluster]\nmembers = 1\nversion = '3.6.15'\ntoken = 'late'\
                      [etcd.extra_args]\nenable-grpc-gateway = 'false'\n";
 
 table! { plans, compare_plan,
-    unchanged: Live(World::founded()),
+    unchanged: Live(World::bootstrapped()),
     create: Live(new_stack("")),
     create_with_warnings: Live(new_stack(&format!("{FIVE}{BACKUP}[guard]\nimage = 'tool:1'\n"))),
     grow: Live(edited(FIVE)),
@@ -65,10 +65,10 @@ table! { plans, compare_plan,
     upgrade_two_minors: Live(upgrading::world("3.5.35", "3.7.3")),
     downgrade: Live(upgrading::world("3.7.3", "3.6.16")),
     upgrade_adopted: Live(upgrading::adopted("3.5.35", "3.6.16")),
-    restart: Live(asking(World::founded(), |intent| intent.restart = true)),
-    replace: Live(asking(World::founded(), replacement("orders-1"))),
+    restart: Live(asking(World::bootstrapped(), |intent| intent.restart = true)),
+    replace: Live(asking(World::bootstrapped(), replacement("orders-1"))),
     maintain: Live(asking(out_of_space(), |intent| intent.maintain = true)),
-    rotate_ca: Live(asking(World::founded(), |intent| intent.rotate = [Side::Peer].into())),
+    rotate_ca: Live(asking(World::bootstrapped(), |intent| intent.rotate = [Side::Peer].into())),
     renew_certificates: Live(expiring()),
     disable_peer_tls: Live(modes::changed("", "[tls.peer]\nmode = 'off'\n")),
     disable_client_certificates: Live(modes::changed("", "[tls.client]\nmode = 'server'\n")),
@@ -77,19 +77,19 @@ table! { plans, compare_plan,
     prune: Live(pruned::with_former_user().0),
     earlier_defaults: Live(earlier_defaults::unprotected()),
     foreign_field: Live(with(edited(LOG_LEVEL), |world| adds_env(world, "TZ", "UTC"))),
-    promote_learner: Live(with(World::founded(), |world| world.listed()[2].role = Role::Learner)),
+    promote_learner: Live(with(World::bootstrapped(), |world| world.listed()[2].role = Role::Learner)),
     recreate_stateful_set: Live(gone::destroyed()),
     adopt_cluster: Live(theirs()),
     adopt_subchart: Live(former_owners::owned_by(None, None, Some(former_owners::parent(true)))),
     move_in: Live(moving::moving("")),
 
-    restore_snapshot: Live(asking(World::founded(), |intent| intent.restore = snapshot())),
+    restore_snapshot: Live(asking(World::bootstrapped(), |intent| intent.restore = snapshot())),
     restore_without_quorum: Live(asking(without_quorum(), |intent| intent.restore = snapshot())),
     restore_previous: Live(asking(restoring::restored(), |intent| intent.restore = Some(Restore::Previous))),
     restore_keys: Live(keys::asking("")),
     recover: Live(asking(without_quorum(), recovery)),
     recover_from_volumes: Live(asking(remains::after_a_power_cut(), recovery)),
-    destroy: Live(ending::destroyed(World::founded(), &[])),
+    destroy: Live(ending::destroyed(World::bootstrapped(), &[])),
     destroy_data: Live(asking(destroying_data(), |intent| intent.skip_snapshot = true)),
     destroy_unreachable: Live(ending::silent("", &[])),
     destroy_namespace: Live(ending::with_namespace(Default::default())),
@@ -103,14 +103,14 @@ table! { plans, compare_plan,
     blocked_alarm: Live(corrupt()),
     blocked_no_quorum: Live(without_quorum()),
     blocked_member_lost: Live(member_lost()),
-    blocked_pvc_lost: Live(with(World::founded(), |world| world.pvcs()[1].terminating = true)),
-    blocked_two_clusters: Live(with(World::founded(), |world| world.journal().cluster_id = Some(Id(0xd2)))),
+    blocked_pvc_lost: Live(with(World::bootstrapped(), |world| world.pvcs()[1].terminating = true)),
+    blocked_two_clusters: Live(with(World::bootstrapped(), |world| world.journal().cluster_id = Some(Id(0xd2)))),
     blocked_foreign_cluster: Live(asking(theirs(), |intent| intent.adopt.clear())),
     blocked_ca_lost: Live(with(expiring(), |world| world.delete(&world.desired.names.peer_ca()))),
-    blocked_destroy: Live(ending::destroyed(World::founded(), &["Secret/orders-peer-ca", "Secret/other"])),
-    blocked_restore: Live(asking(World::founded(), |intent| intent.restore = Some(Restore::Previous))),
-    blocked_restore_in_memory: Live(asking(in_pods::founded(), |intent| intent.restore = snapshot())),
-    blocked_requests: Live(asking(World::founded(), ask_for_the_impossible)),
+    blocked_destroy: Live(ending::destroyed(World::bootstrapped(), &["Secret/orders-peer-ca", "Secret/other"])),
+    blocked_restore: Live(asking(World::bootstrapped(), |intent| intent.restore = Some(Restore::Previous))),
+    blocked_restore_in_memory: Live(asking(in_pods::bootstrapped(), |intent| intent.restore = snapshot())),
+    blocked_requests: Live(asking(World::bootstrapped(), ask_for_the_impossible)),
     blocked_upgrade: Live(adopting_as("3.6.16")),
     blocked_gap: Live(with(edited(LARGER), |world| drop(world.listed().remove(1)))),
     blocked_other_cluster: Live(with(edited(""), |world| world.reading().membership.cluster_id = Id(0xd2))),
@@ -122,10 +122,10 @@ table! { plans, compare_plan,
     blocked_tolerated_field: Live(tolerated::updated(LARGER)),
     blocked_stateful_set_gone: Live(with(gone::forgotten(), |world| world.pvcs()[1].cluster_id = None)),
     blocked_only_member: Live(asking(World::of(1, ONE), replacement("orders-0"))),
-    blocked_no_room: Live(staging::restoring(World::founded(), 9 << 30)),
+    blocked_no_room: Live(staging::restoring(World::bootstrapped(), 9 << 30)),
     blocked_no_snapshot: Live(ending::destroyed(without_quorum(), &[])),
-    blocked_move: Live(asking(World::founded(), |intent| intent.restore = Some(Restore::Moved))),
-    unread: Live(with(World::founded(), |world| world.live.pvcs = Lookup::Failed("forbidden".into()))),
+    blocked_move: Live(asking(World::bootstrapped(), |intent| intent.restore = Some(Restore::Moved))),
+    unread: Live(with(World::bootstrapped(), |world| world.live.pvcs = Lookup::Failed("forbidden".into()))),
 
     guard_lost_volume: Repair(guard::members::on_another_pvc()),
     guard_recreates_pod: Repair(guard::wiped(guard::LOST_VOLUME)),
@@ -142,7 +142,7 @@ table! { plans, compare_plan,
 }
 
 table! { statuses, compare_status,
-    healthy: Live(World::founded()),
+    healthy: Live(World::bootstrapped()),
     not_created: Live(new_stack("")),
     pending_edit: Live(edited(RISKY)),
     expiring_certificates: Live(expiring()),
@@ -179,7 +179,7 @@ fn edited(lines: &str) -> World {
 }
 
 fn out_of_space() -> World {
-    restarting::full(restarting::grown(World::founded()))
+    restarting::full(restarting::grown(World::bootstrapped()))
 }
 
 fn lower_quota() -> World {
@@ -187,7 +187,7 @@ fn lower_quota() -> World {
 }
 
 fn expiring() -> World {
-    with(World::founded(), |world| {
+    with(World::bootstrapped(), |world| {
         certificates::ending(world, 5);
         world.certificate(&world.desired.names.peer_secret()).not_after = NOW;
     })
@@ -199,12 +199,12 @@ fn corrupt() -> World {
 }
 
 fn not_running() -> World {
-    with(World::founded(), |world| world.members = Members::NotRunning)
+    with(World::bootstrapped(), |world| world.members = Members::NotRunning)
 }
 
 /// Another manager has edited fields of the StatefulSet, and a finalizer holds a PVC that the plan deletes.
 fn meddled_with() -> World {
-    with(World::founded(), |world| {
+    with(World::bootstrapped(), |world| {
         owned::edited(world);
         let key = world.desired.names.stateful_set();
         world.body(&key)["spec"]["ordinals"] = json!({ "start": 1 });
@@ -215,11 +215,11 @@ fn meddled_with() -> World {
 }
 
 fn member_lost() -> World {
-    with(World::founded(), |world| dies(world, 1, NO_DATA))
+    with(World::bootstrapped(), |world| dies(world, 1, NO_DATA))
 }
 
 fn without_quorum() -> World {
-    with(World::founded(), |world| losing(world, &[1, 2]))
+    with(World::bootstrapped(), |world| losing(world, &[1, 2]))
 }
 
 fn destroying_data() -> World {

@@ -89,7 +89,7 @@ fn guard_refuses_to_scale_to_an_unlisted_size() {
 fn guard_only_deletes_pvcs_annotated_with_this_cluster_when_scaling_up() {
     let growing = |cluster: Option<Id>| {
         let mut guard = Guard::with("sizes = [3, 5]");
-        let (world, desired) = (&mut guard.world, World::founded().desired);
+        let (world, desired) = (&mut guard.world, World::bootstrapped().desired);
         world.journal().guard.size = Some(3);
         world.live.nodes = world.live.nodes.clone().map(|_| (1..=5).map(node).collect());
         scale(world, 5);
@@ -101,7 +101,7 @@ fn guard_only_deletes_pvcs_annotated_with_this_cluster_when_scaling_up() {
         }
         guard
     };
-    let ours = World::founded().journal().cluster_id;
+    let ours = World::bootstrapped().journal().cluster_id;
     growing(ours).does(0, "add orders-3 as a learner");
     for cluster in [None, Some(Id(9))] {
         growing(cluster).is_blocked("but the pod of orders-3 has not started yet");

@@ -15,7 +15,7 @@ use crate::{
         warnings::WarningTexts,
         worlds::{Change, NOW, World, node, stack},
     },
-    members::in_pods::founded_with,
+    members::in_pods::bootstrapped_with,
 };
 
 const RECREATE: &str =
@@ -77,7 +77,7 @@ fn guard_waits_five_minutes_before_replacing_a_member_whose_pvc_was_recreated() 
 
 #[test]
 fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
-    let answer = World::founded().reading().statuses.clone();
+    let answer = World::bootstrapped().reading().statuses.clone();
     let cases: [(&str, Change); 8] = [
         ("answers", &|world| world.reading().statuses = answer.clone()),
         ("Ready", &|world| world.pods()[1].ready = true),
@@ -145,7 +145,10 @@ fn guard_treats_a_local_volume_as_lost_only_if_its_node_is_confirmed_deleted() {
 
 /// Members that keep their data in their pods.
 pub fn in_pods() -> Guard {
-    Guard::of(founded_with(&format!("[storage]\nkind = \"memory\"\n{}", file("repairs = [\"lost-pod\"]"))))
+    Guard::of(bootstrapped_with(&format!(
+        "[storage]\nkind = \"memory\"\n{}",
+        file("repairs = [\"lost-pod\"]")
+    )))
 }
 
 #[test]

@@ -80,7 +80,7 @@ fn comment(plan: Plan) -> String {
 
 #[test]
 fn pull_request_comment_mentions_a_snapshot_saved_without_quorum() {
-    let mut world = worlds::World::founded();
+    let mut world = worlds::World::bootstrapped();
     losing(&mut world, &[1, 2]);
     world.pvcs()[1].phase = "Lost".into();
     world.intent.restore = snapshot();

@@ -60,7 +60,7 @@ pub struct World {
 
 impl World {
     /// Three healthy members that an earlier apply created. Nothing is left to do.
-    pub fn founded() -> World {
+    pub fn bootstrapped() -> World {
         World::applied("")
     }
 
@@ -93,7 +93,7 @@ impl World {
 
     /// The same with this many members.
     pub fn of(members: usize, rest: &str) -> World {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let names = world.desired.names.clone();
         world.members = Members::Read(reading(&world.desired, members));
         world.handshakes = handshakes(&world.desired, members);
@@ -108,7 +108,7 @@ impl World {
 
     /// The same, with a stack file that wants something else.
     pub fn wanting(rest: &str) -> World {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.desired = settle(&stack(rest), &world.live);
         world
     }
@@ -490,7 +490,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         pvc_uid: pvc(desired, ordinal).uid,
     };
     Journal {
-        founding: Some(BootstrapRecord {
+        bootstrap: Some(BootstrapRecord {
             started_at: days(-100),
             pvc_uid: Some(pvc(desired, 0).uid),
             snapshot: None,
@@ -551,7 +551,7 @@ fn is_move(step: &Step) -> bool {
         | Action::SetAside { .. }
         | Action::TakeOutOfRelease { .. }
         | Action::DisarmStopHook { .. }
-        | Action::BeginFounding
+        | Action::BeginBootstrap
         | Action::DiscardBootstrapPvc { .. }
         | Action::RecordCluster
         | Action::RemoveField { .. }

@@ -16,7 +16,7 @@ use crate::{
 
 #[test]
 fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.journal().run = Some(run(Intended { maintain: true, ..Intended::default() }, None));
     let said = world.report().attention.texts().concat();
     assert!(said.contains("did not finish; requested: compact and defragment"), "{said}");
@@ -26,7 +26,7 @@ fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
 
 #[test]
 fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
     let mut finished = run(Intended::default(), None);
     finished.finished_at = Some(NOW);
@@ -43,7 +43,7 @@ fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
 
 #[test]
 fn oom_killed_member_still_needs_attention_after_it_restarts() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods()[1].killed_for_memory = Some(NOW);
     let told = world.report();
     assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
@@ -56,14 +56,14 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
 
 #[test]
 fn terminating_pvcs_need_attention_in_status() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs().iter_mut().for_each(|pvc| pvc.terminating = true);
     assert!(world.report().attention.texts().concat().contains("is being deleted"));
 }
 
 #[test]
 fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     // Without a StorageClass, the members cannot be replaced.
     world.classes().clear();
     world.listed()[2].role = Role::Learner;
@@ -79,7 +79,7 @@ fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc
 
 #[test]
 fn status_shows_the_watcher_count_of_an_oom_killed_member() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods()[1].killed_for_memory = Some(NOW);
     let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
@@ -90,12 +90,12 @@ fn status_shows_the_watcher_count_of_an_oom_killed_member() {
 #[test]
 fn members_that_share_one_of_three_zones_get_only_a_note() {
     let notes = |zones: &[&str]| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let in_zone =
             |(number, zone): (usize, &&str)| Node { zone: Some((*zone).to_owned()), ..node(number) };
         world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
         let told = world.report();
-        assert_eq!((told.state, told.attention), (State::Healthy, World::founded().report().attention));
+        assert_eq!((told.state, told.attention), (State::Healthy, World::bootstrapped().report().attention));
         told.notes.texts().concat()
     };
     assert!(notes(&["a", "a", "b", "c"]).contains("orders-0 and orders-1 share the zone `a`"));

@@ -32,7 +32,7 @@ fn story(plan: &Plan) -> Vec<String> {
 fn pdb_min_available_is_raised_while_the_pod_of_a_removed_member_still_exists() {
     let shrinks = World::of(5, "[cluster]\nmembers = 3\n").plan();
     assert_eq!(story(&shrinks), ["budget 4", "remove orders-4", "remove orders-3", "budget 2"]);
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.replace.insert("orders-1".into());
     assert_eq!(
         story(&world.plan()),
@@ -69,7 +69,7 @@ fn pdb_is_not_lowered_by_a_plan_that_cannot_remove_members() {
 
 #[test]
 fn raising_a_pdb_shared_with_another_field_manager_is_a_conflict() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.body(&world.desired.names.budget())["metadata"]["managedFields"] = json!([{ "manager": "kubectl", "operation": "Apply", "fieldsV1": { "f:spec": { "f:minAvailable": {} } } }]);
     world.intent.replace.insert("orders-1".into());
     assert_eq!(codes(&world.plan()), ["plan::conflict"]);

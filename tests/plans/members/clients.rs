@@ -11,7 +11,7 @@ fn said(world: &World) -> (State, String) {
 
 #[test]
 fn pod_resized_to_less_cpu_than_the_stack_requests_needs_attention() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods()[1].counted =
         ["requests.cpu", "limits.cpu"].map(|name| (name.to_owned(), "10m".parse().unwrap())).into();
     assert!(said(&world).1.contains("orders-1 is limited to 10m of cpu"), "{:?}", said(&world));

@@ -20,7 +20,7 @@ const TEAM: &str = "[pod]\nlabels = { team = 'shop' }\n";
 const POOL: &str = "[placement]\nnode_selector = { pool = 'etcd' }\n";
 
 fn with_dry_run(response: Proposal) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.answers.insert(world.desired.names.pod(0), response);
     world
 }

@@ -38,7 +38,7 @@ fn silent(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
 }
 
 fn all_silent(seconds: i64, log: &[Line]) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (0..3).for_each(|ordinal| silent(&mut world, ordinal, seconds).log = Some(log.to_vec()));
     world.members = Members::Failed("no connection within 5 s".into());
     world
@@ -59,7 +59,7 @@ fn says(world: &World, words: &[&str], never: &[&str]) {
 
 #[test]
 fn status_names_a_cause_only_if_the_logs_support_it() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silent(&mut world, 1, 60).log = Some(logged("info", "db file is flocked by another process", None));
     says(
         &world,
@@ -88,7 +88,7 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
 
 #[test]
 fn pod_with_a_failed_mount_is_not_reported_as_starting() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
     silent(&mut world, 1, 5).events.push(Event {
         at: None,
@@ -140,7 +140,7 @@ fn recover_is_suggested_immediately_for_data_from_another_namespace() {
 
 #[test]
 fn stale_dns_error_is_not_reported_as_the_cause() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let mut log = logged(
         "warn",
         "failed to resolve",
@@ -159,7 +159,7 @@ fn stale_dns_error_is_not_reported_as_the_cause() {
 
 #[test]
 fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let mut log = logged("warn", "prober", Some("lookup orders-2.orders-peer.etcd-orders.svc: no such host"));
     log.extend(logged("warn", "gremlins", Some("in the wires")));
     silent(&mut world, 1, 60).log = Some(log);
@@ -179,7 +179,7 @@ fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -
 
 #[test]
 fn status_suggests_checking_the_network_after_repeated_join_failures() {
-    let (mut world, words) = (World::founded(), "cannot fetch cluster info from peer urls");
+    let (mut world, words) = (World::bootstrapped(), "cannot fetch cluster info from peer urls");
     let lookup = Some("dial tcp: lookup orders-0.orders-peer.x.svc: i/o timeout");
     crashing(&mut world, 1, 3, words).log = Some(logged("warn", "failed to get cluster response", lookup));
     says(
@@ -200,7 +200,7 @@ fn status_suggests_checking_the_network_after_repeated_join_failures() {
 #[test]
 fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
     for refusal in ["no space left on device", "read-only file system", "permission denied"] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.classes()[0].expandable = true;
         crashing(&mut world, 1, 3, &format!("failed to read WAL, cannot be repaired: {refusal}"));
         says(&world, &["Next: "], &["--replace", "damaged", "is lost"]);
@@ -215,7 +215,7 @@ fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
 
 #[test]
 fn fatal_log_line_gives_the_cause_before_the_pod_status_shows_an_exit() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let refusal = Some("open /var/lib/etcd/data: permission denied");
     silent(&mut world, 1, 60).log = Some(logged("fatal", "failed to list data directory", refusal));
     let words = ["cause: its volume must be writable", "Next: let orders-1 write", "delete pod orders-1`"];
@@ -235,7 +235,7 @@ fn status_shows_the_age_of_events_and_omits_resolved_ones() {
         message: format!("secret \"{secret}\" not found"),
         at: Some(NOW - SignedDuration::from_mins(3)),
     };
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let evidence = silent(&mut world, 1, 200);
     evidence.read_at = Some(NOW);
     evidence.events = vec![missing("orders-peer-tls"), missing("other")];
@@ -276,7 +276,7 @@ fn status_suggests_waiting_instead_of_recover_shortly_after_a_run_finishes() {
 
 /// Two members cannot be scheduled, and the scheduler mentions their volumes.
 fn unschedulable() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     for ordinal in [1, 2] {
         silent(&mut world, ordinal, 600);
         let message = "2 node(s) didn't match PersistentVolume's node affinity".to_owned();
@@ -317,7 +317,7 @@ fn deleting_a_pvc_is_not_suggested_while_its_node_is_ready() {
 
 #[test]
 fn database_is_called_full_only_if_its_size_says_so() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let member_id = world.listed()[2].id;
     world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     says(
@@ -331,7 +331,7 @@ fn database_is_called_full_only_if_its_size_says_so() {
 
 #[test]
 fn defragmenting_is_advised_if_it_frees_enough_space() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let member_id = world.listed()[2].id;
     world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     let quota: i64 = world.desired.stack.etcd.quota.try_into().unwrap();
@@ -344,7 +344,7 @@ fn defragmenting_is_advised_if_it_frees_enough_space() {
 
 /// A healthy cluster whose database files and data take up these percentages of the quota.
 fn filled(file_percent: i64, in_use_percent: i64) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let quota = i64::try_from(world.desired.stack.etcd.quota).expect("a small quota");
     for member in ["orders-0", "orders-1", "orders-2"] {
         world.status(member).db_size = quota * file_percent / 100;
@@ -399,7 +399,7 @@ fn disabled_http_gateway_is_reported_by_the_plan_that_disables_it_and_then_by_st
 
 #[test]
 fn failed_probe_replaces_the_guess_about_a_clean_exit() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silent(&mut world, 1, 60).log = Some(logged("info", "closed etcd server", None));
     let pod = &mut world.pods()[1];
     let reason = "CrashLoopBackOff".to_owned();
@@ -414,7 +414,7 @@ fn failed_probe_replaces_the_guess_about_a_clean_exit() {
 fn pod_without_routes_is_recreated_only_if_its_data_survives() {
     let error = "dial tcp: lookup orders-0.orders-peer on 10.96.0.10:53: dial udp 10.96.0.10:53: connect: network is \
                  unreachable";
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silent(&mut world, 2, 60).log = Some(logged("warn", "prober detected unhealthy status", Some(error)));
     let cause = "likely: the network of its own pod is broken";
     says(&world, &[cause, "Next: kubectl -n etcd-orders delete pod orders-2"], &["--replace"]);
@@ -425,7 +425,7 @@ fn pod_without_routes_is_recreated_only_if_its_data_survives() {
 
 #[test]
 fn changed_peer_url_is_given_as_the_cause_of_an_otherwise_unexplained_failure() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silent(&mut world, 2, 60).log = Some(Vec::new());
     world.listed()[2].peer_urls = vec!["http://10.88.0.10:2380".to_owned()];
     says(&world, &["cause: its peers cannot reach it, because etcd lists it"], &["not known"]);

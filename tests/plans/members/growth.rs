@@ -143,7 +143,7 @@ fn request_is_not_lowered_once_the_volume_has_that_size() {
 
 #[test]
 fn status_notes_a_refused_size_after_the_edit_is_reverted() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     fails(&mut world, 0, "80Gi", ExpansionCause::SizeRefused);
     assert_eq!(verbs(&world.unblocked_plan()), "");
     let notes = world.report().notes.texts().concat();

@@ -15,18 +15,18 @@ mod disk;
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 
 /// Three healthy members.
-pub fn founded() -> World {
-    founded_with(MEMORY)
+pub fn bootstrapped() -> World {
+    bootstrapped_with(MEMORY)
 }
 
 /// The same with these lines in the stack file.
-pub fn founded_with(file: &str) -> World {
+pub fn bootstrapped_with(file: &str) -> World {
     let mut world = World::applied(file);
     use_pods_as_pvcs(&mut world);
     for recorded in world.journal().members.values_mut() {
         recorded.pvc_uid = recorded.pvc_uid.replace("claim", "pod");
     }
-    world.journal().founding.as_mut().expect("one").pvc_uid = None;
+    world.journal().bootstrap.as_mut().expect("one").pvc_uid = None;
     world
 }
 
@@ -47,13 +47,13 @@ fn lose(world: &mut World, member: &str) {
 
 #[test]
 fn healthy_in_memory_stack_has_no_changes() {
-    let plan = founded().plan();
+    let plan = bootstrapped().plan();
     assert!(plan.is_empty(), "{:?}\n{:?}", titles(&plan), plan.changes);
 }
 
 #[test]
 fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     lose(&mut world, "orders-1");
     let plan = world.unblocked_plan();
     assert_eq!(
@@ -76,7 +76,7 @@ fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
 
 #[test]
 fn template_change_replaces_in_memory_members_in_turn_with_the_leader_last() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     world.desired = settle(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
     let plan = world.unblocked_plan();
     let removed = titles(&plan).into_iter().filter_map(|title| title.strip_prefix("remove "));
@@ -89,7 +89,7 @@ fn template_change_replaces_in_memory_members_in_turn_with_the_leader_last() {
 
 #[test]
 fn interrupted_replacement_of_an_in_memory_member_resumes_by_adding_a_learner() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     world.listed().remove(1);
     lose(&mut world, "orders-1");
     let plan = world.unblocked_plan();
@@ -115,7 +115,7 @@ fn losing_most_in_memory_pods_is_reported_as_data_loss() {
         ),
         (lost_all, "3 of 3 members lost their data with their pods", "no snapshot is known"),
     ] {
-        let mut world = founded();
+        let mut world = bootstrapped();
         change(&mut world);
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::data_gone"]);
@@ -131,7 +131,7 @@ fn losing_most_in_memory_pods_is_reported_as_data_loss() {
 
 #[test]
 fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     world.desired = settle(&stack(&format!("{MEMORY}[cluster]\nmembers = 5\n")), &world.live);
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.voters.after, plan.restarts().len()), (Vec::new(), 5, 0));
@@ -150,7 +150,7 @@ fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
 
 #[test]
 fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     let plan = world.unblocked_plan();
     let lost: Vec<String> = plan.needs().data_loss.into_iter().collect();
@@ -167,7 +167,7 @@ fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
 
 #[test]
 fn storage_kind_cannot_change_between_pvcs_and_memory() {
-    let mut from_pods = founded();
+    let mut from_pods = bootstrapped();
     from_pods.desired = settle(&stack(""), &from_pods.live);
     for mut world in [from_pods, World::wanting(MEMORY)] {
         if world.desired.names.data_in_pods {
@@ -181,7 +181,7 @@ fn storage_kind_cannot_change_between_pvcs_and_memory() {
 
 #[test]
 fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     world.desired = settle(&stack(""), &world.live);
     world.pvcs().clear();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
@@ -216,7 +216,7 @@ fn has_snapshot(world: &mut World, revision: i64) {
 #[test]
 fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit() {
     let survivor = |change: Change| {
-        let mut world = founded();
+        let mut world = bootstrapped();
         ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
         world.reading().linearizable = false;
         world.intent.restore = Some(Restore::Survivors);
@@ -240,7 +240,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
 
 #[test]
 fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
-    let mut world = founded();
+    let mut world = bootstrapped();
     ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
     world.reading().linearizable = false;
     let advice =

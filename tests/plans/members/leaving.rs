@@ -133,7 +133,7 @@ fn scale_down_reuses_a_snapshot_only_when_resuming_the_same_run() {
 
 #[test]
 fn a_follower_is_replaced_by_removing_it_first() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.replace.insert("orders-1".into());
     let plan = world.plan();
     assert_eq!(
@@ -159,7 +159,7 @@ fn a_follower_is_replaced_by_removing_it_first() {
 fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.journal().run = Some(run(intended, None));
     world.listed().remove(1);
     assert!(titles(&world.plan()).iter().any(|title| title.contains("data-orders-1 and the pod")));
@@ -179,7 +179,7 @@ fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
 fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.journal().run = Some(run(intended, None));
     assert!(!world.plan().steps.is_empty());
     world.intent.abandon = true;
@@ -188,7 +188,7 @@ fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
 
 #[test]
 fn replace_is_blocked_if_no_node_can_run_the_new_member() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.replace.insert("orders-1".into());
     world.nodes()[1].ready = false;
     assert_eq!(codes(&world.plan()), ["plan::no_node"]);
@@ -196,7 +196,7 @@ fn replace_is_blocked_if_no_node_can_run_the_new_member() {
 
 #[test]
 fn member_cannot_be_replaced_if_it_is_unknown_or_leaving_or_the_only_one() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.replace.insert("orders-3".into());
     assert_eq!(
         reasons(&world.plan()),
@@ -239,7 +239,7 @@ fn replacing_dead_members_requires_a_quorum_of_healthy_voters() {
 #[test]
 fn lagging_voter_can_be_replaced_but_blocks_replacing_another() {
     let behind = |replaced: &str| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.status("orders-1").raft_applied_index = 3;
         world.intent.replace.insert(replaced.into());
         world.plan()
@@ -299,7 +299,7 @@ fn stale_members_in_the_journal_do_not_raise_the_replica_count() {
 
 #[test]
 fn dead_member_can_be_replaced_even_if_its_pod_has_an_outdated_template() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().statuses.insert("orders-1".into(), Err("timed out".into()));
     (world.pods()[1].ready, world.pods()[1].revision) = (false, Some("orders-5b".into()));
     world.intent.replace.insert("orders-1".into());
@@ -398,7 +398,7 @@ fn scaling_to_one_member_warns_about_downtime_and_lost_redundancy() {
 
 #[test]
 fn replace_flag_is_rejected_if_the_highest_member_was_already_removed() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed().pop();
     world.intent.replace = ["orders-2".to_owned()].into();
     assert!(format!("{:?}", world.plan().blocked).contains("leave out `--replace`"));

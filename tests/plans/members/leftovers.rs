@@ -28,14 +28,14 @@ fn changing_the_cluster_token_after_bootstrap_only_warns() {
 
 #[test]
 fn deleted_service_or_pdb_or_bootstrap_config_map_is_created_again() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     for (key, title) in [
         (names.client_service(), "create Service/etcd-orders/orders"),
         (names.peer_service(), "apply Service/etcd-orders/orders-peer"),
         (names.budget(), "apply PodDisruptionBudget/etcd-orders/orders"),
         (names.bootstrap(), "seal the cluster: members without data can no longer start"),
     ] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.delete(&key);
         let plan = world.plan();
         assert_eq!((titles(&plan), reasons(&plan)), (vec![title], vec![]));
@@ -45,7 +45,7 @@ fn deleted_service_or_pdb_or_bootstrap_config_map_is_created_again() {
 
 #[test]
 fn deleted_bootstrap_config_map_is_created_with_a_new_token() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.bootstrap();
     world.delete(&key);
     let plan = world.plan();
@@ -57,7 +57,7 @@ fn deleted_bootstrap_config_map_is_created_with_a_new_token() {
 
 #[test]
 fn bootstrap_config_map_left_open_to_a_joining_member_is_closed_by_the_next_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let open = Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
     let object = window(&world.desired.stack, &world.desired.names, &open);
     world.body(&object.key)["data"]["initial-cluster"] = object.body["data"]["initial-cluster"].clone();

@@ -16,7 +16,7 @@ const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn
 
 #[test]
 fn wiped_volume_blocks_the_plan_and_suggests_replace() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     dies(&mut world, 1, EMPTY);
     stops(
         &world,
@@ -44,7 +44,7 @@ fn scale_down_removes_a_member_that_lost_its_data_without_replacing_it() {
 
 #[test]
 fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     dies(&mut world, 1, EMPTY);
     world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
@@ -73,7 +73,7 @@ fn single_member_is_reported_to_have_lost_its_data_only_once_its_pvc_is_recreate
 
 #[test]
 fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wiped() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     dies(&mut world, 0, EMPTY);
     dies(&mut world, 1, EMPTY);
     world.reading().linearizable = false;
@@ -90,7 +90,7 @@ fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wi
 
 #[test]
 fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     dies(&mut world, 1, EMPTY);
     // Between two starts, it does not answer.
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
@@ -113,7 +113,7 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
 
 #[test]
 fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[0].uid = "claim 0 anew".into();
     for name in ["orders-0", "orders-1"] {
         world.reading().statuses.insert(name.into(), Err("connection refused".into()));
@@ -127,7 +127,7 @@ fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
 
 #[test]
 fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_crash() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.listed()[2].role, world.status("orders-2").role) = (Role::Learner, Role::Learner);
     let answers = world.reading().statuses.clone();
     dies(&mut world, 2, EMPTY);
@@ -138,7 +138,7 @@ fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_cras
 
 #[test]
 fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[1].uid = "from a backup".into();
     world.intent.replace.insert("orders-1".into());
     assert_eq!(world.plan().intended.replace["orders-1"].pvc_uid.as_deref(), Some("from a backup"));
@@ -146,7 +146,7 @@ fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
 
 #[test]
 fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_members() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs().iter_mut().for_each(|pvc| pvc.uid.push_str(" from a backup"));
     let help = world.plan().into_draft().blocked.remove(0).help.expect("a way out");
     assert!(help.text().contains("--adopt-restored") && !help.text().contains("--replace"), "{help:?}");

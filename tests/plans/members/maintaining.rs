@@ -19,7 +19,7 @@ pub mod emptied_nodes;
 
 #[test]
 fn members_are_defragmented_one_by_one_with_the_leader_last() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.maintain = true;
     let plan = world.unblocked_plan();
     assert_eq!(
@@ -40,7 +40,7 @@ fn members_are_defragmented_one_by_one_with_the_leader_last() {
 
 #[test]
 fn maintain_clears_a_nospace_alarm_but_is_blocked_by_a_corrupt_alarm() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.maintain = true;
     let quota = i64::try_from(world.desired.stack.etcd.quota).expect("small");
     for member in ["orders-0", "orders-1", "orders-2"] {
@@ -78,7 +78,7 @@ fn a_cluster_hibernates_and_wakes() {
     assert_eq!(codes(&world.plan()), ["plan::clients_cut_off"]);
     world.journal().auth.enabled = false;
 
-    world.desired = World::founded().desired;
+    world.desired = World::bootstrapped().desired;
     assert_eq!(
         titles(&world.plan()),
         ["replicas 0 -> 3: bring orders-0, orders-1, orders-2 back with their data"]
@@ -161,7 +161,7 @@ fn hibernation_continues_while_pods_are_still_terminating() {
 
 #[test]
 fn dead_member_is_removed_before_the_other_members_are_defragmented() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
     let trouble =
@@ -175,7 +175,7 @@ fn dead_member_is_removed_before_the_other_members_are_defragmented() {
 
 #[test]
 fn dead_member_can_be_replaced_during_a_nospace_alarm() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.maintain = true;
     world.reading().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
@@ -190,7 +190,7 @@ fn dead_member_can_be_replaced_during_a_nospace_alarm() {
 
 #[test]
 fn member_being_defragmented_does_not_count_towards_fault_tolerance() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.maintain = true;
     assert_eq!(world.plan().steps[1].tally.map(|tally| tally.can_lose), Some(0));
 }

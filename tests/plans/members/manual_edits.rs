@@ -31,7 +31,7 @@ fn take_replicas(world: &mut World) {
 #[test]
 fn manual_scale_down_is_reverted_only_with_the_take_flag_for_replicas() {
     for replicas in [0, 1, 2] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         scaled_by_hand(&mut world, replicas);
         let reason = "`spec.replicas` of `StatefulSet/etcd-orders/orders` was set by kubectl, and the plan \
                       would change it";
@@ -80,7 +80,7 @@ fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
 
 #[test]
 fn manual_scale_up_is_reverted_to_match_the_member_list() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     scaled_by_hand(&mut world, 4);
     take_replicas(&mut world);
     assert_eq!(titles(&world.plan()), ["replicas 4 -> 3: etcd does not list orders-3"]);
@@ -117,7 +117,7 @@ fn unknown_learner_can_be_removed_from_a_single_member_cluster() {
 
 #[test]
 fn unknown_member_is_removed_by_id_unless_it_is_the_leader() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed().push(stranger(Role::Voter));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::foreign_member"]);

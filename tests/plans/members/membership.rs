@@ -17,7 +17,7 @@ const FIVE: &str = "[cluster]\nmembers = 5\n";
 
 #[test]
 fn three_healthy_members_leave_nothing_to_do() {
-    let world = World::founded();
+    let world = World::bootstrapped();
     let plan = world.plan();
     assert!(plan.is_empty() && plan.is_applicable(), "{plan:#?}");
     assert_eq!((plan.voters.before, plan.voters.after, plan.warning_texts()), (3, 3, Vec::new()));
@@ -26,7 +26,7 @@ fn three_healthy_members_leave_nothing_to_do() {
 
 #[test]
 fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().linearizable = false;
     for silent in ["orders-1", "orders-2"] {
         world.reading().statuses.insert(silent.into(), Err("connection refused".into()));
@@ -47,21 +47,21 @@ fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
 
 #[test]
 fn recorded_cluster_without_pods_is_reported_as_not_running() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::NotRunning;
     stops(&world, "plan::not_running", "cluster c1 is recorded, but none of the pods of `orders` exist");
 }
 
 #[test]
 fn pods_with_another_cluster_id_block_the_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().membership.cluster_id = Id(0xd2);
     stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
 }
 
 #[test]
 fn restore_requires_skip_snapshot_if_members_report_another_cluster_id() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();
     let reason = "the members belong to cluster d2, but the journal records cluster c1, so their data \
@@ -73,7 +73,7 @@ fn restore_requires_skip_snapshot_if_members_report_another_cluster_id() {
 
 #[test]
 fn member_list_of_another_cluster_causes_no_additional_errors() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().membership.cluster_id = Id(0xd2);
     world.listed().truncate(1);
     stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
@@ -83,20 +83,20 @@ fn member_list_of_another_cluster_causes_no_additional_errors() {
 fn conflicting_recorded_cluster_ids_block_the_plan() {
     let two = "two clusters are recorded for `orders`: c1 and d2";
     let other = Some(Id(0xd2));
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.journal().cluster_id = other;
     stops(&world, "plan::two_clusters", two);
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[2].cluster_id = other;
     stops(&world, "plan::two_clusters", two);
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("d2");
     stops(&world, "plan::two_clusters", two);
 }
 
 #[test]
 fn invalid_cluster_id_annotation_blocks_the_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("orders");
     stops(
         &world,
@@ -107,7 +107,7 @@ fn invalid_cluster_id_annotation_blocks_the_plan() {
 
 #[test]
 fn manually_removing_a_middle_member_is_reported_only_as_a_gap_in_the_ordinals() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed().remove(1);
     stops(
         &world,
@@ -118,7 +118,7 @@ fn manually_removing_a_middle_member_is_reported_only_as_a_gap_in_the_ordinals()
 
 #[test]
 fn member_with_an_unknown_peer_url_blocks_the_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed().push(Member { name: "backup".into(), ..stranger(Role::Learner) });
     stops(
         &world,
@@ -129,7 +129,7 @@ fn member_with_an_unknown_peer_url_blocks_the_plan() {
 
 #[test]
 fn member_with_a_second_peer_url_blocks_the_plan_with_one_error() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed()[2].peer_urls.push("https://10.0.0.9:2380".into());
     stops(
         &world,
@@ -141,7 +141,7 @@ fn member_with_a_second_peer_url_blocks_the_plan_with_one_error() {
 
 #[test]
 fn leftover_pvc_beyond_the_member_count_is_ignored() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let old = pvc(&world.desired, 4);
     world.pvcs().push(old);
     assert!(world.plan().is_empty());
@@ -150,13 +150,13 @@ fn leftover_pvc_beyond_the_member_count_is_ignored() {
 #[test]
 fn plan_is_blocked_if_the_pvc_of_a_member_is_terminating_or_recreated_or_missing() {
     let lost = |what: &str| format!("PVC `data-orders-1` {what}, so orders-1 cannot restart with its data");
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[1].terminating = true;
     stops(&world, "plan::claim_lost", &lost("is being deleted"));
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs()[1].uid = "another".into();
     stops(&world, "plan::claim_lost", &lost("was recreated"));
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pvcs().remove(1);
     stops(&world, "plan::claim_lost", &lost("is gone"));
 }
@@ -206,7 +206,7 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
             format!("only 2 of 3 voters are known to be healthy, but this change needs 3: orders-2 {words}");
         assert_eq!(reasons(&world.plan()), [("plan::unhealthy", reason.as_str())]);
         // A plan that does not change membership needs no healthy voters.
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         change(&mut world);
         let plan = world.plan();
         let warning = format!(
@@ -223,7 +223,7 @@ fn membership_does_not_change_while_an_alarm_is_raised() {
     let mut world = World::wanting(FIVE);
     world.reading().alarms = vec![alarm.clone()];
     assert_eq!(reasons(&world.plan()), [("plan::alarm", "active alarms: CORRUPT on orders-1")]);
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.reading().alarms = vec![alarm];
     assert!(world.plan().is_empty());
 }
@@ -255,7 +255,7 @@ fn scaling_from_three_to_five_adds_members_in_turn_and_warns_about_nodes() {
 
 #[test]
 fn members_are_recorded_again_when_the_journal_is_missing() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
     assert_eq!(
@@ -272,7 +272,7 @@ fn members_are_recorded_again_when_the_journal_is_missing() {
 
 #[test]
 fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("connection refused".into());
     let plan = world.plan();
     assert_eq!(plan.unread, [Unread::members("connection refused")]);

@@ -429,7 +429,7 @@ fn server_secret_issued_by_another_ca_requires_a_manual_fix() {
 #[test]
 fn plan_reports_quorum_as_unknown_if_only_connections_from_this_tool_time_out() {
     for is_list_confirmed in [true, false] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world
             .reading()
             .statuses

@@ -43,7 +43,7 @@ impl World {
 
 /// The template was edited, but no member has restarted since.
 fn edited() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     edit(&mut world, 7);
     world.keeps_template(EDITED);
     world
@@ -113,7 +113,7 @@ fn reverting_a_template_restarts_pods_not_proven_to_match_it() {
 
 #[test]
 fn template_with_redacted_values_matches_no_controller_revision() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     adds_env(&mut world, "TOKEN", "(not shown)");
     world.takes_template_up("orders-6c");
     edit(&mut world, 7);
@@ -133,7 +133,7 @@ fn newest_of_two_identical_controller_revisions_is_treated_as_current() {
 
 #[test]
 fn removing_foreign_template_fields_only_restarts_pods_that_have_them() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     adds_env(&mut world, "GODEBUG", "x");
     world.body(&key)["spec"]["template"]["metadata"]["annotations"]["a.b/note"] = json!("x");
@@ -154,7 +154,7 @@ fn removing_foreign_template_fields_only_restarts_pods_that_have_them() {
 
 #[test]
 fn reverting_a_template_edit_restarts_pods_that_lack_a_preserved_foreign_annotation() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     let restarted = json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } });
     let restarted = json!({ "f:spec": { "f:template": { "f:metadata": restarted } } });

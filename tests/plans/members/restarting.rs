@@ -56,7 +56,7 @@ fn restart_step_targets_a_pod_uid_and_waits_for_a_new_pod() {
 
 #[test]
 fn interrupted_rolling_restart_resumes_with_the_outdated_pods() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods()[0].revision = Some("orders-5b".into());
     world.pods()[2].revision = Some("orders-5b".into());
     let plan = world.plan();
@@ -66,7 +66,7 @@ fn interrupted_rolling_restart_resumes_with_the_outdated_pods() {
 
 #[test]
 fn all_pods_restart_if_the_controller_has_no_revision_for_the_template_yet() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.stateful_set()["metadata"]["generation"] = json!(2);
     world.revisions().clear();
     assert_eq!(world.plan().restarts().len(), 3);
@@ -74,13 +74,13 @@ fn all_pods_restart_if_the_controller_has_no_revision_for_the_template_yet() {
 
 #[test]
 fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_plan_digest() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restart = true;
     let plan = world.plan();
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     assert!(matches!(&plan.steps[0].actions[0], Action::Restart { why: RestartReason::Asked, .. }));
     assert_eq!(plan.intended.restart["orders-1"], "pod 1");
-    assert_ne!(plan.digest, World::founded().plan().digest);
+    assert_ne!(plan.digest, World::bootstrapped().plan().digest);
     // A pod that was recreated since is restarted all the same.
     world.pods()[1].uid = "another".into();
     assert_eq!(world.plan().digest, plan.digest);
@@ -200,7 +200,7 @@ fn member_on_an_unread_node_is_restarted_without_quorum_only_if_its_kubelet_resp
 #[test]
 fn readable_log_does_not_overrule_a_node_that_is_not_ready() {
     let mut world = small_cluster_without_nodes(2, Evidence { log: Some(Vec::new()), ..Evidence::default() });
-    world.live.nodes = World::founded().live.nodes;
+    world.live.nodes = World::bootstrapped().live.nodes;
     world.nodes()[1].ready = false;
     assert!(world.unchecked_plan().restarts().is_empty());
 }
@@ -234,11 +234,11 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
 
 #[test]
 fn unreachable_member_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     lock_out(&mut world, &[1]);
     world.pods()[2].revision = Some("orders-5b".into());
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     lock_out(&mut world, &[1]);
     world.pods().iter_mut().for_each(|pod| pod.created = Some(NOW));
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
@@ -251,7 +251,7 @@ fn unreachable_member_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not
 fn revert_is_suggested_while_the_stack_file_has_a_change_that_made_a_member_unreachable() {
     let suggests =
         |world: &World| world.plan().warning_texts().concat().contains("revert the change and apply");
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     lock_out(&mut world, &[1]);
     assert!(!suggests(&world), "it is reverted already");
     for (ordinal, pod) in world.pods().iter_mut().enumerate() {
@@ -287,7 +287,7 @@ fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_membe
 
 #[test]
 fn replace_is_suggested_for_a_learner_that_rejects_this_tool() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.listed()[2].role = Learner;
     lock_out(&mut world, &[2]);
     world.pods()[2].ready = false;
@@ -311,7 +311,7 @@ fn template_change_is_allowed_while_a_member_has_no_pod() {
 
 #[test]
 fn deleted_peer_service_is_created_again_without_quorum() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.peer_service();
     world.delete(&key);
     world.reading().linearizable = false;
@@ -327,7 +327,7 @@ fn deleted_peer_service_is_created_again_without_quorum() {
 
 #[test]
 fn member_that_reports_corruption_blocks_a_restart() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restart = true;
     world.status("orders-2").errors = vec!["etcdserver: corrupt".into()];
     let reason = "only 2 of 3 voters are known to be healthy, but restarting orders-2 needs 3: orders-2 reports \
@@ -338,7 +338,7 @@ fn member_that_reports_corruption_blocks_a_restart() {
 /// Its data still exists, and a new member would have the same problem.
 #[test]
 fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restart = true;
     world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
     world.pods()[2].trouble = waiting("ImagePullBackOff", "no such image");
@@ -359,7 +359,7 @@ fn lagging_voter_restarts_first_if_outdated_and_otherwise_blocks_restarts() {
     let title = "restart orders-1, which is not keeping up with the leader, and wait until it has caught up";
     assert_eq!(titles(&plan)[1], title);
     // Nothing of what is new is for it.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods()[2].revision = Some("orders-5b".into());
     world.status("orders-1").raft_applied_index = 6;
     let reason = "only 2 of 3 voters are known to be healthy, but restarting orders-2 needs 3: orders-1 is not keeping up with the leader: it is \
@@ -402,7 +402,7 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     hoping.intent.maintain = true;
     assert_eq!(codes(&hoping.plan()), ["plan::quota_reached"]);
     // A restart does not free space by itself, whatever its reason.
-    let mut world = full(grown(World::founded()));
+    let mut world = full(grown(World::bootstrapped()));
     world.desired.stack.etcd.quota = 50 << 20;
     first_warning_starts(&world.plan(), "etcd refuses every write: the database takes up 50Mi");
     world.intent.restart = true;
@@ -428,14 +428,14 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
         [Precondition::MayRestart { ordinal: 2, full: true, unreachable: false }]
     );
     // The alarm is raised shortly before the quota is reached.
-    let mut world = full(grown(World::founded()));
+    let mut world = full(grown(World::bootstrapped()));
     world.desired.stack.etcd.quota = 51 << 20;
     let warning = &world.plan().warning_texts()[0];
     let told = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
                 request within `etcd.quota` (51Mi); only 12Mi of the database is in use";
     assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
     // What is left if a run ended before that, or if someone freed space by hand.
-    let plan = full(grown(World::founded())).plan();
+    let plan = full(grown(World::bootstrapped())).plan();
     assert_eq!(titles(&plan), ["clear the NOSPACE alarm, so that etcd accepts writes again"]);
 }
 

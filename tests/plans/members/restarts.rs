@@ -36,7 +36,7 @@ fn third_kill_by(kind: ProbeKind) -> LastExit {
 }
 
 fn exited(seconds_ago: i64, exit: LastExit) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.journal().run = None;
     world.pods()[1].exited_at = ago(seconds_ago);
     world.pods()[1].last_exit = Some(exit);

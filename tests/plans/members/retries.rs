@@ -33,7 +33,7 @@ fn reverted_with_a_hook(tolerate: &str) -> World {
         let fields = json!({ "f:lifecycle": { ".": {}, "f:preStop": { ".": {}, "f:exec": { ".": {}, "f:command": {} } } } });
         edits_etcd(world, fields, |etcd| etcd["lifecycle"] = hook.clone());
     };
-    let mut before = World::founded();
+    let mut before = World::bootstrapped();
     add_hook(&mut before);
     let key = before.desired.names.stateful_set();
     let template = before.body(&key)["spec"]["template"].clone();

@@ -56,7 +56,7 @@ fn anti_affinity_of_a_running_pod_blocks_a_replacement_on_its_node() {
 }
 
 pub fn with_foreign_selector() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let stateful_set = world.desired.names.stateful_set();
     sets(&mut world, &stateful_set, "etcdctl-stack", json!({}));
     edits_pod(&mut world, json!({ "f:nodeSelector": {} }), |pod| {

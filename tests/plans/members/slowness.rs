@@ -24,7 +24,7 @@ fn histogram(name: &str, fast: u32, slow: u32, over: f64) -> String {
 }
 
 fn status(page: &str, recent: Option<Recent>) -> ClusterStatus {
-    status_in(World::founded(), page, recent)
+    status_in(World::bootstrapped(), page, recent)
 }
 
 fn status_in(mut world: World, page: &str, recent: Option<Recent>) -> ClusterStatus {
@@ -77,13 +77,13 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
         let said = status_in(world, &format!("{slow}{more}"), None).notes.texts().concat();
         ["the disk of", "the peer connection from"].map(|words| said.contains(words))
     };
-    assert_eq!(blamed(World::founded(), ""), [true, true]);
+    assert_eq!(blamed(World::bootstrapped(), ""), [true, true]);
     let full = "go_memstats_sys_bytes 1e8\ngo_memstats_heap_released_bytes 0\n";
-    assert_eq!(blamed(World::founded(), full), [false, false]);
-    let mut killed = World::founded();
+    assert_eq!(blamed(World::bootstrapped(), full), [false, false]);
+    let mut killed = World::bootstrapped();
     killed.pods()[2].killed_for_memory = Some(NOW);
     assert_eq!(blamed(killed, ""), [false, false]);
-    let mut down = World::founded();
+    let mut down = World::bootstrapped();
     down.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
     assert_eq!(blamed(down, ""), [true, false]);
 }
@@ -91,7 +91,7 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
 #[test]
 fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oom_kill() {
     for (minutes, is_named) in [(14, false), (16, true)] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let recent = Recent { elections: 4, stalled_writes: 3, ..Recent::default() };
         world.pods()[2].killed_for_memory = Some(NOW - jiff::SignedDuration::from_mins(minutes));
         let said = status_in(world, "", Some(recent)).attention.texts().concat();
@@ -107,7 +107,7 @@ fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oo
 fn status_falls_back_to_the_leader_change_metric_if_the_log_is_partial() {
     let notes = |is_partial| {
         let recent = Recent { is_partial, ..Recent::default() };
-        status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent))
+        status_in(World::bootstrapped(), "etcd_server_leader_changes_seen_total 9\n", Some(recent))
             .notes
             .texts()
             .concat()

@@ -80,7 +80,7 @@ fn without_leader(world: &mut World) {
 
 #[test]
 fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
-    let cut = || reporting(World::founded(), &[(1, 2), (2, 1)]);
+    let cut = || reporting(World::bootstrapped(), &[(1, 2), (2, 1)]);
     let told = status(&cut());
     assert_eq!((told.state, told.can_lose), (State::Unhealthy, Some(0)));
     assert_eq!(told.problems.texts(), ["orders-1 and orders-2 cannot reach each other"]);
@@ -95,7 +95,7 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
 
 #[test]
 fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
-    let mut world = replacing(reporting(World::founded(), &[(1, 2)]), "orders-0");
+    let mut world = replacing(reporting(World::bootstrapped(), &[(1, 2)]), "orders-0");
     let doubt = "orders-1 reports no connection to orders-2, but orders-2 does not confirm the failure";
     assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
     assert_eq!(
@@ -109,7 +109,7 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
 
 #[test]
 fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_metrics() {
-    let mut world = replacing(reporting(World::founded(), &[(0, 1), (1, 0)]), "orders-2");
+    let mut world = replacing(reporting(World::bootstrapped(), &[(0, 1), (1, 0)]), "orders-2");
     assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
     world.reading().vitals.insert("orders-1".into(), Err("404".into()));
     let unread = (Outcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
@@ -118,7 +118,7 @@ fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_met
 
 #[test]
 fn lost_quorum_is_blamed_on_peer_connections_if_all_members_respond() {
-    let mut world = reporting(World::founded(), &[(0, 1), (0, 2), (1, 2)]);
+    let mut world = reporting(World::bootstrapped(), &[(0, 1), (0, 2), (1, 2)]);
     without_leader(&mut world);
     let plan = planned(&world);
     let reason = "the cluster has no quorum, although 3 of 3 members answer: orders-0 and orders-1 cannot reach each \
@@ -129,7 +129,7 @@ fn lost_quorum_is_blamed_on_peer_connections_if_all_members_respond() {
 #[test]
 fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_template() {
     let with = |answer: Proposal| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.intent.restart = true;
         world.answers.insert(world.desired.names.pod(0), answer);
         planned(&world)
@@ -148,7 +148,7 @@ fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_templa
 
 #[test]
 fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.pods().pop();
     world.reading().statuses.remove("orders-2");
     let refusal = Proposal::Rejected { message: "no webhook".into(), fields: Vec::new() };
@@ -184,7 +184,7 @@ fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lis
 
 #[test]
 fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
-    let mut world = replacing(World::founded(), "orders-1");
+    let mut world = replacing(World::bootstrapped(), "orders-1");
     silence(&mut world, 1, Some("crc mismatch"));
     world.pvcs()[1].finalizers = vec![HOLD.into()];
     world.answers.insert(world.desired.names.pod(1), Proposal::Failed("failed calling webhook".into()));
@@ -198,7 +198,7 @@ fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
 
 #[test]
 fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silence(&mut world, 1, None);
     (world.pods()[1].terminating, world.pods()[1].finalizers) = (true, vec![HOLD.into()]);
     let told = status(&world);
@@ -211,7 +211,7 @@ fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
 
 #[test]
 fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     (world.members, world.live.pods, world.live.journal) =
         (Members::NotRunning, Lookup::Found(Vec::new()), Lookup::Absent);
     for (number, pvc) in world.pvcs().iter_mut().enumerate() {
@@ -225,7 +225,7 @@ fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer
 
 #[test]
 fn suggested_resume_command_includes_the_required_allowances() {
-    let mut world = replacing(World::founded(), "orders-1");
+    let mut world = replacing(World::bootstrapped(), "orders-1");
     let intended = planned(&world).into_draft().intended;
     world.intent = Default::default();
     world.journal().run = Some(run(intended, None));
@@ -285,7 +285,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
 
 #[test]
 fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
-    let mut world = crate::members::in_pods::founded();
+    let mut world = crate::members::in_pods::bootstrapped();
     world.listed()[0].role = Role::Learner;
     silence(&mut world, 1, Some("couldn't find local name"));
     world.pods()[1].evicted = Some(Eviction { at: NOW, message: "Usage exceeds the limit".into() });
@@ -309,7 +309,7 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
 
 #[test]
 fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     silence(&mut world, 2, Some("no space left on device"));
     let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
     assert!(
@@ -336,7 +336,7 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
 #[test]
 fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
     let with_log = |log_bytes: u64| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.reading().vitals.insert("orders-1".into(), Ok(Vitals { log_bytes, ..Vitals::default() }));
         status(&world).attention.texts().concat()
     };
@@ -350,7 +350,7 @@ fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
 
 #[test]
 fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let said = world.handshakes.get_mut("orders-1").and_then(|said| said.get_mut(&Side::Client));
     said.expect("a handshake").refused = Some(Refused::Ca);
     assert_eq!(planned(&world).into_draft().etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);

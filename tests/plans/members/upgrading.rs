@@ -218,7 +218,7 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
 
 #[test]
 fn in_memory_cluster_cannot_be_downgraded() {
-    let mut world = crate::members::in_pods::founded();
+    let mut world = crate::members::in_pods::bootstrapped();
     let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
     ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
     world.desired = settle(&stack(file), &world.live);
@@ -453,7 +453,7 @@ fn early_3_5_cluster_can_be_adopted_and_a_recent_patch_release_is_suggested() {
     };
     assert_eq!(reasons(&early(crate::ownership::adopting_clusters::theirs()).plan()), []);
 
-    let mut unpinned = World::founded();
+    let mut unpinned = World::bootstrapped();
     unpinned.delete(&unpinned.desired.names.stateful_set());
     unpinned.pods().iter_mut().for_each(|pod| pod.image = Some("etcd:v3.5.9".into()));
     assert_eq!(settle(&stack(""), &unpinned.live).stack.version.to_string(), "3.5.35");

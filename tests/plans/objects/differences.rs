@@ -16,7 +16,7 @@ use crate::harness::{
 
 #[test]
 fn new_stack_label_updates_objects_without_restarting_members() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.desired = stack("labels = { team = \"db\" }\n");
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:#?}", plan.blocked);
@@ -32,7 +32,7 @@ fn new_stack_label_updates_objects_without_restarting_members() {
 
 #[test]
 fn running_version_is_kept_when_the_stack_file_sets_none() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     let image = &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]["image"];
     *image = json!("registry.k8s.io/etcd:v3.6.2");
@@ -51,7 +51,7 @@ fn rejected(message: &str, fields: &[&str]) -> Proposal {
 
 #[test]
 fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let (service, stateful_set) = (world.desired.names.client_service(), world.desired.names.stateful_set());
     world
         .answers
@@ -62,7 +62,7 @@ fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
         "the API server rejects `Service/etcd-orders/orders` (spec.ports[0].nodePort): \
          provided port is already allocated",
     );
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.answers.insert(stateful_set, rejected("denied by policy", &[]));
     stops(
         &world,
@@ -74,7 +74,7 @@ fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
 #[test]
 fn object_owned_by_another_tool_or_stack_blocks_the_plan() {
     let foreign = |labels: Value, owner: &str| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let key = world.desired.names.peer_service();
         world.body(&key)["metadata"]["labels"] = labels;
         let reason = format!("`{key}` exists and does not belong to this stack: {owner}");
@@ -88,7 +88,7 @@ fn object_owned_by_another_tool_or_stack_blocks_the_plan() {
 
 #[test]
 fn certificate_is_not_issued_into_a_secret_managed_by_another_tool() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     world.body(&key)["metadata"]["labels"] = json!({ MANAGED_BY: "cert-manager" });
     world.certificate(&key).not_after = days(-3);
@@ -99,7 +99,7 @@ fn certificate_is_not_issued_into_a_secret_managed_by_another_tool() {
 
 #[test]
 fn missing_permission_blocks_only_a_plan_with_changes() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.live.rights.push(Permission {
         verb: "get".into(),
         group: String::new(),
@@ -117,7 +117,7 @@ fn missing_permission_blocks_only_a_plan_with_changes() {
 
 #[test]
 fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     let failed = "forbidden";
     let pod = names.pod(3);
     let unread: [(&str, Change<'_>); 7] = [

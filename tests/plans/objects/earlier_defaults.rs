@@ -18,7 +18,7 @@ use crate::{
         warnings::{WarningTexts, warns_of},
         worlds::{NOW, TEMPLATE, World, codes, reasons, stack, stack_file, titles},
     },
-    members::in_pods::founded_with,
+    members::in_pods::bootstrapped_with,
     objects::quotas,
     stored::recorded::owned,
     texts::Texts as _,
@@ -32,7 +32,7 @@ fn without(object: &mut Value, field: &str) {
 
 /// Three members with the templates from before memory followed the quota.
 fn earlier() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let spec = &mut world.body(&world.desired.names.stateful_set())["spec"];
     without(&mut spec["template"]["metadata"], "annotations");
     without(&mut spec["volumeClaimTemplates"][0]["metadata"], "annotations");
@@ -169,7 +169,7 @@ fn plan_warns_when_it_orphans_pods_without_prune_protection() {
             .concat()
             .contains("could prune the members' pods")
     };
-    assert!(warns(&earlier()) && !warns(&World::founded()));
+    assert!(warns(&earlier()) && !warns(&World::bootstrapped()));
 }
 
 #[test]
@@ -226,9 +226,9 @@ fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
 fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
     let (node, memory) = ("[storage]\nkind = \"node\"\n", "[storage]\nkind = \"memory\"\n");
     for (mut world, file, subjects, danger) in [
-        (unbounded(World::founded(), "5Gi", "4608MiB"), "", "log size, memory limit", None),
+        (unbounded(World::bootstrapped(), "5Gi", "4608MiB"), "", "log size, memory limit", None),
         (
-            unbounded(founded_with(node), "5Gi", "4608MiB"),
+            unbounded(bootstrapped_with(node), "5Gi", "4608MiB"),
             node,
             "disk limit, log size, memory limit",
             Some(
@@ -236,7 +236,7 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
             ),
         ),
         (
-            unbounded(founded_with(memory), "3Gi", "1843MiB"),
+            unbounded(bootstrapped_with(memory), "3Gi", "1843MiB"),
             memory,
             "log size",
             Some("their write-ahead logs have filled 1Gi"),

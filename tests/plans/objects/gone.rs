@@ -15,7 +15,7 @@ use crate::{
 };
 
 fn gone() -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.delete_stateful_set();
     world
 }

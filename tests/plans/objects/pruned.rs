@@ -25,7 +25,7 @@ pub fn with_former_user() -> (World, ObjectKey) {
     world.live.secrets.insert(key.clone(), good(&secret));
     world.store(secret.object);
     assert!(world.plan().is_empty(), "the user is still in the file");
-    world.desired = World::founded().desired;
+    world.desired = World::bootstrapped().desired;
     (world, key)
 }
 
@@ -54,7 +54,7 @@ fn pruning_the_secret_of_a_removed_user_needs_a_delete_allowance() {
 #[test]
 fn disabled_pdb_is_deleted_last_and_needs_no_allowance() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[disruption]\nbudget = \"off\"\n");
-    let budget: Object = World::founded().desired.budget.expect("the default");
+    let budget: Object = World::bootstrapped().desired.budget.expect("the default");
     let key = budget.key.clone();
     world.store(budget);
     world.journal().inventory.record(&key, &uid(&key));

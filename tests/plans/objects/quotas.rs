@@ -77,7 +77,7 @@ fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
 #[test]
 fn running_cluster_needs_quota_only_for_additional_resources() {
     let full = [("requests.cpu", "750m", "750m"), ("pods", "3", "3"), ("requests.storage", "24Gi", "24Gi")];
-    let world = with(World::founded(), &full);
+    let world = with(World::bootstrapped(), &full);
     assert!(world.plan().is_empty());
     assert_eq!(outcome(&world.plan()), None);
     // A restarting pod frees its own share.

@@ -118,7 +118,7 @@ fn recreating_a_stateful_set_reports_the_foreign_fields_it_loses() {
 
 /// An admission policy of the cluster adds labels to the claims of every template.
 fn labelled(rest: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     let pvc = &mut world.body(&key)["spec"]["volumeClaimTemplates"][0];
     pvc["metadata"]["labels"]["team"] = json!("storage");
@@ -287,7 +287,7 @@ fn pending_pvc_is_skipped_during_volume_expansion() {
 #[test]
 fn stateful_set_can_change_its_pod_management_policy_but_not_its_service_or_selector() {
     let refused = |field: &str, value: Value| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.stateful_set()["spec"][field] = value;
         world.plan()
     };
@@ -302,7 +302,7 @@ fn stateful_set_can_change_its_pod_management_policy_but_not_its_service_or_sele
 
 #[test]
 fn service_is_recreated_when_it_must_switch_to_or_from_headless() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let (client, peer) = (world.desired.names.client_service(), world.desired.names.peer_service());
     world.body(&client)["spec"]["clusterIP"] = json!("None");
     world.body(&peer)["spec"]["clusterIP"] = json!("10.0.0.7");
@@ -319,7 +319,7 @@ fn service_is_recreated_when_it_must_switch_to_or_from_headless() {
 
 #[test]
 fn secret_with_the_wrong_type_is_recreated_unless_it_holds_a_ca() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     world.body(&key)["type"] = json!("kubernetes.io/tls");
     let plan = world.plan();
@@ -328,7 +328,7 @@ fn secret_with_the_wrong_type_is_recreated_unless_it_holds_a_ca() {
     else {
         panic!("{:?}", plan.steps)
     };
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.secrets[0].object.key.clone();
     world.body(&key)["type"] = json!("kubernetes.io/tls");
     assert_eq!(codes(&world.plan()), ["plan::immutable"]);
@@ -336,7 +336,7 @@ fn secret_with_the_wrong_type_is_recreated_unless_it_holds_a_ca() {
 
 #[test]
 fn secret_with_extra_keys_is_not_recreated() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     world.body(&key)["type"] = json!("kubernetes.io/tls");
     world.live.secrets.get_mut(&key).expect("its facts").keys.insert("password".to_owned());
@@ -346,7 +346,7 @@ fn secret_with_extra_keys_is_not_recreated() {
 
 #[test]
 fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.delete_stateful_set();
     let plan = world.unblocked_plan();
     assert_eq!(
@@ -359,7 +359,7 @@ fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
 
 #[test]
 fn recreating_a_deleted_stateful_set_brings_back_terminating_pods() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.delete_stateful_set();
     world.pods()[1].terminating = true;
     let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-1 back with its data";
@@ -383,7 +383,7 @@ fn stateful_set_deleted_with_its_pods_is_recreated_for_all_recorded_members() {
 #[test]
 fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs() {
     let gone = |change: &dyn Fn(&mut World)| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.delete_stateful_set();
         world.live.pods = Lookup::Found(Vec::new());
         world.members = Members::NotRunning;
@@ -411,7 +411,7 @@ fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs
 
 #[test]
 fn version_comes_from_pods_or_the_journal_when_the_stateful_set_is_deleted() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.delete_stateful_set();
     world.journal().version = Some("3.6.2".into());
     world.pods().iter_mut().for_each(|pod| pod.image = None);
@@ -425,7 +425,7 @@ fn version_comes_from_pods_or_the_journal_when_the_stateful_set_is_deleted() {
 #[test]
 fn delete_permission_is_needed_only_for_recreated_kinds() {
     assert_eq!(deletes(&expandable(LARGER).plan()), [Kind::StatefulSet].into());
-    assert!(deletes(&World::founded().plan()).is_empty());
+    assert!(deletes(&World::bootstrapped().plan()).is_empty());
 }
 
 #[test]

@@ -35,7 +35,7 @@ fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() 
         assert_eq!(codes(&plan), [""; 0]);
         plan.warning_texts().iter().any(|warning| warning.contains("would reject the pods of `CronJob/"))
     };
-    assert!(warns(World::founded(), DEFRAGMENT));
+    assert!(warns(World::bootstrapped(), DEFRAGMENT));
     assert!(warns(World::applied(DEFRAGMENT), &format!("{DEFRAGMENT}timeout = '7m'")));
     assert!(!warns(World::applied(DEFRAGMENT), DEFRAGMENT));
 }

@@ -36,7 +36,7 @@ fn helms(world: &mut World, key: &ObjectKey) {
 }
 
 fn by_helm(key: impl Fn(&World) -> ObjectKey) -> (World, ObjectKey) {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = key(&world);
     helms(&mut world, &key);
     (world, key)
@@ -149,7 +149,7 @@ fn resumed_adoption_needs_no_flag_unless_the_object_was_recreated() {
 
 #[test]
 fn plan_explains_why_an_object_cannot_be_adopted() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     type Change<'a> = &'a dyn Fn(&mut Value);
     let stays: [(&str, ObjectKey, Change<'_>, &str); 10] = [
         (
@@ -268,7 +268,7 @@ fn foreign_cluster_cannot_be_adopted_unless_the_stack_file_has_inherited_setting
 
 #[test]
 fn stateful_set_restored_by_velero_is_adopted_on_request() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["managedFields"] = json!([
         { "manager": "velero-server", "operation": "Update", "fieldsV1": { "f:spec": { "f:replicas": {} } } },
@@ -285,7 +285,7 @@ fn stateful_set_restored_by_velero_is_adopted_on_request() {
 /// `status` plans the adoption that it suggests from the dry runs of a plain plan.
 #[test]
 fn conflict_with_the_backup_tool_does_not_block_adopting_a_restored_object() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["managedFields"] = json!([
         { "manager": "velero-server", "operation": "Update", "fieldsV1": { "f:spec": { "f:type": {} } } },
@@ -335,7 +335,7 @@ fn client_service_is_adopted_only_after_the_new_cluster_has_finished_bootstrappi
 
 #[test]
 fn adopting_an_already_owned_or_missing_object_blocks_the_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.budget();
     world.body(&key)["metadata"]["managedFields"] = json!([
         { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:spec": {} } },
@@ -370,7 +370,7 @@ fn adopting_an_already_owned_or_missing_object_blocks_the_plan() {
 #[test]
 fn error_about_a_foreign_object_names_the_missing_label() {
     for label in ["app.kubernetes.io/managed-by", "etcdctl-stack/stack"] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let key = world.desired.names.budget();
         world.body(&key)["metadata"]["labels"].as_object_mut().expect("labels").remove(label);
         let plan = world.plan();

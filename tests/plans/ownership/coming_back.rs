@@ -50,7 +50,7 @@ fn adopted(plan: &Plan) -> Vec<ObjectKey> {
 #[test]
 fn released_stack_is_blocked_for_one_reason() {
     let reason = "`StatefulSet/etcd-orders/orders` has been released, so this stack no longer manages it";
-    assert_eq!(reasons(&released(World::founded()).plan()), [("plan::foreign_object", reason)]);
+    assert_eq!(reasons(&released(World::bootstrapped()).plan()), [("plan::foreign_object", reason)]);
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn adopting_the_stateful_set_adopts_every_released_object() {
 
 #[test]
 fn object_that_someone_has_taken_over_needs_its_own_flag() {
-    let key = World::founded().desired.names.budget();
+    let key = World::bootstrapped().desired.names.budget();
     let takeovers: [Change<'_>; 4] = [
         &|world| world.body(&key)["metadata"]["labels"][MANAGED_BY] = json!("Helm"),
         &|world| world.body(&key)["metadata"]["labels"] = json!({}),
@@ -72,7 +72,7 @@ fn object_that_someone_has_taken_over_needs_its_own_flag() {
         &|world| sets(world, &key, "kubectl-create", json!({ "f:spec": { "f:minAvailable": {} } })),
     ];
     for take_over in takeovers {
-        let mut world = coming_back(World::founded());
+        let mut world = coming_back(World::bootstrapped());
         take_over(&mut world);
         let plan = world.unchecked_plan();
         assert_eq!(codes(&plan), ["plan::foreign_object"]);
@@ -82,7 +82,7 @@ fn object_that_someone_has_taken_over_needs_its_own_flag() {
 
 #[test]
 fn stateful_set_of_another_cluster_adopts_nothing() {
-    let mut world = coming_back(World::founded());
+    let mut world = coming_back(World::bootstrapped());
     world.stateful_set()["metadata"]["annotations"][CLUSTER_ID] = json!("bad");
     let plan = world.unchecked_plan();
     assert_eq!((plan.is_applicable(), adopted(&plan)), (false, vec![]));

@@ -30,12 +30,12 @@ fn fields(drift: &Drift) -> Vec<Told> {
 
 #[test]
 fn untouched_stack_has_no_drift() {
-    assert!(told(&World::founded()).is_none(), "{:?}", told(&World::founded()));
+    assert!(told(&World::bootstrapped()).is_none(), "{:?}", told(&World::bootstrapped()));
 }
 
 #[test]
 fn drift_reports_both_values_of_a_field_and_its_manager() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.budget();
     let wanted = world.body(&key).clone();
     let body = world.body(&key);
@@ -64,7 +64,7 @@ fn drift_reports_both_values_of_a_field_and_its_manager() {
 
 #[test]
 fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.budget();
     let body = world.body(&key);
     body["metadata"]["annotations"]["new"] = json!("a");
@@ -84,14 +84,14 @@ fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
 
 #[test]
 fn manual_edit_of_replicas_or_the_bootstrap_config_map_is_reported_as_drift() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["replicas"] = json!(5);
     let path = "StatefulSet/etcd-orders/orders spec.replicas".to_owned();
     assert_eq!(fields(&told(&world)), [(path, Some(json!(3)), Some(json!(5)), None)]);
     assert_eq!(told(&world).count(), 1, "also where nobody left a name");
 
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.bootstrap();
     world.body(&key)["data"]["initial-cluster-state"] = json!("new");
     let path = "ConfigMap/etcd-orders/orders-bootstrap data.initial-cluster-state".to_owned();
@@ -100,7 +100,7 @@ fn manual_edit_of_replicas_or_the_bootstrap_config_map_is_reported_as_drift() {
 
 #[test]
 fn drift_reports_deleted_objects_and_added_or_removed_members() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);
     let stranger = stranger(Role::Learner);
@@ -116,7 +116,7 @@ fn drift_reports_deleted_objects_and_added_or_removed_members() {
 
 #[test]
 fn object_that_was_never_created_is_not_reported_as_deleted() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);
     world.journal().inventory.forget(&key);

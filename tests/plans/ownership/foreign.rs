@@ -22,7 +22,7 @@ fn told(plan: &Plan) -> Vec<String> {
 
 #[test]
 fn harmless_foreign_fields_are_listed_once_each_and_kept() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     let annotations =
         json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {}, "f:note": {} } });
@@ -58,7 +58,7 @@ fn harmless_foreign_fields_are_listed_once_each_and_kept() {
 
 #[test]
 fn foreign_fields_added_or_changed_after_approval_are_detected() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     let note = |world: &mut World, name: &str, value: &str| {
         world.body(&key)["metadata"]["annotations"][name] = json!(value);
@@ -80,7 +80,7 @@ fn foreign_fields_added_or_changed_after_approval_are_detected() {
 
 #[test]
 fn fields_set_by_kubernetes_or_the_stack_are_not_foreign() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["finalizers"] = json!(["service.kubernetes.io/load-balancer-cleanup"]);
     world.body(&key)["metadata"]["annotations"]["ours"] = json!("1");
@@ -192,7 +192,7 @@ fn adds_container(world: &mut World, list: &str) {
 fn dangerous_foreign_field_blocks_the_plan_until_it_is_tolerated() {
     const WITHOUT: &str = "[probes]\nliveness = false\n";
     for (change, field) in dangers() {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.desired = stack(WITHOUT);
         world.store(world.desired.stateful_set.clone());
         let key = world.desired.names.stateful_set();
@@ -216,7 +216,7 @@ fn dangerous_foreign_field_blocks_the_plan_until_it_is_tolerated() {
 
 #[test]
 fn dangerous_field_on_a_config_map_secret_or_pdb_blocks_the_plan() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     let table: [(ObjectKey, &str, Value, Value); 4] = [
         (
             names.bootstrap(),
@@ -234,7 +234,7 @@ fn dangerous_field_on_a_config_map_secret_or_pdb_blocks_the_plan() {
         ),
     ];
     for (key, field, fields, value) in table {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         merge(world.body(&key), &value);
         sets(&mut world, &key, "painter", fields);
         let plan = world.plan();
@@ -258,7 +258,7 @@ fn merge(into: &mut Value, from: &Value) {
 
 #[test]
 fn dangerous_field_error_shows_the_manager_and_the_effect_and_the_take_flag() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
     let blocked = world.plan().into_draft().blocked.remove(0);
     let facts: Vec<(&str, &str)> =
@@ -298,7 +298,7 @@ fn plan_digest_includes_the_manager_and_value_of_a_foreign_field_but_not_its_tim
 
 #[test]
 fn foreign_start_ordinal_on_the_stateful_set_blocks_the_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["ordinals"] = json!({ "start": 1 });
     sets(&mut world, &key, "kubectl-edit", json!({ "f:spec": { "f:ordinals": { ".": {}, "f:start": {} } } }));
@@ -307,7 +307,7 @@ fn foreign_start_ordinal_on_the_stateful_set_blocks_the_plan() {
 
 #[test]
 fn foreign_field_that_the_api_server_drops_is_not_listed_as_kept() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     let object = world.live.object(&key).unwrap().clone();
     world.body(&key)["spec"]["type"] = json!("NodePort");

@@ -48,7 +48,7 @@ fn taken(plan: &Plan) -> Vec<String> {
 
 #[test]
 fn field_conflict_shows_both_values_and_the_other_manager() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     edited(&mut world);
     stops(
         &world,
@@ -74,7 +74,7 @@ fn field_conflict_shows_both_values_and_the_other_manager() {
 
 #[test]
 fn take_flag_resolves_a_conflict_only_if_field_and_manager_match() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
     let plan = world.applicable_plan();
@@ -94,7 +94,7 @@ fn take_flag_resolves_a_conflict_only_if_field_and_manager_match() {
 
 #[test]
 fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
     let key = world.desired.names.budget();
@@ -114,7 +114,7 @@ fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
 
 #[test]
 fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let runs = world.desired.stateful_set.clone();
     let body = world.stateful_set();
     body["spec"]["template"]["spec"]["containers"][0]["image"] = json!("registry.k8s.io/etcd:v3.6.1");
@@ -154,7 +154,7 @@ fn field_conflict_is_resolved_by_a_take_rule_or_a_tolerate_rule_in_the_stack_fil
 
 #[test]
 fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let live = &mut world.stateful_set()["spec"];
     let resources = &mut live["template"]["spec"]["containers"][0]["resources"];
     resources["limits"]["memory"] = json!("5368709120");
@@ -171,7 +171,7 @@ fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
 
 #[test]
 fn taking_the_container_args_removes_a_flag_added_by_another_manager() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     let body = world.body(&key);
     let owned_by = |manager: &str| {

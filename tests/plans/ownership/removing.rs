@@ -32,7 +32,7 @@ fn removed(plan: &Plan) -> Vec<String> {
 
 #[test]
 fn taking_a_foreign_env_var_removes_it_before_members_restart() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "(not shown)");
     world.takes_template_up("orders-7d");
     take(&mut world, &named(ENV, "kubectl-edit"));
@@ -73,7 +73,7 @@ fn take_rule_in_the_stack_file_removes_a_foreign_field_if_it_is_present() {
     let table = format!(
         "[[ownership.take]]\nobject = \"StatefulSet/orders\"\nfield = '{ENV}'\nmanager = \"kubectl-edit\"\n"
     );
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.desired = stack(&table);
     assert!(world.plan().is_empty());
     adds_env(&mut world, "ETCD_LOG_LEVEL", "debug");
@@ -82,7 +82,7 @@ fn take_rule_in_the_stack_file_removes_a_foreign_field_if_it_is_present() {
 
 #[test]
 fn field_with_two_managers_is_removed_only_when_taken_from_both() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "debug");
     let item =
         json!({ "f:env": { "k:{\"name\":\"ETCD_LOG_LEVEL\"}": { ".": {}, "f:name": {}, "f:value": {} } } });
@@ -100,7 +100,7 @@ fn field_with_two_managers_is_removed_only_when_taken_from_both() {
 
 #[test]
 fn taking_part_of_a_foreign_field_is_blocked_and_suggests_the_whole_field() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "debug");
     take(&mut world, &named(&format!("{ENV}.value"), "kubectl-edit"));
     let plan = world.plan();
@@ -111,7 +111,7 @@ fn taking_part_of_a_foreign_field_is_blocked_and_suggests_the_whole_field() {
 
 #[test]
 fn foreign_secret_data_and_immutable_flag_cannot_be_removed_with_take() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     // Values of Secrets are not read.
     sets(&mut world, &key, "reflector", json!({ "f:data": { "f:more": {} } }));

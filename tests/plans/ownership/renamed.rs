@@ -31,7 +31,7 @@ fn no_rename_warning_if_the_other_stack_has_a_file_or_this_stack_has_members() {
     let world = beside_payments();
     assert_eq!(renamed(&world.desired, &world.live, |stack| stack == "payments"), None);
     // Once it has members of its own, it is not new.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.live.neighbours.stacks = beside_payments().live.neighbours.stacks;
     assert_eq!(renamed(&world.desired, &world.live, |_| false), None);
 }

@@ -88,7 +88,7 @@ fn stack_field_rewritten_by_a_webhook_is_attributed_to_admission() {
 
 #[test]
 fn removed_field_is_attributed_to_its_previous_owner() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     let body = world.body(&key);
     body["metadata"]["labels"]["mine"] = json!("1");
@@ -131,7 +131,7 @@ fn container_argument_is_attributed_to_the_manager_of_the_args_list() {
 
 #[test]
 fn new_object_lists_only_the_fields_added_by_admission() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     world.delete(&key);
     let owners = json!([ours(json!({ "f:spec": { "f:type": {} } }))]);
@@ -146,7 +146,7 @@ fn new_object_lists_only_the_fields_added_by_admission() {
 
 #[test]
 fn changes_without_managed_fields_are_attributed_to_the_stack() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.desired = stack("labels = { team = \"db\" }\n");
     let found = sources(&world);
     assert!(found.iter().all(|(_, source)| *source == Source::Stack), "{found:?}");

@@ -17,7 +17,7 @@ const IMAGE: &str = "[[ownership.tolerate]]\nobject = \"StatefulSet/orders\"\n\
 
 /// Another manager keeps the image up to date, and is allowed to.
 pub fn updated(rest: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.classes()[0].expandable = true;
     edits_etcd(&mut world, json!({ "f:image": {} }), |etcd| {
         etcd["image"] = json!("registry.k8s.io/etcd:v3.6.17");
@@ -38,7 +38,7 @@ fn tolerated_field_blocks_recreating_the_stateful_set() {
 
 #[test]
 fn deleted_stateful_set_gets_the_stack_file_value_for_a_tolerated_field() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
     world.desired = settle(&stack(IMAGE), &world.live);

@@ -21,7 +21,7 @@ fn digest(world: &World) -> Digest {
 
 #[test]
 fn plan_digest_ignores_volatile_state_and_the_kubeconfig_context() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     let table: [(&str, Change<'_>); 7] = [
         ("resource versions", &|world| {
             for key in world.desired.objects().iter().map(|object| object.key.clone()).collect::<Vec<_>>() {
@@ -72,7 +72,7 @@ fn plan_digest_changes_over_time_only_if_the_plan_changes() {
 
 #[test]
 fn each_reviewable_change_alters_the_matching_parts_of_the_plan_digest() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     use Part::{Cluster, Foreign, Members, Objects, Stack, Steps};
     let table: [(&str, &[Part], Change<'_>); 16] = [
         ("the stack", &[Stack, Steps], &|world| world.desired = stack("[cluster]\nmembers = 4\n")),
@@ -150,8 +150,8 @@ fn digest_uses_the_cluster_uid_when_the_namespace_does_not_exist() {
 
 #[test]
 fn admission_warnings_for_the_first_pod_and_pvc_change_the_digest() {
-    let pod = World::founded().desired.pod;
-    let pvc = World::founded().desired.pvc.expect("one");
+    let pod = World::bootstrapped().desired.pod;
+    let pvc = World::bootstrapped().desired.pvc.expect("one");
     let before = digest(&World::with_namespace());
     for object in [pod, pvc] {
         let mut world = World::with_namespace();

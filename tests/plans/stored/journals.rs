@@ -28,7 +28,7 @@ fn touched(plan: &Plan, place: &str) -> bool {
 #[test]
 fn journal_copied_from_another_namespace_blocks_apply_and_destroy_and_release() {
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.intent = Intent { end, ..Intent::default() };
         for kind in [Kind::Service, Kind::StatefulSet] {
             written_down(&mut world, &ObjectKey::new(kind, "etcd-live", "orders"));
@@ -50,10 +50,10 @@ fn journal_copied_from_another_namespace_blocks_apply_and_destroy_and_release() 
 
 #[test]
 fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warning() {
-    let pvc = World::founded().desired.names.pvc(0);
-    let journal = World::founded().desired.names.journal();
+    let pvc = World::bootstrapped().desired.names.pvc(0);
+    let journal = World::bootstrapped().desired.names.journal();
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.intent = Intent { end, ..Intent::default() };
         for key in [&pvc, &journal] {
             written_down(&mut world, key);

@@ -150,9 +150,9 @@ pub fn agreed(world: &World, plan: Plan) -> Plan {
 
 #[test]
 fn recording_is_deterministic_and_omits_volatile_state() {
-    let world = World::founded();
+    let world = World::bootstrapped();
     let text = |world: &World| recorded(world).unwrap().text();
-    let mut later = World::founded();
+    let mut later = World::bootstrapped();
     for member in ["orders-0", "orders-1", "orders-2"] {
         let status = later.status(member);
         (status.raft_index, status.raft_term, status.db_size, status.revision) = (900, 7, 1 << 30, 800);
@@ -171,7 +171,7 @@ fn recording_is_deterministic_and_omits_volatile_state() {
 
 #[test]
 fn recording_round_trips_through_its_text_format() {
-    for world in [World::founded(), World::of(5, ""), World::with_namespace()] {
+    for world in [World::bootstrapped(), World::of(5, ""), World::with_namespace()] {
         let recording = recorded(&world).unwrap();
         assert_eq!(Recording::read(&recording.text()), Ok(recording));
     }
@@ -179,14 +179,14 @@ fn recording_round_trips_through_its_text_format() {
 
 #[test]
 fn recording_fails_when_members_cannot_be_queried() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("no route".into());
     assert_eq!(recorded(&world), Err(vec!["the members cannot be queried: no route".to_owned()]));
 }
 
 #[test]
 fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
-    let text = recorded(&World::founded()).unwrap().text();
+    let text = recorded(&World::bootstrapped()).unwrap().text();
     let why = |text: &str| match Recording::read(text) {
         Ok(_) => "fine",
         Err(Unreadable::NotARecording(_)) => "another",

@@ -37,15 +37,15 @@ fn saved(world: &World) -> Saved {
 fn worlds() -> Vec<World> {
     let mut replaced = World::of(3, "");
     replaced.intent = Intent { replace: ["orders-1".to_owned()].into(), ..Intent::default() };
-    let mut destroyed = World::founded();
+    let mut destroyed = World::bootstrapped();
     destroyed.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
-    let mut unread = World::founded();
+    let mut unread = World::bootstrapped();
     unread.live.pvcs = Lookup::Failed("forbidden".into());
-    let mut edited = World::founded();
+    let mut edited = World::bootstrapped();
     let names = edited.desired.names.clone();
     edited.body(&names.stateful_set())["spec"]["template"]["spec"]["containers"][0]["image"] = json!("other");
     vec![
-        World::founded(),
+        World::bootstrapped(),
         World::with_namespace(),
         World::wanting("[cluster]\nmembers = 5\n"),
         World::of(5, "[storage]\non_scale_down = \"delete\"\n"),
@@ -92,7 +92,7 @@ fn saved_plan_in_format_1_0_remains_readable() {
 
 /// The text with one key changed, and its hash corrected.
 fn edited(change: impl FnOnce(&mut Value)) -> String {
-    let mut value: Value = serde_json::from_str(&saved(&World::founded()).text()).expect("JSON");
+    let mut value: Value = serde_json::from_str(&saved(&World::bootstrapped()).text()).expect("JSON");
     value.as_object_mut().expect("a table").remove("sha256");
     change(&mut value);
     value["sha256"] = json!(sha256(&value));
@@ -101,7 +101,7 @@ fn edited(change: impl FnOnce(&mut Value)) -> String {
 
 #[test]
 fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
-    let good = saved(&World::founded()).text();
+    let good = saved(&World::bootstrapped()).text();
     let error = |text: &str| Saved::read(text).expect_err("refused");
     let newer = edited(|value| value["format_version"] = json!("2.0"));
     let odd = edited(|value| value["format_version"] = json!("one"));
@@ -133,7 +133,7 @@ fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
 
 #[test]
 fn finished_run_changes_the_digest_of_a_restart_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.restart = true;
     let before = world.plan().into_draft().digest;
     let run = json!({ "digest": "d", "actions": [], "who": "ci@run", "tool_version": "0.1.0",
@@ -152,7 +152,7 @@ fn finished_run_changes_the_digest_of_a_restart_plan() {
 #[test]
 fn digest_ignores_the_formatting_of_the_stack_file() {
     let digest = |text: &str| {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.desired = etcdctl_stack::plan::settle(&stack(text), &world.live);
         world.plan().into_draft().digest
     };
@@ -192,7 +192,7 @@ proptest! {
 
     #[test]
     fn truncated_or_edited_saved_plan_is_rejected(cut in 0.0..1.0f64, letter in any::<char>()) {
-        let text = saved(&World::founded()).text();
+        let text = saved(&World::bootstrapped()).text();
         let at = (text.len() as f64 * cut) as usize;
         let Some((before, after)) = text.split_at_checked(at) else { return Ok(()) };
         prop_assert!(Saved::read(before).is_err());

@@ -171,7 +171,7 @@ fn applied_users_and_roles_need_no_further_changes() {
 
 #[test]
 fn stack_without_auth_ignores_existing_etcd_users() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let strangers = [("somebody".to_owned(), User::default())];
     world.reading().auth = Lookup::Found(Auth { users: strangers.into(), ..Auth::default() });
     let plan = world.plan();
@@ -324,9 +324,9 @@ fn foreign_etcd_users_and_roles_are_kept_unless_explicitly_deleted() {
     let expected = ["role audits", "user audit"].map(|of| (of.to_owned(), None, kept.clone()));
     assert_eq!(shown(&plan), expected);
     // A run may have deleted them since the snapshot was saved.
-    world.journal().founding.as_mut().expect("founded").snapshot = Some("5a".into());
+    world.journal().bootstrap.as_mut().expect("founded").snapshot = Some("5a".into());
     assert!(shown(&world.plan())[1].2.contains("restored from a snapshot or created by others"));
-    world.journal().founding.as_mut().expect("founded").snapshot = None;
+    world.journal().bootstrap.as_mut().expect("founded").snapshot = None;
 
     let audit: Named = "User/audit".parse().expect("a name");
     world.intent.delete = BTreeSet::from([audit.clone()]);

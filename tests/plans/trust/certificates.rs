@@ -48,7 +48,7 @@ fn broken(why: &str) -> IssueReason {
 
 #[test]
 fn expiring_or_invalid_leaf_certificate_is_renewed_with_no_other_steps() {
-    let server = World::founded().desired.names.server_secret();
+    let server = World::bootstrapped().desired.names.server_secret();
     let table: [(IssueReason, Change<'_>); 10] = [
         (IssueReason::Expiring(119), &|world| world.certificate(&server).not_after = days(120) - second()),
         (IssueReason::Expiring(0), &|world| world.certificate(&server).not_after = days(0) + second()),
@@ -78,7 +78,7 @@ fn expiring_or_invalid_leaf_certificate_is_renewed_with_no_other_steps() {
         }),
     ];
     for (reason, change) in table {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         change(&mut world);
         let plan = world.plan();
         assert_eq!(issues(&plan), [("orders-server", reason)]);
@@ -92,7 +92,7 @@ fn second() -> jiff::SignedDuration {
 
 #[test]
 fn leaf_certificate_is_not_renewed_before_its_renewal_window() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     world.certificate(&key).not_after = days(120);
     assert!(world.plan().is_empty());
@@ -102,7 +102,7 @@ fn leaf_certificate_is_not_renewed_before_its_renewal_window() {
 
 #[test]
 fn leaf_certificate_is_issued_when_its_secret_is_missing_or_empty() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     world.live.secrets.insert(key.clone(), SecretFacts::default());
     assert_eq!(issues(&world.plan()), [("orders-server", broken("the Secret holds no `tls.crt`"))]);
@@ -117,7 +117,7 @@ fn renewal_note_says_when_the_certificate_expires_or_expired() {
     let table =
         [(-3, "it expired 3 days ago"), (-1, "it expired within the last day"), (5, "it expires in 5 days")];
     for (end, words) in table {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let key = world.desired.names.operator_secret();
         world.certificate(&key).not_after = days(end);
         let note = format!("issue certificate `root`, client, until its CA expires, because {words}");
@@ -145,7 +145,7 @@ pub fn ending(world: &mut World, left: i64) {
 
 #[test]
 fn ca_is_renewed_with_the_same_key_before_it_limits_leaf_validity() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     ending(&mut world, 485);
     assert!(world.plan().is_empty());
     ending(&mut world, 484);
@@ -168,7 +168,7 @@ fn ca_is_renewed_with_the_same_key_before_it_limits_leaf_validity() {
 
 #[test]
 fn short_lived_ca_is_not_renewed_on_every_apply() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.desired = stack("[tls.validity]\nca_days = 366\n");
     for (left, due) in [(365, false), (243, false), (242, true)] {
         ending(&mut world, left);
@@ -178,7 +178,7 @@ fn short_lived_ca_is_not_renewed_on_every_apply() {
 
 #[test]
 fn leaf_certificates_are_reissued_after_an_interrupted_ca_renewal() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
     world.certificate(&names.peer_ca()).sha256 = "newer".into();
     assert_eq!(issues(&world.plan()), [("orders-peer-tls", IssueReason::Ca)]);
@@ -186,7 +186,7 @@ fn leaf_certificates_are_reissued_after_an_interrupted_ca_renewal() {
 
 #[test]
 fn expiring_intermediate_ca_gets_a_warning_instead_of_a_renewal() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
     ending(&mut world, 5);
     world.certificate(&names.client_ca()).issuer = "Example Root".into();
@@ -218,7 +218,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
         format!("restart orders-0, which transfers leadership first{TAIL}"),
     ];
     // Renewed late, in one plan.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     ending(&mut world, 119);
     let plan = world.plan();
     let renewal = "renew 3 certificates: members load them at the next TLS handshake, without a restart";
@@ -229,7 +229,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     assert!(plan.is_applicable() && plan.needs().downtime.is_empty());
 
     // Renewed in time, and orders-1 has restarted since.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     renewed(&mut world, 120);
     let said = world.handshakes.get_mut("orders-1").expect("it runs").get_mut(&Side::Client);
     let accepts = said.expect("it does").accepts.as_mut().expect("it asks");
@@ -247,7 +247,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
 /// each other, and members that have loaded neither.
 #[test]
 fn members_that_reject_current_certificates_are_unhealthy_and_restart_together() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     for said in world.handshakes.values_mut() {
         said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Ca);
     }
@@ -268,7 +268,7 @@ fn members_that_reject_current_certificates_are_unhealthy_and_restart_together()
 fn expired_ca_is_renewed_and_members_restart_together() {
     let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the current \
                     CAs, and refuse new connections";
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("certificate has expired".into());
     ending(&mut world, -3);
     let plan = world.plan();
@@ -286,7 +286,7 @@ fn expired_ca_is_renewed_and_members_restart_together() {
     assert_eq!(plan.needs().downtime.iter().map(String::as_str).collect::<Vec<_>>(), all);
 
     // The run was interrupted after issuing the certificates.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("the member rejected the client certificate".into());
     renewed(&mut world, -3);
     let plan = world.plan();
@@ -295,9 +295,9 @@ fn expired_ca_is_renewed_and_members_restart_together() {
 
 #[test]
 fn ca_that_did_not_issue_the_leaf_certificates_blocks_the_plan() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     for (ca, leaf) in [(names.peer_ca(), names.peer_secret()), (names.client_ca(), names.server_secret())] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let other = world.certificate(&ca);
         (other.sha256, other.key_sha256) = ("other".into(), "other key".into());
         let plan = world.plan();
@@ -318,7 +318,7 @@ fn patched(world: &mut World, key: &ObjectKey, parts: &[&str]) {
 
 #[test]
 fn certificate_set_by_another_manager_is_reissued_only_with_take() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.server_secret();
     patched(&mut world, &key, &["tls.crt"]);
     assert!(world.plan().is_empty());
@@ -341,9 +341,9 @@ fn certificate_set_by_another_manager_is_reissued_only_with_take() {
 
 #[test]
 fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     for key in [names.client_ca(), names.peer_ca()] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         world.delete(&key);
         let lost = format!("`{key}` is gone. It held a CA that this cluster's certificates depend on");
         stops(&world, "plan::authority_lost", &lost);
@@ -356,7 +356,7 @@ fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
 
 #[test]
 fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
-    let key = World::founded().desired.names.client_ca();
+    let key = World::bootstrapped().desired.names.client_ca();
     let table: [(&str, Change<'_>); 4] = [
         ("the Secret holds no `tls.crt`", &|world| {
             world.live.secrets.insert(key.clone(), SecretFacts::default());
@@ -373,7 +373,7 @@ fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
         }),
     ];
     for (why, change) in table {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         change(&mut world);
         let reason = format!("`Secret/etcd-orders/orders-client-ca` cannot sign certificates: {why}");
         stops(&world, "plan::authority_broken", &reason);
@@ -383,8 +383,8 @@ fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
 
 #[test]
 fn ca_with_a_different_subject_is_not_reissued() {
-    let key = World::founded().desired.names.peer_ca();
-    let mut world = World::founded();
+    let key = World::bootstrapped().desired.names.peer_ca();
+    let mut world = World::bootstrapped();
     let ca = world.certificate(&key);
     (ca.subject, ca.issuer) = ("old authority".into(), "old authority".into());
     assert!(world.plan().is_empty());
@@ -463,7 +463,7 @@ fn plan_only_issues_certificates_if_the_operator_certificate_is_expired_or_missi
 
 #[test]
 fn expired_certificate_is_renewed_even_when_its_names_also_change() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("certificate has expired".into());
     let key = world.desired.names.operator_secret();
     world.certificate(&key).not_after = days(-3);
@@ -473,7 +473,7 @@ fn expired_certificate_is_renewed_even_when_its_names_also_change() {
 
 #[test]
 fn only_renewal_is_planned_when_an_expired_peer_certificate_breaks_quorum() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.peer_secret();
     world.certificate(&key).not_after = days(-3);
     world.reading().linearizable = false;
@@ -482,7 +482,7 @@ fn only_renewal_is_planned_when_an_expired_peer_certificate_breaks_quorum() {
 
 #[test]
 fn expired_certificate_does_not_defer_other_steps_while_members_respond() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.peer_secret();
     world.certificate(&key).not_after = days(-3);
     world.live.journal = Lookup::Absent;
@@ -500,7 +500,7 @@ fn expired_certificate_does_not_defer_other_steps_while_members_respond() {
 
 #[test]
 fn unrelated_certificate_renewal_does_not_hide_unreachable_members() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("connection refused".into());
     let key = world.desired.names.operator_secret();
     world.certificate(&key).not_after = days(5);
@@ -512,7 +512,7 @@ fn unrelated_certificate_renewal_does_not_hide_unreachable_members() {
 
 #[test]
 fn client_service_is_not_created_while_members_are_unreachable_and_bootstrap_is_open() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.members = Members::Failed("certificate has expired".into());
     let names = world.desired.names.clone();
     world.certificate(&names.operator_secret()).not_after = days(-3);
@@ -547,9 +547,9 @@ fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
     world.live.pods = Lookup::Found(vec![pod(&desired, 0)]);
     world.handshakes = handshakes(&desired, 1);
     world.live.pvcs = Lookup::Found(vec![Pvc { cluster_id: None, ..pvc(&desired, 0) }]);
-    let founding =
+    let bootstrap =
         BootstrapRecord { started_at: days(0), pvc_uid: Some(pvc(&desired, 0).uid), snapshot: None };
-    world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
+    world.live.journal = Lookup::Found(Journal { bootstrap: Some(bootstrap), ..Journal::default() });
     world.members = Members::Failed("certificate not valid yet".into());
     let plan = world.plan();
     let titles: Vec<&str> = titles(&plan).into_iter().filter(|title| !title.starts_with("apply")).collect();

@@ -209,7 +209,7 @@ fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
     let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the current \
                     CAs, and refuse new connections";
     let mut changed = running();
-    let mut switched = World::founded();
+    let mut switched = World::bootstrapped();
     switched.desired = stack(BOTH);
     for world in [&mut changed, &mut switched] {
         for name in ["server-cert", "peer-cert"] {
@@ -279,7 +279,7 @@ fn plan_digest_depends_on_the_key_of_the_imported_ca() {
 
 #[test]
 fn imported_intermediate_ca_works_without_its_root() {
-    for mut world in [World::wanting(CA), World::founded()] {
+    for mut world in [World::wanting(CA), World::bootstrapped()] {
         let copy = world.desired.names.client_ca();
         let facts = world.certificate(&copy);
         (facts.issuer, facts.signed_by) = ("Company Root".into(), None);

@@ -34,7 +34,7 @@ fn omitting_leaf_days_does_not_change_the_hashed_stack() {
 
 #[test]
 fn one_year_certificate_is_kept_until_it_is_due_and_then_ends_with_its_ca() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let server = world.desired.names.server_secret();
     world.certificate(&server).not_after = days(120);
     assert!(world.plan().is_empty());
@@ -46,7 +46,7 @@ fn one_year_certificate_is_kept_until_it_is_due_and_then_ends_with_its_ca() {
 
 #[test]
 fn certificate_that_ends_with_its_ca_is_only_renewed_with_that_ca() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
     for key in [names.server_secret(), names.operator_secret()] {
         world.certificate(&key).not_after = days(3650);
@@ -66,7 +66,7 @@ fn drift_lists_the_certificates_that_apply_would_renew() {
     let due = |world: &World| {
         Vec::from_iter(due_renewals(&world.desired, &world.live, days(0)).into_keys().map(|key| key.name))
     };
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
     world.certificate(&names.peer_secret()).not_after = days(120);
     assert_eq!(due(&world), [""; 0]);

@@ -15,7 +15,7 @@ use crate::harness::{
 
 /// A cluster that was applied with the first stack file, and wants the second one.
 pub fn changed(from: &str, to: &str) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let applied = stack(from);
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"] = applied.stateful_set.body["spec"].clone();

@@ -112,7 +112,7 @@ fn stack_that_keeps_its_clients_gets_neither_list_nor_flag() {
     let moved = format!("{API}secret = \"elsewhere\"\n{WEB}");
     for rest in [format!("{API}{WEB}"), format!("{API}{WEB}[[tls.users]]\nname = \"new\"\n"), moved] {
         let world = wanting(recorded(""), &rest);
-        assert_eq!(world.desired, settle(&stack(&rest), &World::founded().live), "{rest}");
+        assert_eq!(world.desired, settle(&stack(&rest), &World::bootstrapped().live), "{rest}");
         assert_eq!(revoked_by(&world.plan()), [], "{rest}");
     }
 }

@@ -30,7 +30,7 @@ fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
 /// The next authority exists, and these Secrets hold certificates that it signed. Members
 /// have loaded these authorities.
 fn begun(side: Side, by_next: &[ObjectKey], loaded: &[&str]) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let (next, old) = (ca("next"), old(&world, side));
     let key = world.desired.names.ca(side);
     world.live.secrets.get_mut(&key).expect("read").next = Some(next.clone());
@@ -70,7 +70,7 @@ fn asked(sides: &[Side]) -> Intent {
 
 #[test]
 fn peer_ca_is_rotated_in_a_single_plan() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent = asked(&[Side::Peer]);
     let plan = world.plan();
     assert!(codes(&plan).is_empty() && plan.complete, "{:?}", plan.blocked);
@@ -90,7 +90,7 @@ fn peer_ca_is_rotated_in_a_single_plan() {
 
 #[test]
 fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.desired = stack("[[tls.users]]\nname = \"app\"\nsecret = \"app-etcd\"\n");
     world.intent = asked(&[Side::Client]);
     let plan = world.plan();
@@ -104,7 +104,7 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
         plan.warning_texts().iter().any(|one| one.contains("app-etcd") && one.contains("--retire-ca client"));
     assert!(says, "{:?}", plan.warnings);
 
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     let retire = Intent { retire: true, ..Intent::default() };
     let mut given = begun(Side::Client, &[names.operator_secret()], &["old", "next"]);
     assert!(given.plan().steps.is_empty());
@@ -121,7 +121,7 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
     let mut early = begun(Side::Client, &[], &["old", "next"]);
     early.intent = retire.clone();
     assert_eq!(codes(&early.plan()), ["plan::clients_have_not_moved"]);
-    let mut without = World::founded();
+    let mut without = World::bootstrapped();
     without.intent = retire;
     assert_eq!(codes(&without.plan()), ["plan::nothing_to_retire"]);
 }
@@ -130,7 +130,7 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
 /// authority is only dropped when nobody presents its certificates.
 #[test]
 fn peer_ca_rotation_resumes_in_a_safe_order_from_each_stage() {
-    let mounted = World::founded().desired.names.peer_secret();
+    let mounted = World::bootstrapped().desired.names.peer_secret();
     let last = ["TakesOver orders-peer-ca", "Another orders-peer-tls"];
     let switch = [&["ByNext orders-peer-tls"][..], &last, &RESTARTS].concat();
     let table = [
@@ -167,7 +167,7 @@ fn members_restart_to_stop_trusting_a_ca_that_an_interrupted_run_removed() {
 
 #[test]
 fn certificate_renewed_during_ca_rotation_keeps_its_issuer() {
-    let names = World::founded().desired.names;
+    let names = World::bootstrapped().desired.names;
     for (by_next, wanted) in [(vec![], "Another"), (vec![names.operator_secret()], "ByNext")] {
         let mut world = begun(Side::Client, &by_next, &["old", "next"]);
         world.certificate(&names.operator_secret()).not_after = days(5);
@@ -182,7 +182,7 @@ fn each_ca_rotation_gives_the_new_ca_a_different_name() {
         ("orders peer authority 2", "orders peer authority 3"),
         ("Example Intermediate", "orders peer authority"),
     ] {
-        let mut world = World::founded();
+        let mut world = World::bootstrapped();
         let key = world.desired.names.peer_ca();
         world.certificate(&key).subject = present.into();
         world.intent = asked(&[Side::Peer]);
@@ -193,7 +193,7 @@ fn each_ca_rotation_gives_the_new_ca_a_different_name() {
 
 #[test]
 fn unfinished_ca_retirement_does_not_carry_over_to_the_next_rotation() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let retire = Some("an earlier key".into());
     let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };
     world.journal().run = Some(crate::harness::records::run(intended, None));

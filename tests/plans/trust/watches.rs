@@ -143,7 +143,7 @@ fn blocked_restarts_are_not_postponed_if_the_plan_changes_anything_else() {
 #[test]
 fn members_without_pvcs_keep_running_and_the_plan_says_which_watches_stay_open() {
     let mut applied = after(ORDERS);
-    let mut world = in_pods::founded_with(&format!("{}[storage]\nkind = 'memory'\n", without_role()));
+    let mut world = in_pods::bootstrapped_with(&format!("{}[storage]\nkind = 'memory'\n", without_role()));
     world.live.passwords = applied.live.passwords.clone();
     world.journal().auth = applied.journal().auth.clone();
     world.reading().auth = applied.reading().auth.clone();

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use crate::{
     drafts::finished,
     harness::{
-        changing::{founded, members},
+        changing::{bootstrapped, members},
         killing::kill,
         kubernetes::{Ended, Place, run, says, wait_until},
         policies::{here, rules, writing},
@@ -87,7 +87,7 @@ fn edited(path: &str, change: impl FnOnce(&mut Saved, &mut Draft)) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
-    let place = founded("approved", 1);
+    let place = bootstrapped("approved", 1);
     let service = ["service", "approved"];
 
     // Nothing changes; a tool that only words things otherwise; a context of
@@ -174,7 +174,7 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn saved_restart_plan_cannot_be_applied_twice() {
-    let place = founded("once", 1);
+    let place = bootstrapped("once", 1);
     let path = place.file.with_file_name("restart.json").to_string_lossy().into_owned();
     let plan =
         place.tool("plan", &["--restart", "--out", &path, "--json", "--allow-downtime"]).expect(0).json();
@@ -196,7 +196,7 @@ fn saved_restart_plan_cannot_be_applied_twice() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn mutating_policy_added_after_approval_stops_the_apply() {
-    let place = founded("policy", 1);
+    let place = bootstrapped("policy", 1);
     let approved = place.approved("a");
     let writes = "Object{metadata: Object.metadata{labels: {\"injected\": \"by-policy\"}}}";
     let policy = writing(&place, &here(&place), &rules("", "services"), writes);
@@ -217,7 +217,7 @@ fn mutating_policy_added_after_approval_stops_the_apply() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn killed_apply_of_a_saved_plan_resumes_without_replacing_the_member_twice() {
-    let place = founded("goeson", 3);
+    let place = bootstrapped("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();
     let asked = ["--replace", "goeson-1", "--out", &path, "--allow-data-loss", "data-goeson-1"];
     let planned = place.tool("plan", &[&asked[..], &["--json"]].concat()).expect(0).json();

@@ -3,7 +3,7 @@
 
 use super::giving_up::{INTO_A_NEW_DATA_DIR, restored_until, runs};
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     killing::{interrupted_in, killed_in},
     kubernetes::{Place, says},
     snapshots::{ALLOWED, has, saved},
@@ -12,7 +12,7 @@ use crate::harness::{
 
 /// A cluster whose `key` was `old` before a restore, and is `new` since.
 pub fn restored(name: &str, count: usize) -> Place {
-    let place = founded(name, count);
+    let place = bootstrapped(name, count);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     place.apply(&[&["--restore", &saved(&place)], &ALLOWED[..]].concat());
     place.etcdctl(&["put", "key", "new"]).expect(0);
@@ -63,7 +63,7 @@ fn soak_stale_bootstrap_config_map_cannot_roll_back_data_without_approval() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_original_data_is_recoverable_after_two_interrupted_restores() {
-    let place = founded("twice", 3);
+    let place = bootstrapped("twice", 3);
     let [first, second] = ["first", "second"].map(|value| {
         place.etcdctl(&["put", "key", value]).expect(0);
         saved(&place)
@@ -114,7 +114,7 @@ fn soak_status_offers_original_or_restored_data_despite_an_edited_stateful_set()
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_partly_restored_in_memory_cluster_needs_approval_to_serve_clients() {
-    let source = founded("keys", 1);
+    let source = bootstrapped("keys", 1);
     source.etcdctl(&["put", "key", "kept"]).expect(0);
     let file = saved(&source);
     let place = Place::new("empty", "[storage]\nkind = \"memory\"\n");

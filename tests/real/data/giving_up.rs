@@ -2,7 +2,7 @@
 //! the stack, or deletes the journal.
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     killing::interrupted_in,
     kubernetes::{Ended, Place, says},
     snapshots::{ALLOWED, has, lose_volumes, saved},
@@ -22,7 +22,7 @@ fn destroys(place: &Place) -> Ended {
 
 /// A cluster whose `key` is `new`, and a restore of `old` that has ended after the step with these words.
 pub fn restored_until(name: &str, count: usize, step: &str) -> (Place, String) {
-    let place = founded(name, count);
+    let place = bootstrapped(name, count);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let file = saved(&place);
     place.etcdctl(&["put", "key", "new"]).expect(0);
@@ -87,7 +87,7 @@ fn soak_writes_made_after_an_interrupted_restore_are_protected_from_rollback() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_interrupted_scale_down_keeps_writes_after_abandon_or_destroy() {
     for is_destroyed in [false, true] {
-        let place = founded("shrunk", 3);
+        let place = bootstrapped("shrunk", 3);
         place.write(&members(1));
         interrupted_in(&place, &["--allow-downtime"], "shrunk-2");
         place.etcdctl(&["put", "key", "between"]).expect(0);
@@ -108,7 +108,7 @@ fn soak_interrupted_scale_down_keeps_writes_after_abandon_or_destroy() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_interrupted_recovery_needs_allow_rollback_after_abandon_or_destroy() {
     for is_destroyed in [false, true] {
-        let place = founded("saved", 3);
+        let place = bootstrapped("saved", 3);
         place.etcdctl(&["put", "key", "kept"]).expect(0);
         lose_volumes(&place, &[0, 1]);
         interrupted_in(&place, &[&["--recover"], &ALLOWED[..]].concat(), INTO_A_NEW_DATA_DIR);

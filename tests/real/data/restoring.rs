@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::harness::{
     amid::names_one_of,
-    changing::{founded, founded_in_shared_directory, members},
+    changing::{bootstrapped, bootstrapped_in_shared_directory, members},
     killing::{When, apply_killed, killed_after_each_step, killed_in},
     kubernetes::{Ended, Place, run, says, wait_until},
     load::Load,
@@ -133,7 +133,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
 
 /// Restores a snapshot in which `key` is `old`, while it was `new` before the restore.
 fn restored(name: &str, count: usize) -> Place {
-    let place = founded(name, count);
+    let place = bootstrapped(name, count);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let file = saved(&place);
     place.etcdctl(&["put", "key", "new"]).expect(0);
@@ -242,7 +242,7 @@ fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn recover_rebuilds_the_cluster_after_three_of_five_volumes_are_lost() {
-    let place = founded_in_shared_directory("survivor", 5);
+    let place = bootstrapped_in_shared_directory("survivor", 5);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
     says(&place.tool("plan", &["--recover"]).expect(3), &["the cluster has a quorum"]);
     lose_volumes(&place, &[0, 1, 3]);
@@ -257,7 +257,7 @@ fn recover_rebuilds_the_cluster_after_three_of_five_volumes_are_lost() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn restore_without_quorum_first_snapshots_the_surviving_member() {
-    let place = founded("last", 3);
+    let place = bootstrapped("last", 3);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let file = saved(&place);
     place.etcdctl(&["put", "key", "new"]).expect(0);

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{continuous::private_key, scheduled::job};
 use crate::harness::{
-    changing::founded,
+    changing::bootstrapped,
     cleaning::Finally,
     kubernetes::{Place, fault, kubectl, run, says, skip_unless_may_break, try_fault, wait_until},
     s3::{IMAGE, SECRET, with_keys},
@@ -172,7 +172,7 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_snapshots_can_be_restored_from_gzip_or_zip_files_or_without_a_checksum() {
-    let place = founded("packed", 1);
+    let place = bootstrapped("packed", 1);
     place.put(&["key", "saved"]);
     fs::copy(saved(&place), place.file.with_file_name("x.db")).expect("a writable folder");
     let pack = "gzip -k x.db && head -c -32 x.db > bare && touch x.rkestate && python3 -m zipfile -c x.zip x.db x.rkestate";

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Ended, Place, says, wait_until},
     load::Load,
     own_cluster::own,
@@ -33,7 +33,7 @@ impl Place {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn deleted_prefix_is_found_and_restored_under_load() {
-    let place = founded("undo", 3);
+    let place = bootstrapped("undo", 3);
     let load = Load::start(&place);
     for key in ["/app/a", "/app/again", "/app/b c\u{1b}[31m", "/app/written", "/apple"] {
         place.put(&[key, "a-known-value"]);
@@ -97,7 +97,7 @@ fn prefix_restore_returns_config_maps_to_an_api_server_without_a_restart() {
     if own("CLUSTER_SECOND", "a second API server").is_none() {
         return;
     }
-    let place = founded("registry", 1);
+    let place = bootstrapped("registry", 1);
     let (server, pods) = (Second::upon(&place), place.pods());
     for name in ["one", "two"] {
         let created = || server.kubectl(&["create", "configmap", name, "--from-literal=colour=green"]);

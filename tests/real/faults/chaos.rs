@@ -11,7 +11,7 @@ mod nodes;
 mod volumes;
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Place, skip_unless_may_break, try_fault, wait_until},
     load::Load,
 };
@@ -81,7 +81,7 @@ fn killing_the_leader_during_each_operation_loses_no_writes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_deleting_the_leader_pod_before_each_operation_loses_no_writes() {
-    let place = founded("before", 3);
+    let place = bootstrapped("before", 3);
     let load = Load::start(&place);
     for Operation { name, members: count, flags, .. } in OPERATIONS {
         place.write(&members(count));

@@ -20,7 +20,7 @@ use crate::harness::{
 };
 
 /// What founding twice would change: the claim, and an index that only grows.
-fn founder(place: &Place) -> Option<(String, u64)> {
+fn first_member_identity(place: &Place) -> Option<(String, u64)> {
     let pvc =
         place.kubectl(&["get", "pvc", &format!("data-{}-0", place.name), "-o", "jsonpath={.metadata.uid}"]);
     let status = place.etcdctl(&["endpoint", "status", "-w", "json", "--command-timeout=3s"]);
@@ -38,7 +38,7 @@ fn campaign(place: &Place, moments: impl Iterator<Item = When>) -> usize {
             break;
         }
         kills += 1;
-        if let Some((pvc, index)) = founder(place) {
+        if let Some((pvc, index)) = first_member_identity(place) {
             if let Some((old_pvc, old_index)) = &last {
                 assert_eq!(&pvc, old_pvc, "founded again, on another volume");
                 assert!(index >= *old_index, "the log of ordinal 0 shrank from {old_index} to {index}");
@@ -74,13 +74,13 @@ fn apply_killed_after_each_step_resumes_and_bootstraps_only_once() {
 fn apply_killed_at_any_moment_resumes_and_bootstraps_only_once() {
     let wanted = kills_wanted(8);
     let mut chance = Chance(0x5eed);
-    let (mut kills, mut foundings) = (0, 0);
+    let (mut kills, mut bootstraps) = (0, 0);
     while kills < wanted {
         let place = Place::new("kill", "[cluster]\nmembers = 3\n");
         kills += campaign(&place, iter::repeat_with(|| When::After(200 + chance.below(6_000))).take(8));
-        foundings += 1;
+        bootstraps += 1;
     }
-    println!("{kills} kills with SIGKILL at random moments of {foundings} foundings");
+    println!("{kills} kills with SIGKILL at random moments of {bootstraps} foundings");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use std::{
 
 use crate::harness::{
     amid::names_one_of,
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     killing::{Chance, When, apply_killed, kills_wanted},
     kubernetes::{Place, wait_until},
     load::Load,
@@ -120,7 +120,7 @@ fn only_what_was_wished(
 #[ignore = "needs a real Kubernetes: make test"]
 fn apply_killed_while_changing_members_resumes_without_data_loss() {
     let wanted = kills_wanted(8);
-    let place = founded("kills", 1);
+    let place = bootstrapped("kills", 1);
     let load = Load::start(&place);
     let (mut chance, mut kills, mut rounds) = (Chance(0xdead), 0, 0);
     let began = Instant::now();

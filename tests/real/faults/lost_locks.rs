@@ -1,7 +1,7 @@
 //! Tests runs that cannot renew their lock for a while, because they are frozen or cannot reach the API server.
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Ended, says, signal, wait_until},
     link::Link,
     load::Load,
@@ -11,7 +11,7 @@ use crate::harness::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_edit_is_rolled_back_after_an_outage_of_the_api_server() {
-    let mut place = founded("outage", 3);
+    let mut place = bootstrapped("outage", 3);
     let before = place.get("statefulset", "outage")["spec"]["template"].take();
     let load = Load::start(&place);
     let (link, kubeconfig) = Link::to_api_server(&place, 0);
@@ -36,7 +36,7 @@ fn soak_edit_is_rolled_back_after_an_outage_of_the_api_server() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_frozen_restore_names_the_run_that_finished_it_and_claims_nothing() {
-    let place = founded("frozen", 3);
+    let place = bootstrapped("frozen", 3);
     let snapshot = saved(&place);
     let first =
         place.apply_command().args(["--restore", &snapshot]).args(ALLOWED).spawn().expect("it starts");

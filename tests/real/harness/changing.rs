@@ -25,12 +25,12 @@ pub fn steady(count: usize) -> String {
 }
 
 /// A stack of so many members that serves.
-pub fn founded(name: &str, count: usize) -> Place {
+pub fn bootstrapped(name: &str, count: usize) -> Place {
     Place::applied(name, &members(count))
 }
 
 /// The same in the shared directory. See [`Place::in_shared_directory`].
-pub fn founded_in_shared_directory(name: &str, count: usize) -> Place {
+pub fn bootstrapped_in_shared_directory(name: &str, count: usize) -> Place {
     let place = Place::new(name, &members(count)).in_shared_directory();
     place.apply(&[]);
     place

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::on_call::OnCall;
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Place, run, says, skip_unless_may_break},
     typing::quoted,
 };
@@ -80,7 +80,7 @@ fn soak_peer_service_that_omits_unready_pods_is_patched() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_backup_and_restore_keep_the_data_of_a_cluster_with_an_unexpected_id() {
     skip_unless_may_break!("a wiped volume");
-    let place = founded("s", 1);
+    let place = bootstrapped("s", 1);
     let list = format!("s-0=https://s-0.s-peer.{}.svc:2380", place.namespace);
     // With the same token, the new cluster would get the same ID.
     let open =

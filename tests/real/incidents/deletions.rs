@@ -2,7 +2,7 @@
 
 use super::on_call::OnCall;
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Place, kubectl, says},
 };
 
@@ -32,7 +32,7 @@ fn soak_stack_is_restored_from_a_snapshot_after_its_namespace_is_deleted() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
-    let place = founded("kept", 1);
+    let place = bootstrapped("kept", 1);
     place.etcdctl(&["put", "order", "first"]).expect(0);
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
     let saved = place.kubectl(&["get", "secret", "kept-client-ca", "kept-peer-ca", "-o", "yaml"]).expect(0);

@@ -4,7 +4,7 @@ use std::{fs, path::PathBuf, process::Command};
 
 use super::{damage::files, on_call::OnCall};
 use crate::harness::{
-    changing::{founded, steady},
+    changing::{bootstrapped, steady},
     kubernetes::{Place, fault, run, says, skip_unless_may_break},
     snapshots::has,
     typing::quoted,
@@ -25,7 +25,7 @@ fn volume(place: &Place, member: &str) -> PathBuf {
 /// A stack in which these members have the data of another stack, whose revision is higher, in their own directory.
 /// That happens if both stacks use the shared directory, or have the same namespace and name.
 fn with_foreign_data(name: &str, members: &[&str]) -> Place {
-    let (place, other) = (founded(name, 3), founded("other", 1));
+    let (place, other) = (bootstrapped(name, 3), bootstrapped("other", 1));
     place.put(&["key", "ours"]);
     for _ in 0..3 {
         other.put(&["key", "theirs"]);
@@ -113,7 +113,7 @@ fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluste
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() {
     skip_unless_may_break!("swapped and foreign volumes");
-    let (place, other) = (Place::new("own", "[cluster]\ndata_folder = 'ours'\n"), founded("other", 1));
+    let (place, other) = (Place::new("own", "[cluster]\ndata_folder = 'ours'\n"), bootstrapped("other", 1));
     place.apply(&[]);
     place.put(&["key", "ours"]);
     let (one, two) = (volume(&place, "own-1"), volume(&place, "own-2"));
@@ -150,7 +150,7 @@ fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() 
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_member_of_a_default_stack_does_not_start_on_the_volume_of_another_stack() {
     skip_unless_may_break!("a foreign volume");
-    let (place, other) = (founded("orders", 3), founded("orders", 1));
+    let (place, other) = (bootstrapped("orders", 3), bootstrapped("orders", 1));
     place.put(&["key", "ours"]);
     other.put(&["key", "theirs"]);
     let (own, theirs) = (volume(&place, "orders-1"), volume(&other, "orders-0"));

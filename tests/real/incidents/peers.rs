@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::{damage::files, on_call::OnCall};
 use crate::harness::{
-    changing::{founded, steady},
+    changing::{bootstrapped, steady},
     cleaning::Finally,
     kubernetes::{Place, fault, kubectl, says, skip_unless_may_break},
     policies::ClusterWide,
@@ -120,7 +120,7 @@ fn soak_alone_status_suggests_a_kubelet_restart_if_a_not_ready_node_has_a_workin
 /// A power cut zeroes the end of every write-ahead log, and the databases stay.
 fn recovered_from_zeroed_logs(count: usize) {
     skip_unless_may_break!("damaged volumes");
-    let place = founded("zero", count);
+    let place = bootstrapped("zero", count);
     place.put(&["from-here-on", "lost"]);
     let script = "for i in $(seq 90); do etcdctl put key $i; done";
     place.tool("connect", &["--", "sh", "-c", script]).expect(0);

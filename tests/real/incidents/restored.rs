@@ -3,13 +3,13 @@
 use serde_json::json;
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Ended, Place, fault, says, skip_unless_may_break, wait_until},
 };
 
 /// Founds a stack with a key, and lets a disaster and a backup tool take their course.
 fn restored(name: &str, count: usize, elsewhere: bool, managers: &[&str]) -> Place {
-    let mut place = founded(name, count);
+    let mut place = bootstrapped(name, count);
     place.etcdctl(&["put", "kept", "value"]).expect(0);
     let into = format!("{}{}", place.namespace, if elsewhere { "-b" } else { "" });
     fault(&[&["restore", &place.namespace, &into], managers].concat());

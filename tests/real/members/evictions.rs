@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::harness::{
     audit::lines,
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     identities::{Identity, Role},
     kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break, wait_until},
     load::Load,
@@ -31,7 +31,7 @@ fn warns_of_evictions(place: &Place) -> bool {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_warns_if_a_quota_or_limit_range_would_keep_an_evicted_member_down() {
-    let place = founded("refused", 3);
+    let place = bootstrapped("refused", 3);
     let mut load = Load::start(&place);
     place.kubectl(&["create", "quota", "full", "--hard=pods=3"]).expect(0);
     wait_until("the quota is counted", 30, || place.get("quota", "full")["status"]["used"]["pods"] == "3");

@@ -9,7 +9,7 @@ use std::fs;
 use serde_json::Value;
 
 use crate::harness::{
-    changing::{founded, founded_in_shared_directory, members, names, only_these_changed, steady},
+    changing::{bootstrapped, bootstrapped_in_shared_directory, members, names, only_these_changed, steady},
     kubernetes::{Place, says, skip_unless_may_break, wait_until},
     load::Load,
 };
@@ -27,7 +27,7 @@ fn scales(place: &Place, load: &Load, from: usize, to: usize, rest: &str, flags:
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn scaling_between_one_and_five_members_loses_no_writes() {
-    let place = founded("scale", 1);
+    let place = bootstrapped("scale", 1);
     let load = Load::start(&place);
     scales(&place, &load, 1, 3, "", &[]);
     scales(&place, &load, 3, 5, "", &[]);
@@ -69,7 +69,7 @@ fn leftover_pvcs_need_an_allowance(place: &Place, load: &Load) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn scale_down_deletes_pvcs_when_configured_and_allowed() {
-    let place = founded("delete", 3);
+    let place = bootstrapped("delete", 3);
     let load = Load::start(&place);
     let delete = "[storage]\non_scale_down = \"delete\"\n";
     place.write(&format!("{}{delete}", members(1)));
@@ -123,7 +123,7 @@ fn members_restart_in_turn_on_request_or_when_the_quota_or_a_pod_annotation_chan
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn cluster_of_one_or_two_members_restarts_only_if_downtime_is_allowed() {
-    let place = founded("downtime", 1);
+    let place = bootstrapped("downtime", 1);
     let load = Load::start(&place);
     for count in [1, 2] {
         if count == 2 {
@@ -172,7 +172,7 @@ fn loses_its_volume(place: &Place, member: &str) {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
     skip_unless_may_break!("a wiped volume");
-    let place = founded_in_shared_directory("replace", 3);
+    let place = bootstrapped_in_shared_directory("replace", 3);
     let load = Load::start(&place);
     let follower = place.follower();
     load.during("a follower loses its volume", || loses_its_volume(&place, &follower));
@@ -186,7 +186,7 @@ fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn healthy_leader_is_replaced_without_losing_writes() {
-    let place = founded("move", 3);
+    let place = bootstrapped("move", 3);
     let load = Load::start(&place);
     let leader = place.leader();
     replaces(&place, &load, "replace the healthy leader", &leader);

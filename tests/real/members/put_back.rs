@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     killing::{When, apply_killed},
     kubernetes::{Ended, Place, says, wait_until},
 };
@@ -46,7 +46,7 @@ fn takes_back(place: &Place, flags: &[String]) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn reverting_a_manual_template_edit_restarts_only_updated_pods() {
-    let place = founded("back", 3);
+    let place = bootstrapped("back", 3);
     let before = place.pods();
     let flags = edits(&place);
     says(&takes_back(&place, &flags), &["120m", "No restart. No data is deleted."]);
@@ -65,7 +65,7 @@ fn reverting_a_manual_template_edit_restarts_only_updated_pods() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn reverting_the_stack_file_mid_rollout_restarts_only_updated_pods() {
-    let place = founded("reverted", 3);
+    let place = bootstrapped("reverted", 3);
     let before = place.pods();
     place.write(&format!("{}[pod]\ntermination_grace = \"45s\"\n", members(3)));
     assert!(apply_killed(&place, When::AfterSteps(2), &[]), "the run was over before it was killed");

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::{
     harness::{
-        changing::{founded, members},
+        changing::{bootstrapped, members},
         kubernetes::{Ended, Place, kubectl, says, skip_unless_may_break},
         load::Load,
     },
@@ -44,7 +44,7 @@ fn replace_all(place: &Place) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_move_to_a_class_without_volumes_is_blocked_or_can_be_reverted() {
-    let place = founded("orders", 3);
+    let place = bootstrapped("orders", 3);
     let sound_pvcs = || ["data-orders-1", "data-orders-2"].map(|name| place.uid("pvc", name));
     let before = sound_pvcs();
     let load = Load::start(&place);

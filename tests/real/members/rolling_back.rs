@@ -13,7 +13,7 @@ use super::earlier::binary;
 use crate::{
     data::scheduled::job,
     harness::{
-        changing::{founded, members},
+        changing::{bootstrapped, members},
         killing::kill,
         kubernetes::{Ended, Place, run, says, skip_unless_may_break, try_fault, wait_until},
         load::Load,
@@ -84,13 +84,13 @@ fn is_rolled_back(place: &Place, count: usize, edited: &str, cause: &str) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn edit_with_which_a_member_cannot_be_scheduled_is_rolled_back() {
-    is_rolled_back(&founded("greedy", 3), 3, &with_too_much_cpu(3), "Insufficient cpu");
+    is_rolled_back(&bootstrapped("greedy", 3), 3, &with_too_much_cpu(3), "Insufficient cpu");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_missing_image_and_rejected_flag_are_rolled_back() {
-    let place = founded("mistyped", 3);
+    let place = bootstrapped("mistyped", 3);
     let missing_image = format!("{}[image]\nrepository = \"missing.invalid/etcd\"\n", members(3));
     is_rolled_back(&place, 3, &missing_image, "cannot be pulled");
     let rejected_flag =
@@ -101,7 +101,7 @@ fn soak_missing_image_and_rejected_flag_are_rolled_back() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_single_member_is_brought_back_by_a_rollback() {
-    is_rolled_back(&founded("only", 1), 1, &with_too_much_cpu(1), "Insufficient cpu");
+    is_rolled_back(&bootstrapped("only", 1), 1, &with_too_much_cpu(1), "Insufficient cpu");
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn soak_anti_affinity_for_members_that_share_a_node_is_blocked() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_status_advises_reverting_after_a_run_was_killed() {
-    let place = founded("killed", 3);
+    let place = bootstrapped("killed", 3);
     place.write(&with_too_much_cpu(3));
     let mut run = place.spawn_apply();
     wait_for_pending_pod(&place);
@@ -162,7 +162,12 @@ fn missing_volume_source_is_rolled_back(kind: &str, source: &str) {
          extra_volume_mounts = [{{ name = 'x', mountPath = '/x' }}]\n",
         members(3)
     );
-    is_rolled_back(&founded(&format!("no-{kind}"), 3), 3, &edited, &format!("{kind} \"nope\" not found"));
+    is_rolled_back(
+        &bootstrapped(&format!("no-{kind}"), 3),
+        3,
+        &edited,
+        &format!("{kind} \"nope\" not found"),
+    );
 }
 
 #[test]
@@ -201,7 +206,7 @@ fn soak_rollback_keeps_hand_edits_and_their_owners() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_that_crash_once_they_are_ready_are_rolled_back() {
     skip_unless_may_break!("killed processes");
-    let place = founded("flapping", 3);
+    let place = bootstrapped("flapping", 3);
     let before = template(&place);
     let old_revision = place.get("statefulset", &place.name)["status"]["updateRevision"].take();
     let load = Load::start(&place);
@@ -224,7 +229,7 @@ fn soak_members_that_crash_once_they_are_ready_are_rolled_back() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_rollback_recreates_a_second_pod_that_was_lost() {
-    let place = founded("preempted", 3);
+    let place = bootstrapped("preempted", 3);
     let load = Load::start(&place);
     place.write(&with_too_much_cpu(3));
     let run = spawn_failing(&place);

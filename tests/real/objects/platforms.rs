@@ -103,7 +103,7 @@ fn autopilot_rejection_names_the_setting_to_change() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_pod_policy_that_exempts_administrators_still_blocks_a_restart() {
-    let place = crate::harness::changing::founded("exempt", 1);
+    let place = crate::harness::changing::bootstrapped("exempt", 1);
     let _policy = requiring(
         &place,
         &new_pods(),

@@ -3,14 +3,14 @@
 
 use serde_json::json;
 
-use crate::harness::{changing::founded, kubernetes::says};
+use crate::harness::{changing::bootstrapped, kubernetes::says};
 
 const FIELD: &str = "spec.template.spec.containers[name=\"etcd\"].env[name=\"ETCD_FORCE_NEW_CLUSTER\"]";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn dangerous_foreign_env_var_blocks_apply_until_take_removes_it() {
-    let place = founded("foreign", 1);
+    let place = bootstrapped("foreign", 1);
     let variable = json!({ "name": "ETCD_FORCE_NEW_CLUSTER", "value": "true" });
     let patch = json!([{ "op": "add", "path": "/spec/template/spec/containers/0/env/-", "value": variable }]);
     let patch = patch.to_string();

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::harness::{
     amid::advised,
     audit::lines,
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Place, says},
 };
 
@@ -66,7 +66,7 @@ fn is_named_and_taken(place: &Place, card: &[&str]) {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn conflicting_foreign_fields_are_reported_and_taken_individually() {
-    let place = founded("owners", 1);
+    let place = bootstrapped("owners", 1);
     let before = place.pods();
     let budget = |place: &Place| place.get("pdb", "owners")["spec"]["minAvailable"].clone();
 
@@ -114,7 +114,7 @@ fn conflicting_foreign_fields_are_reported_and_taken_individually() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn tolerate_rule_keeps_a_foreign_value_and_take_rule_overwrites_it_on_every_apply() {
-    let place = founded("left", 1);
+    let place = bootstrapped("left", 1);
     edits(&place, "pdb", "left", &json!({ "spec": { "minAvailable": 0 } }));
     let left = |table: &str| {
         let field = "object = \"PodDisruptionBudget/left\"\nfield = \"spec.minAvailable\"\nmanager = \"kubectl-edit\"\n";

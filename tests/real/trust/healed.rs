@@ -17,7 +17,7 @@ use k8s_openapi::ByteString;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     kubernetes::{Place, says, wait_until},
 };
 
@@ -70,7 +70,7 @@ pub fn apply(place: &Place, object: &Value) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn one_apply_recovers_a_cluster_with_expired_cas() {
-    let place = founded("expired", 3);
+    let place = bootstrapped("expired", 3);
     let until = |ends: Timestamp| {
         while now() <= ends {
             thread::sleep(Duration::from_secs(1));
@@ -97,7 +97,7 @@ fn one_apply_recovers_a_cluster_with_expired_cas() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn deleted_operator_certificate_is_reissued_by_apply() {
-    let place = founded("operator", 1);
+    let place = bootstrapped("operator", 1);
     place.kubectl(&["delete", "secret", "operator-operator"]).expect(0);
     says(&place.tool("status", &[]).expect(1), &["operator-operator` does not exist", "etcdctl-stack plan"]);
     says(&place.tool("plan", &[]).expect(0), &["issue 1 certificate", "etcdctl-stack apply"]);

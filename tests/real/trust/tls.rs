@@ -1,7 +1,7 @@
 //! Tests changing `[tls.client]` and `[tls.peer]`, and rotating the CAs, on a running cluster.
 
 use crate::harness::{
-    changing::{founded, members},
+    changing::{bootstrapped, members},
     killing::{When, apply_killed},
     kubernetes::{Place, run, says, wait_until},
     load::Load,
@@ -10,7 +10,7 @@ use crate::harness::{
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn peer_tls_is_disabled_and_reenabled_without_losing_writes() {
-    let place = founded("peers", 3);
+    let place = bootstrapped("peers", 3);
     let load = Load::start(&place);
     for (mode, scheme) in [("off", "http"), ("mutual", "https")] {
         place.write(&format!("{}[tls.peer]\nmode = \"{mode}\"\n", members(3)));
@@ -40,7 +40,7 @@ fn resumes(place: &Place) {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn client_and_peer_cas_are_rotated_without_losing_writes() {
-    let place = founded("rotate", 3);
+    let place = bootstrapped("rotate", 3);
     let load = Load::start(&place);
     load.during("new authorities, killed twice", || {
         let flags = ["--rotate-ca", "peer", "--rotate-ca", "client"];

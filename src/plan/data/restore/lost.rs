@@ -22,8 +22,8 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     let recorded: Vec<&Known<'_>> = roster.members().filter(|member| member.record.is_some()).collect();
     // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
     let has_recorded_bootstrap = live.journal.found().is_some_and(|journal| {
-        let founding = journal.founding.as_ref();
-        founding.is_some_and(|founding| founding.pvc_uid.is_some() || journal.cluster_id.is_none())
+        let bootstrap = journal.bootstrap.as_ref();
+        bootstrap.is_some_and(|bootstrap| bootstrap.pvc_uid.is_some() || journal.cluster_id.is_none())
     });
     let has_cluster_annotation = roster
         .members()
@@ -71,7 +71,7 @@ pub fn is_beyond_repair(desired: &Desired, live: &Live, roster: &Roster<'_>) -> 
 /// member joined.
 pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
     let (Some(journal), Some(pvcs)) = (live.journal.found(), live.pvcs.found()) else { return false };
-    let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref()) else {
+    let Some(uid) = journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref()) else {
         return false;
     };
     let is_being_restored = journal.unfinished_restore().is_some_and(|restore| {

@@ -100,7 +100,7 @@ impl Voters {
     pub fn of(desired: &Desired, live: &Live, cluster: &DormantCluster) -> Self {
         let names = &desired.names;
         let pvcs = live.pvcs.found().map_or(&[][..], Vec::as_slice);
-        let bootstrap_uid = cluster.founding.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
+        let bootstrap_uid = cluster.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
         let annotated_id = |ordinal: usize| live.pvc(&names.pvc(ordinal).name)?.cluster_id;
         let mut all: BTreeSet<usize> =
             cluster.members.keys().filter_map(|name| names.ordinal_named(name)).collect();
@@ -127,7 +127,7 @@ impl Voters {
                 live.pvc(&names.pvc(0).name).is_some()
             }
             (None, _) if cluster.cluster_id.is_some() => annotated_id(ordinal).is_some(),
-            (None, _) => cluster.founding.is_some(),
+            (None, _) => cluster.bootstrap.is_some(),
         };
         let lost = all.iter().copied().filter(|ordinal| !is_intact(*ordinal)).collect();
         Voters { all, lost }
@@ -137,7 +137,7 @@ impl Voters {
 /// Explains why the members cannot start a dormant cluster again, or returns `None` if they can. For example, too few
 /// volumes are left, a PVC is being deleted, another minor version of etcd wrote the data, or a peer URL has changed.
 pub fn why_cannot_switch_back(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
-    if previous.cluster_id.is_none() && previous.founding.is_none() {
+    if previous.cluster_id.is_none() && previous.bootstrap.is_none() {
         return Some(
             "the journal does not record which cluster the previous data directory belongs to".to_owned(),
         );

@@ -179,10 +179,10 @@ fn block_or_warn_without_snapshot(
 /// serves clients before the ID is recorded.
 fn has_never_started(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
-    let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let may_have_bootstrapped = founding.is_some_and(|founding| {
+    let bootstrap = live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
+    let may_have_bootstrapped = bootstrap.is_some_and(|bootstrap| {
         let mut pvcs = live.pvcs.found().into_iter().flatten();
-        founding.pvc_uid.is_some() && !pvcs.any(|pvc| was_never_bound(pvc, founding))
+        bootstrap.pvc_uid.is_some() && !pvcs.any(|pvc| was_never_bound(pvc, bootstrap))
     });
     let responds = matches!(observed.members, Members::Read(_));
     matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !responds

@@ -446,11 +446,11 @@ fn block_replacing_departing_members(desired: &Desired, state: &State) -> Vec<Bl
 pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Pvc) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
-    let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
+    let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
     let Lookup::Found(pvcs) = &observed.live.pvcs else { return Vec::new() };
     let mut blocked = Vec::new();
     let first = names.pvc(0).name;
-    let seen = founding.and_then(|founding| founding.pvc_uid.as_ref());
+    let seen = bootstrap.and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
     if seen.is_some_and(|uid| !pvcs.iter().any(|pvc| pvc.name == first && pvc.uid == *uid)) {
         blocked.push(Blocked::because(
             Code::BootstrapPvc,
@@ -488,7 +488,7 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Pvc) -> bool) -
         None => "delete the PVC if its data is not needed, or choose another stack name".into(),
     };
     let holder = if names.data_in_pods { "pod" } else { "PVC" };
-    let is_expected = |pvc: &Pvc| founding.is_some() && pvc.name == first || is_dormant(pvc);
+    let is_expected = |pvc: &Pvc| bootstrap.is_some() && pvc.name == first || is_dormant(pvc);
     blocked.extend(pvcs.iter().filter(|pvc| !is_expected(pvc)).map(|pvc| {
         let name = &pvc.name;
         if pvc.is_unbound() {

@@ -23,9 +23,9 @@ enum Bootstrap {
     /// Delete the PVC of an earlier attempt.
     DiscardPvc(FirstPvc),
     /// Allow ordinal 0 to bootstrap a cluster.
-    OpenFounding,
+    AllowFirstMember,
     /// Start ordinal 0 and wait until it is the leader.
-    StartFounder,
+    StartFirstMember,
     /// Record the cluster's ID.
     RecordCluster,
 }
@@ -41,8 +41,8 @@ pub fn next(state: &State) -> Box<dyn Move> {
         return grow::seal();
     }
     Box::new(match state.replicas {
-        _ if !state.has_data && state.window != Some(Window::Founding) => Bootstrap::OpenFounding,
-        0 => Bootstrap::StartFounder,
+        _ if !state.has_data && state.window != Some(Window::Bootstrapping) => Bootstrap::AllowFirstMember,
+        0 => Bootstrap::StartFirstMember,
         _ => Bootstrap::RecordCluster,
     })
 }
@@ -56,8 +56,8 @@ impl Move for Bootstrap {
                 state.replicas = 0;
             }
             Bootstrap::DiscardPvc(_) => state.discard.pvc = None,
-            Bootstrap::OpenFounding => state.window = Some(Window::Founding),
-            Bootstrap::StartFounder => state.replicas = 1,
+            Bootstrap::AllowFirstMember => state.window = Some(Window::Bootstrapping),
+            Bootstrap::StartFirstMember => state.replicas = 1,
             Bootstrap::RecordCluster => {
                 state.recorded = true;
                 state.quorum = true;
@@ -72,8 +72,8 @@ impl Move for Bootstrap {
         match self {
             Bootstrap::DiscardStatefulSet => discard_stateful_set_step(inputs, before),
             Bootstrap::DiscardPvc(pvc) => discard_pvc_step(inputs, *pvc),
-            Bootstrap::OpenFounding => allow_bootstrap_step(inputs),
-            Bootstrap::StartFounder => start_first_member_step(inputs, before),
+            Bootstrap::AllowFirstMember => allow_bootstrap_step(inputs),
+            Bootstrap::StartFirstMember => start_first_member_step(inputs, before),
             Bootstrap::RecordCluster => record_cluster_step(inputs, before),
         }
     }
@@ -90,7 +90,7 @@ fn discard_stateful_set_step(inputs: &Inputs<'_>, before: &State) -> Step {
         Some(Precondition::PvcsStay { ordinals: vec![0] })
     };
     Step::new(title, vec![Action::Delete { key: key.clone(), uid: uid(inputs, &key) }])
-        .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![before.replicas] }])
+        .requires([Precondition::NeverBootstrapped, Precondition::Replicas { one_of: vec![before.replicas] }])
         .requires(pvc_stays)
         .requires([no_new_foreign_fields(inputs, &key)])
         .waits_for([Wait::Gone { ordinal: 0 }])
@@ -108,7 +108,7 @@ fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstPvc) -> Step {
     let may_hold_data = first == FirstPvc::MayHoldData;
     let uid = pvc_uid(inputs, 0);
     Step::new(title, vec![Action::DiscardBootstrapPvc { pvc: key.name.clone(), uid, may_hold_data }])
-        .requires([Precondition::NeverFounded])
+        .requires([Precondition::NeverBootstrapped])
         .costing(may_hold_data.then_some(Cost::DataLoss { pvc: key.name }))
 }
 
@@ -117,10 +117,10 @@ fn is_first_pvc_terminating(inputs: &Inputs<'_>) -> bool {
 }
 
 fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {
-    let founder = inputs.desired.names.member(0);
-    let title = format!("allow {founder}, and no other member, to bootstrap the cluster");
-    Step::new(title, vec![Action::BeginFounding, window(inputs, &Window::Founding)])
-        .requires([Precondition::NeverFounded])
+    let first_member = inputs.desired.names.member(0);
+    let title = format!("allow {first_member}, and no other member, to bootstrap the cluster");
+    Step::new(title, vec![Action::BeginBootstrap, window(inputs, &Window::Bootstrapping)])
+        .requires([Precondition::NeverBootstrapped])
 }
 
 fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
@@ -135,9 +135,9 @@ fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
         format!("create {} with 1 replica and wait until {first} is the leader", set.key)
     };
     Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
-        .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![0, 1] }])
+        .requires([Precondition::NeverBootstrapped, Precondition::Replicas { one_of: vec![0, 1] }])
         .requires([Precondition::SameBootstrapPvc])
-        .waits_for([Wait::Founded { ordinal: 0 }])
+        .waits_for([Wait::Bootstrapped { ordinal: 0 }])
 }
 
 fn record_cluster_step(inputs: &Inputs<'_>, before: &State) -> Step {

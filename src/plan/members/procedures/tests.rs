@@ -73,9 +73,9 @@ fn starting_states() -> Vec<State> {
 #[test]
 fn new_cluster_bootstraps_one_member_then_adds_the_others() {
     let fresh = State { wanted: 3, ..State::default() };
-    let founding = "OpenFounding StartFounder RecordCluster Seal RecordMember(0)";
+    let bootstrap = "AllowFirstMember StartFirstMember RecordCluster Seal RecordMember(0)";
     let joining = "Invite(1) Start(1) Seal Promote(1) Invite(2) Start(2) Seal Promote(2)";
-    assert_eq!(planned_moves(fresh), format!("{founding} {joining}"));
+    assert_eq!(planned_moves(fresh), format!("{bootstrap} {joining}"));
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use etcdctl_stack::{plan::settle, world::observed::Proposal};
 use serde_json::{Value, json};
 
-use super::founded_with;
+use super::bootstrapped_with;
 use crate::harness::{
     leaked::LeakedText as _,
     warnings::warns_of,
@@ -65,11 +65,11 @@ fn plan_is_blocked_if_admission_adds_a_size_limit_to_the_empty_dir() {
 #[test]
 fn low_ephemeral_storage_limit_blocks_a_rollout_but_not_a_repair() {
     let file = format!("{NODE}[resources]\nlimits.{DISK} = \"2Gi\"\n");
-    let mut world = founded_with(NODE);
+    let mut world = bootstrapped_with(NODE);
     world.desired = settle(&stack(&file), &world.live);
     assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
 
-    let mut world = founded_with(&file);
+    let mut world = bootstrapped_with(&file);
     super::lose(&mut world, "orders-1");
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.steps.is_empty(), "{:?}", plan.blocked);

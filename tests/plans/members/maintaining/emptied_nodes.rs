@@ -108,7 +108,7 @@ fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
 
 /// An uninstall, planned with the permissions of the Helm chart's Job.
 fn uninstalling(karpenter_api: Lookup<()>) -> World {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.intent.end = Some(Ending::Destroy);
     world.intent.skip_snapshot = true;
     world.live.nodes = Lookup::Failed("not allowed to list nodes".into());

@@ -55,7 +55,7 @@ fn missing_helm_keep_policy_is_restored_without_a_restart() {
 
 #[test]
 fn individually_adopted_object_retains_its_helm_keep_policy() {
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     world.body(&key)["metadata"]["annotations"] = json!({ POLICY: "keep" });

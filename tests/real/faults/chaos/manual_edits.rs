@@ -3,7 +3,7 @@
 
 use crate::harness::{
     amid::{advised, names_one_of},
-    changing::{founded, only_these_changed},
+    changing::{bootstrapped, only_these_changed},
     kubernetes::{Ended, Place, says, wait_until},
     load::Load,
 };
@@ -23,7 +23,7 @@ fn follows_the_advice(place: &Place, flag: &str, causes: &[&str]) -> Ended {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn edited_bootstrap_config_map_is_repaired_without_a_restart() {
-    let place = founded("edited", 3);
+    let place = bootstrapped("edited", 3);
     let load = Load::start(&place);
     let (sealed, before) = (place.bootstrap(), place.pods());
     let all: Vec<String> = (0..3)
@@ -51,7 +51,7 @@ fn edited_bootstrap_config_map_is_repaired_without_a_restart() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_manually_scaled_stateful_set_is_repaired_by_following_the_plan() {
-    let place = founded("scaled", 3);
+    let place = bootstrapped("scaled", 3);
     let load = Load::start(&place);
     for replicas in [1, 0, 5, 2] {
         let to = format!("--replicas={replicas}");
@@ -89,7 +89,7 @@ fn a_stranger_is_removed(place: &Place, load: &Load, count: usize, kind: &[&str]
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn unknown_learner_and_voter_are_removed_from_a_three_member_cluster() {
-    let place = founded("added", 3);
+    let place = bootstrapped("added", 3);
     let (load, before) = (Load::start(&place), place.pods());
     a_stranger_is_removed(&place, &load, 3, &["--learner"]);
     a_stranger_is_removed(&place, &load, 3, &[]);
@@ -100,7 +100,7 @@ fn unknown_learner_and_voter_are_removed_from_a_three_member_cluster() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn unknown_learner_is_removed_from_a_single_member_cluster() {
-    let place = founded("single", 1);
+    let place = bootstrapped("single", 1);
     let load = Load::start(&place);
     a_stranger_is_removed(&place, &load, 1, &["--learner"]);
     load.finish("a learner that was added by hand");
@@ -110,7 +110,7 @@ fn unknown_learner_is_removed_from_a_single_member_cluster() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn single_member_regains_quorum_after_someone_adds_the_next_pod_as_a_voter() {
-    let place = founded("frozen", 1);
+    let place = bootstrapped("frozen", 1);
     let load = Load::start(&place);
     let url = format!("https://frozen-1.frozen-peer.{}.svc:2380", place.namespace);
     add(&place, &url, &[]);
@@ -123,7 +123,7 @@ fn single_member_regains_quorum_after_someone_adds_the_next_pod_as_a_voter() {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn unreachable_voter_added_to_a_single_member_blocks_apply_and_keeps_the_data() {
-    let place = founded("stuck", 1);
+    let place = bootstrapped("stuck", 1);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
     add(&place, STRANGER, &[]);
     let before = place.pods();

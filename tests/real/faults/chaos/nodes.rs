@@ -4,7 +4,7 @@ use std::{thread, time::Duration};
 
 use crate::harness::{
     amid::names_one_of,
-    changing::{founded, members, only_these_changed},
+    changing::{bootstrapped, members, only_these_changed},
     kubernetes::{Place, fault, kubectl, skip_unless_may_break, wait_until},
     load::Load,
     nodes::{Cut, is_ready},
@@ -14,7 +14,7 @@ use crate::harness::{
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() {
     skip_unless_may_break!("a node that is cut off");
-    let place = founded("cut", 3);
+    let place = bootstrapped("cut", 3);
     let load = Load::start(&place);
     for (what, count, flags) in [("restart", 3, &["--restart"][..]), ("growth", 5, &[])] {
         place.write(&members(count));
@@ -79,7 +79,7 @@ fn other(place: &Place, pod: &str) -> usize {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_no_writes_are_lost_if_the_api_server_restarts_during_a_scale_up_or_rollout() {
     skip_unless_may_break!("an API server that starts again");
-    let place = founded("server", 1);
+    let place = bootstrapped("server", 1);
     let load = Load::start(&place);
     for (what, flags) in [("growth", &[][..]), ("restart", &["--restart"])] {
         place.write(&members(3));

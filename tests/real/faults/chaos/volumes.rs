@@ -5,7 +5,7 @@ use std::{thread, time::Duration};
 use serde_json::{Value, json};
 
 use crate::harness::{
-    changing::{founded_in_shared_directory, members},
+    changing::{bootstrapped_in_shared_directory, members},
     killing::kill,
     kubernetes::{Place, fault, says, skip_unless_may_break, wait_until},
     load::Load,
@@ -27,7 +27,7 @@ fn holds(place: &Place, ordinal: usize) -> Value {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
     skip_unless_may_break!("a wiped volume");
-    let place = founded_in_shared_directory("majority", 3);
+    let place = bootstrapped_in_shared_directory("majority", 3);
     let mut load = Load::start(&place);
     wait_until("the load has written", 60, || load.newest() > 50);
     load.stop();
@@ -65,7 +65,7 @@ fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     skip_unless_may_break!("a wiped volume");
-    let place = founded_in_shared_directory("window", 3);
+    let place = bootstrapped_in_shared_directory("window", 3);
     let load = Load::start(&place);
     let victim = place.follower();
     place.write(&members(5));

@@ -67,10 +67,10 @@ fn unmarked(ordinal: usize) -> Pvc {
 }
 
 /// A bootstrap that was interrupted before the cluster ID was recorded.
-fn founding(pvc_uid: Option<&str>) -> World {
+fn interrupted_bootstrap(pvc_uid: Option<&str>) -> World {
     let mut world = World::with_namespace();
-    let founding = BootstrapRecord { started_at: NOW, pvc_uid: pvc_uid.map(str::to_owned), snapshot: None };
-    world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
+    let bootstrap = BootstrapRecord { started_at: NOW, pvc_uid: pvc_uid.map(str::to_owned), snapshot: None };
+    world.live.journal = Lookup::Found(Journal { bootstrap: Some(bootstrap), ..Journal::default() });
     world
 }
 
@@ -83,7 +83,7 @@ fn unrecorded_pvc_blocks_the_bootstrap() {
     world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason("data-orders-0").as_str())]);
     // Only the first member's claim belongs to the bootstrap.
-    let mut world = founding(None);
+    let mut world = interrupted_bootstrap(None);
     world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), []);
     world.pvcs()[0] = unmarked(2);
@@ -101,7 +101,7 @@ fn leftover_pvc_without_a_volume_is_not_said_to_hold_data() {
 #[test]
 fn first_pvc_is_replaced_with_an_allowance_if_the_new_placement_excludes_its_node() {
     let data_loss = |node: &str| {
-        let mut world = founding(None);
+        let mut world = interrupted_bootstrap(None);
         world.desired = stack(&format!("[placement]\nnode_selector.'kubernetes.io/hostname' = '{node}'\n"));
         world.pvcs().push(unmarked(0));
         world.live.volumes = Lookup::Found(vec![super::room::volume(1, false)]);
@@ -117,7 +117,7 @@ fn resumed_bootstrap_requires_its_original_pvc() {
                   volume may have held the cluster's data";
     // Authorities that a running first member trusts are not recreated either.
     let lost = ["plan::authority_lost", "plan::authority_lost"];
-    let mut world = founding(Some("claim 0"));
+    let mut world = interrupted_bootstrap(Some("claim 0"));
     let with = [&lost[..], &["plan::founding_claim"]].concat();
     assert_eq!(codes(&world.plan()), with);
     assert_eq!(reasons(&world.plan()).last(), Some(&("plan::founding_claim", reason)));
@@ -208,7 +208,7 @@ fn without_a_default_storage_class_the_stack_must_name_one() {
     world.desired = stack("[storage]\nclass = \"local\"\n");
     assert_eq!(reasons(&world.plan()), []);
     // What runs has its volumes already.
-    let mut world = World::founded();
+    let mut world = World::bootstrapped();
     world.live.storage_classes = Lookup::Found(Vec::new());
     assert!(world.plan().is_empty());
 }
