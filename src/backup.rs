@@ -60,7 +60,7 @@ use crate::{
     },
     world::{
         observed::{Lookup, Observed, Pod},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::{
             memory,
             restorer::OLDER_IMAGE,
@@ -233,19 +233,19 @@ impl Source<'_> {
     /// Picks a healthy follower, or the leader if there is none.
     fn choose_snapshot_member<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
         let roster = Roster::of(&self.desired.names, observed);
-        let candidate = |known: &Known<'_>| {
-            let status = match roster.complaint(known) {
-                Some(complaint) => Err(format!("{} {complaint}", known.name)),
-                None => Ok(known.answer()?.clone()),
+        let candidate = |member: &MemberFacts<'_>| {
+            let status = match roster.complaint(member) {
+                Some(complaint) => Err(format!("{} {complaint}", member.name)),
+                None => Ok(member.answer()?.clone()),
             };
-            Some(Candidate { ordinal: known.ordinal, name: known.name.clone(), status })
+            Some(Candidate { ordinal: member.ordinal, name: member.name.clone(), status })
         };
         let voters: Vec<Candidate> =
             roster.members().filter(|member| member.is_voter()).filter_map(candidate).collect();
         let sender = |ordinal: usize| {
-            let known = roster.at(ordinal)?;
-            let bytes = u64::try_from(known.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
-            Some(Sender { ordinal, pod: known.pod?, bytes })
+            let member = roster.at(ordinal)?;
+            let bytes = u64::try_from(member.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
+            Some(Sender { ordinal, pod: member.pod?, bytes })
         };
         // `Roster::complaint` has already checked the cluster ID and the alarms.
         let senders = match snapshots::rank_snapshot_sources(&voters, None, &[]) {

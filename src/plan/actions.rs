@@ -228,11 +228,11 @@ pub fn uid(inputs: &Inputs<'_>, key: &ObjectKey) -> String {
 }
 
 pub fn pvc_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
-    let pvc = inputs.roster.at(ordinal).and_then(|known| known.pvc);
+    let pvc = inputs.roster.at(ordinal).and_then(|member| member.pvc);
     pvc.map(|pvc| pvc.uid.clone()).unwrap_or_default()
 }
 
 pub fn pod_uid(inputs: &Inputs<'_>, ordinal: usize) -> String {
-    let pod = inputs.roster.at(ordinal).and_then(|known| known.pod);
+    let pod = inputs.roster.at(ordinal).and_then(|member| member.pod);
     pod.map(|pod| pod.uid.clone()).unwrap_or_default()
 }

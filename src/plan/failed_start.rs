@@ -24,7 +24,7 @@ use crate::{
             Journal, Live, Pod,
             template_record::{HelmRevision, TemplateRecord, Trial},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::starting::{StartFailure, has_never_started},
     },
 };
@@ -70,10 +70,10 @@ impl<'a> FailedStart<'a> {
         let is_affected = |pod: &&Pod| {
             !pod.ready && !pod.terminating && has_new_template(&trial, pod) && has_failed_since_change(pod)
         };
-        let down = roster.members().filter(|known| is_down_with_sound_volume(known));
-        let down = down.filter(|known| !trial.already_down.contains(&known.ordinal));
+        let down = roster.members().filter(|member| is_down_with_sound_volume(member));
+        let down = down.filter(|member| !trial.already_down.contains(&member.ordinal));
         let pods =
-            Vec::from_iter(down.filter_map(|known| Some((known.ordinal, known.pod.filter(is_affected)?))));
+            Vec::from_iter(down.filter_map(|member| Some((member.ordinal, member.pod.filter(is_affected)?))));
         (!pods.is_empty()).then_some(FailedStart { desired, live, trial, pods })
     }
 
@@ -164,7 +164,8 @@ impl<'a> FailedStart<'a> {
 pub(super) fn down_for_other_reasons(desired: &Desired, live: &Live, roster: &Roster<'_>) -> BTreeSet<usize> {
     let failed = FailedStart::find(desired, live, roster);
     let has_fault = |pod: &Pod| !pod.ready && !pod.terminating && (is_failing(pod, live) || pod.was_ready());
-    let down = roster.members().filter(|known| known.pod.is_some_and(has_fault)).map(|known| known.ordinal);
+    let down =
+        roster.members().filter(|member| member.pod.is_some_and(has_fault)).map(|member| member.ordinal);
     down.filter(|ordinal| !failed.as_ref().is_some_and(|failed| failed.includes(*ordinal))).collect()
 }
 
@@ -219,11 +220,11 @@ fn is_failing(pod: &Pod, live: &Live) -> bool {
     StartFailure::of(pod, events).is_some() || pod.restarts >= 2
 }
 
-fn is_down_with_sound_volume(known: &Known<'_>) -> bool {
-    let is_learner = known.listed.is_some_and(|member| member.role == Role::Learner);
+fn is_down_with_sound_volume(member: &MemberFacts<'_>) -> bool {
+    let is_learner = member.listed.is_some_and(|entry| entry.role == Role::Learner);
     let has_fault =
-        known.cannot_start_again() || known.recorded_pvc_problem().is_some() || known.is_out_of_disk();
-    known.record.is_some() && !is_learner && known.answer().is_none() && !has_fault
+        member.cannot_start_again() || member.recorded_pvc_problem().is_some() || member.is_out_of_disk();
+    member.record.is_some() && !is_learner && member.answer().is_none() && !has_fault
 }
 
 /// Tells the user to wait or to revert if a plan meets a member that a run has restarted. The usual help for an
@@ -269,11 +270,11 @@ fn restarting_member<'a>(
     now: Timestamp,
 ) -> Option<&'a str> {
     let run = live.journal.found().and_then(Journal::unfinished)?;
-    let is_down = |known: &&Known<'_>| known.record.is_some() && known.answer().is_none();
+    let is_down = |member: &&MemberFacts<'_>| member.record.is_some() && member.answer().is_none();
     let down = Vec::from_iter(roster.members().filter(is_down));
-    let [known] = down.as_slice() else { return None };
+    let [member] = down.as_slice() else { return None };
     let is_recent = |at: Timestamp| now.duration_since(at) < RESTART_TIME;
-    let is_restarting = match known.pod {
+    let is_restarting = match member.pod {
         Some(pod) if pod.terminating => {
             pod.finalizers.is_empty() && is_recent(pod.unready_since.unwrap_or(now))
         }
@@ -288,11 +289,11 @@ fn restarting_member<'a>(
         }
         None => {
             let replicas = live.object(&desired.names.stateful_set()).and_then(|set| set.replicas());
-            known.refusal.is_none() && Some(known.ordinal) < replicas && is_recent(run.started_at)
+            member.refusal.is_none() && Some(member.ordinal) < replicas && is_recent(run.started_at)
         }
     };
-    let has_fault = known.silent_node().is_some() || known.certain_cause().is_some();
+    let has_fault = member.silent_node().is_some() || member.certain_cause().is_some();
     let only_restarts = run.intended.replace.is_empty() && run.intended.restore.is_none();
-    (is_restarting && only_restarts && !has_fault && is_down_with_sound_volume(known))
-        .then_some(known.name.as_str())
+    (is_restarting && only_restarts && !has_fault && is_down_with_sound_volume(member))
+        .then_some(member.name.as_str())
 }

@@ -305,7 +305,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
             "members have lost their pods while the StatefulSet was being scaled".to_owned()
         });
     }
-    let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
+    let shrinks = roster.members().skip(desired.stack.members.into()).any(|member| member.listed.is_some());
     // A guard keeps the PVCs of the members that leave in a shrink, so a shrink needs no snapshot.
     let needs_snapshot = |repair: Repair| {
         repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)

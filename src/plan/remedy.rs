@@ -38,7 +38,7 @@ use crate::{
     },
     world::{
         observed::Observed,
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -205,8 +205,9 @@ fn advise_adopting_restored_stack(given: Given<'_>) -> Option<Advice> {
         restored::is_stateful_set_restored(desired, live) || restored::are_all_pvcs_restored(desired, live);
     let purpose = "adopts the objects that a backup tool has restored, and keeps the cluster's current data";
     (is_due && given.roster.has_quorum()).then(|| {
-        let replace = given.roster.members().filter(|known| known.is_voter() && known.cannot_start_again());
-        let replace = replace.map(|known| known.name.clone()).collect();
+        let replace =
+            given.roster.members().filter(|member| member.is_voter() && member.cannot_start_again());
+        let replace = replace.map(|member| member.name.clone()).collect();
         choices::advise_with_backup_choices(
             given,
             PlannedAdvice::plan_with_needed_flags(
@@ -325,10 +326,10 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         (false, false) => format!("rebuilds {names} from the other members"),
         (false, true) => format!("rebuilds {names}, and frees space by deleting the old values of keys"),
     };
-    let stranded: Vec<&Known<'_>> = given
+    let stranded: Vec<&MemberFacts<'_>> = given
         .roster
         .members()
-        .filter(|known| known.is_volume_unreachable() && replace.contains(&known.name))
+        .filter(|member| member.is_volume_unreachable() && replace.contains(&member.name))
         .collect();
     let planned =
         PlannedAdvice::plan_with_needed_flags(given, Intent { replace, maintain, ..Intent::default() });
@@ -411,11 +412,12 @@ impl PlannedAdvice {
                 .take
                 .extend(plan.blocked.iter().filter_map::<Owned, _>(causes::conflicting_replicas_field));
             if intent == before {
-                let loses_data =
-                    |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
-                let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(loses_data);
+                let loses_data = |member: &&MemberFacts<'_>| {
+                    intent.restore.is_some() || intent.replace.contains(&member.name)
+                };
+                let full = given.roster.members().filter(|member| member.is_out_of_disk()).filter(loses_data);
                 return PlannedAdvice {
-                    full_members: full.map(|known| known.name.clone()).collect(),
+                    full_members: full.map(|member| member.name.clone()).collect(),
                     rollback: caveats::rollback(&plan, given.desired, &given.observed.live),
                     intent,
                     plan,

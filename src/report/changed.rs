@@ -98,12 +98,12 @@ pub fn recent_changes(
             })
         }));
     }
-    for known in roster.members() {
+    for member in roster.members() {
         // Skip pods that were created before the last run finished, because the entry for that run covers them.
-        let created = known.pod.and_then(|pod| pod.created).filter(|created| Some(*created) > applied_at);
-        changes.extend(created.and_then(|at| if_recent(at, format!("pod {} was created", known.name))));
+        let created = member.pod.and_then(|pod| pod.created).filter(|created| Some(*created) > applied_at);
+        changes.extend(created.and_then(|at| if_recent(at, format!("pod {} was created", member.name))));
         let not_ready =
-            known.silent_node().map(|node| format!("{node}, the node of {}, is not Ready", known.name));
+            member.silent_node().map(|node| format!("{node}, the node of {}, is not Ready", member.name));
         changes.extend(not_ready.map(|text| Changed { at: None, text }));
     }
     keep_newest_changes(changes)

@@ -15,7 +15,7 @@ use serde_json::Value;
 
 use crate::value::{
     object::{NOT_SHOWN, items},
-    version::{Known, Version, flag_known, flag_of_variable},
+    version::{FlagSupport, Version, flag_of_variable, flag_support},
 };
 
 mod started;
@@ -60,7 +60,7 @@ const READ_BY_PLANS: [&str; 5] =
 /// Returns true if etcd has this option, and its value is not a credential. Of etcd's options, only the cluster token
 /// and the discovery settings hold credentials.
 pub(crate) fn is_harmless_option(name: &str) -> bool {
-    let is_known = flag_known(Version::DEFAULT, name) != Known::No;
+    let is_known = flag_support(Version::DEFAULT, name) != FlagSupport::No;
     is_known && name != "initial-cluster-token" && !name.starts_with("discovery")
 }
 
@@ -217,7 +217,7 @@ pub fn variable<'a>(container: &'a Value, name: &str) -> Option<&'a str> {
 /// Returns the etcd option that an environment variable sets. Returns `None` for the unrelated `ETCD_` variables that
 /// Kubernetes and startup scripts define.
 pub fn option_of_variable(name: &str) -> Option<String> {
-    flag_of_variable(name).filter(|flag| flag_known(Version::DEFAULT, flag) != Known::No)
+    flag_of_variable(name).filter(|flag| flag_support(Version::DEFAULT, flag) != FlagSupport::No)
 }
 
 /// The program that a container runs, and its arguments.

@@ -144,7 +144,7 @@ pub fn minor_of(version: &str) -> &str {
 
 /// Whether an etcd version supports a flag.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Known {
+pub enum FlagSupport {
     /// The version has the flag.
     Yes,
     /// The version has the flag under the given name instead.
@@ -158,24 +158,24 @@ pub enum Known {
 }
 
 /// Looks up whether `version` supports the flag `name`, given without leading dashes.
-pub fn flag_known(version: Version, name: &str) -> Known {
+pub fn flag_support(version: Version, name: &str) -> FlagSupport {
     // The table does not cover 3.3 and 3.4, but nearly all of their flags also exist in 3.5.
     let version = if version.is_on_the_way() { Version::new(3, 5, 0) } else { version };
     let minors = minors_with_flag(name);
     if minors.contains(&version.minor) {
-        return Known::Yes;
+        return FlagSupport::Yes;
     }
     let other = match name.strip_prefix("experimental-") {
         Some(rest) => rest.to_owned(),
         None => format!("experimental-{name}"),
     };
     if minors_with_flag(&other).contains(&version.minor) {
-        return Known::Renamed(other);
+        return FlagSupport::Renamed(other);
     }
     match GATES.iter().find(|gate| gate.flag == Some(name)) {
-        Some(gate) if gate.minors.contains(&version.minor) => Known::Gate(gate.name),
-        _ if minors.is_empty() => Known::No,
-        _ => Known::OnlyIn(minors),
+        Some(gate) if gate.minors.contains(&version.minor) => FlagSupport::Gate(gate.name),
+        _ if minors.is_empty() => FlagSupport::No,
+        _ => FlagSupport::OnlyIn(minors),
     }
 }
 
@@ -313,19 +313,22 @@ mod tests {
 
     #[test]
     fn flag_lookup_reports_renamed_replaced_and_missing_flags() {
-        assert_eq!(flag_known(OLD, "log-level"), Known::Yes);
-        assert_eq!(flag_known(OLD, "max-learners"), Known::OnlyIn(vec![6, 7]));
+        assert_eq!(flag_support(OLD, "log-level"), FlagSupport::Yes);
+        assert_eq!(flag_support(OLD, "max-learners"), FlagSupport::OnlyIn(vec![6, 7]));
         assert_eq!(
-            flag_known(OLD, "corrupt-check-time"),
-            Known::Renamed("experimental-corrupt-check-time".to_owned())
+            flag_support(OLD, "corrupt-check-time"),
+            FlagSupport::Renamed("experimental-corrupt-check-time".to_owned())
         );
         assert_eq!(
-            flag_known(NEW, "experimental-corrupt-check-time"),
-            Known::Renamed("corrupt-check-time".to_owned())
+            flag_support(NEW, "experimental-corrupt-check-time"),
+            FlagSupport::Renamed("corrupt-check-time".to_owned())
         );
-        assert_eq!(flag_known(NEW, "experimental-initial-corrupt-check"), Known::Gate("InitialCorruptCheck"));
-        assert_eq!(flag_known(NEW, "enable-v2"), Known::OnlyIn(vec![5]));
-        assert_eq!(flag_known(NEW, "colour"), Known::No);
+        assert_eq!(
+            flag_support(NEW, "experimental-initial-corrupt-check"),
+            FlagSupport::Gate("InitialCorruptCheck")
+        );
+        assert_eq!(flag_support(NEW, "enable-v2"), FlagSupport::OnlyIn(vec![5]));
+        assert_eq!(flag_support(NEW, "colour"), FlagSupport::No);
     }
 
     #[test]

@@ -30,14 +30,14 @@ pub(crate) use endpoints::{Endpoint, Mismatch};
 /// A stack's members, indexed by ordinal, together with the status of the etcd cluster.
 #[derive(Debug)]
 pub struct Roster<'a> {
-    members: Vec<Known<'a>>,
+    members: Vec<MemberFacts<'a>>,
     /// The status that etcd reported. `None` if no member is running or none could be queried.
     pub reading: Option<&'a EtcdReading>,
 }
 
 /// Everything known about one member. The optional fields are `None` if the member has never existed.
 #[derive(Debug, Default)]
-pub struct Known<'a> {
+pub struct MemberFacts<'a> {
     /// The number at the end of the member's name; `usize::MAX` for an unknown member.
     pub ordinal: usize,
     /// The member's name, which is also its pod's.
@@ -64,7 +64,7 @@ pub struct Known<'a> {
 }
 
 impl<'a> Roster<'a> {
-    /// Builds and diagnoses one `Known` for every possible ordinal.
+    /// Builds and diagnoses one `MemberFacts` for every possible ordinal.
     pub fn of(names: &Names, observed: &'a Observed) -> Self {
         let live = &observed.live;
         let reading = match &observed.members {
@@ -73,14 +73,14 @@ impl<'a> Roster<'a> {
         };
         let journal = live.journal.found();
         let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
-        let known = |ordinal: usize| {
+        let member_at = |ordinal: usize| {
             let name = names.member(ordinal);
             let pod = live.pod(&name);
             let node = pod.and_then(|pod| pod.node.as_ref());
             let url = names.peer_url(ordinal);
             let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
             let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_pvc);
-            let known = Known {
+            let member = MemberFacts {
                 ordinal,
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
                 status: reading.and_then(|reading| reading.statuses.get(&name)),
@@ -102,19 +102,19 @@ impl<'a> Roster<'a> {
                 name,
                 diagnosis: Diagnosis::default(),
             };
-            Known { diagnosis: Diagnosis::of(&known, names, live, reading), ..known }
+            MemberFacts { diagnosis: Diagnosis::of(&member, names, live, reading), ..member }
         };
-        Roster { members: (0..ORDINALS).map(known).collect(), reading }
+        Roster { members: (0..ORDINALS).map(member_at).collect(), reading }
     }
 
     /// Every member that exists or could exist, by ordinal.
-    pub fn members(&self) -> impl Iterator<Item = &Known<'a>> {
+    pub fn members(&self) -> impl Iterator<Item = &MemberFacts<'a>> {
         self.members.iter()
     }
 
     /// The highest ordinal that etcd lists.
     pub(crate) fn highest_listed_ordinal(&self) -> Option<usize> {
-        self.members.iter().rposition(|known| known.listed.is_some())
+        self.members.iter().rposition(|member| member.listed.is_some())
     }
 
     /// Whether etcd has raised NOSPACE.
@@ -123,13 +123,13 @@ impl<'a> Roster<'a> {
     }
 
     /// The member with this ordinal.
-    pub fn at(&self, ordinal: usize) -> Option<&Known<'a>> {
+    pub fn at(&self, ordinal: usize) -> Option<&MemberFacts<'a>> {
         self.members.get(ordinal)
     }
 
     /// The member with this ID in etcd's list.
-    pub fn with_id(&self, id: Id) -> Option<&Known<'a>> {
-        self.members().find(|known| known.id() == Some(id))
+    pub fn with_id(&self, id: Id) -> Option<&MemberFacts<'a>> {
+        self.members().find(|member| member.id() == Some(id))
     }
 
     /// Returns the entries in etcd's member list that do not belong to this stack.
@@ -140,14 +140,14 @@ impl<'a> Roster<'a> {
 
     /// Finds the member list entry of a member whose peer URL no longer matches its pod. Looks the entry up by the
     /// member ID in the journal.
-    pub(crate) fn entry_with_changed_peer_url(&self, known: &Known<'_>) -> Option<&'a Member> {
-        self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
+    pub(crate) fn entry_with_changed_peer_url(&self, facts: &MemberFacts<'_>) -> Option<&'a Member> {
+        self.unknown().find(|member| facts.record.is_some_and(|record| record.id == member.id))
     }
 
     /// Returns the cause of a member's failure to show to the user. If its Events and logs explain nothing, the cause
     /// is a changed peer URL, or else is called unknown.
-    pub(crate) fn cause_to_display(&self, known: &Known<'_>) -> Option<String> {
-        known.cause_to_display_or(match self.entry_with_changed_peer_url(known) {
+    pub(crate) fn cause_to_display(&self, member: &MemberFacts<'_>) -> Option<String> {
+        member.cause_to_display_or(match self.entry_with_changed_peer_url(member) {
             Some(_) => "its peers cannot reach it, because etcd lists it at another address than its pod's",
             None => "not known to this tool",
         })
@@ -155,8 +155,8 @@ impl<'a> Roster<'a> {
 
     /// Returns the member's entry in etcd's list. Falls back to matching by name, because the stack file may have
     /// changed the peer URL.
-    pub(crate) fn entry_by_url_or_name(&self, known: &Known<'a>) -> Option<&'a Member> {
-        known.listed.or_else(|| self.unknown().find(|member| member.name == known.name))
+    pub(crate) fn entry_by_url_or_name(&self, facts: &MemberFacts<'a>) -> Option<&'a Member> {
+        facts.listed.or_else(|| self.unknown().find(|member| member.name == facts.name))
     }
 
     /// How many voters etcd lists; 0 if no list was read.
@@ -179,24 +179,25 @@ impl<'a> Roster<'a> {
 
     /// Whether at least one member responds, with or without a quorum.
     pub fn has_answers(&self) -> bool {
-        self.members().any(|known| known.answer().is_some())
+        self.members().any(|member| member.answer().is_some())
     }
 
     /// Whether some member appears to serve clients even though this tool could not query any member. Such a cluster
     /// must not be treated as down, because the fault may be in our own connection.
     pub fn serves_unseen(&self) -> bool {
-        let serves =
-            |known: &Known<'_>| known.seems_to_serve() && known.pod.is_some_and(|pod| !pod.terminating);
+        let serves = |member: &MemberFacts<'_>| {
+            member.seems_to_serve() && member.pod.is_some_and(|pod| !pod.terminating)
+        };
         self.reading.is_none() && self.members().any(serves)
     }
 
     /// The leader. `None` if none is known, or if it is not one of this stack's members.
-    pub fn leader(&self) -> Option<&Known<'a>> {
+    pub fn leader(&self) -> Option<&MemberFacts<'a>> {
         self.with_id(self.reading?.leader()?)
     }
 
     /// Returns the responding voter that has applied the most raft entries.
-    pub(crate) fn most_up_to_date_voter(&self) -> Option<&Known<'a>> {
+    pub(crate) fn most_up_to_date_voter(&self) -> Option<&MemberFacts<'a>> {
         let (_, status) =
             links::responding_voters(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
@@ -207,20 +208,20 @@ impl<'a> Roster<'a> {
     ///
     /// Returns `None` if the member is healthy. Also returns `None` if etcd does not list the member, or the member
     /// list was not read.
-    pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
-        self.ailment(known).as_ref().map(Ailment::to_string)
+    pub fn complaint(&self, member: &MemberFacts<'_>) -> Option<String> {
+        self.ailment(member).as_ref().map(Ailment::to_string)
     }
 
     /// Returns the member's health problem as a value. `complaint` returns it as text.
-    pub(crate) fn ailment(&self, known: &Known<'_>) -> Option<Ailment> {
-        let shown = health::ailment(self.reading?, known.listed?, &known.name)?;
-        Some(known.describe_mixup().map_or(shown, Ailment::Mixup))
+    pub(crate) fn ailment(&self, member: &MemberFacts<'_>) -> Option<Ailment> {
+        let shown = health::ailment(self.reading?, member.listed?, &member.name)?;
+        Some(member.describe_mixup().map_or(shown, Ailment::Mixup))
     }
 }
 
 /// Returns the names of these members' PVCs.
-pub(crate) fn pvc_names_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
-    members.filter_map(|known| Some(known.pvc?.name.as_str())).collect()
+pub(crate) fn pvc_names_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k MemberFacts<'a>>) -> Vec<&'k str> {
+    members.filter_map(|member| Some(member.pvc?.name.as_str())).collect()
 }
 
 /// Whether all of the member's peer URLs have the same address as `url`. A member has two URLs while peer TLS is
@@ -229,10 +230,10 @@ fn all_peer_urls_have_address(member: &Member, url: &str) -> bool {
     !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// Creates an entry for a member outside the stack, with only the name filled in.
     pub fn named(name: &str) -> Self {
-        Known { ordinal: usize::MAX, name: name.to_owned(), ..Known::default() }
+        MemberFacts { ordinal: usize::MAX, name: name.to_owned(), ..MemberFacts::default() }
     }
 
     /// The member's ID in etcd's list; `None` if it is not listed.

@@ -12,7 +12,7 @@ use crate::{
     value::{crash_log, object::ObjectKey, vitals},
     world::{
         observed::{Evidence, LastExit, Live, Lookup, Observed, Pod, Proposal},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::restarts,
     },
 };
@@ -68,17 +68,17 @@ pub async fn evidence(
     let roster = Roster::of(names, observed);
     let Some(pods) = live.pods.found() else { return BTreeMap::new() };
     let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
-    let is_down = |known: &&Known<'_>| match known.pod {
-        _ if known.mixup().is_some() => false,
+    let is_down = |member: &&MemberFacts<'_>| match member.pod {
+        _ if member.mixup().is_some() => false,
         Some(pod) => {
-            known.answer().is_none()
-                || roster.ailment(known).is_some()
-                || known.is_voter() && pod.is_unready_too_long(now)
+            member.answer().is_none()
+                || roster.ailment(member).is_some()
+                || member.is_voter() && pod.is_unready_too_long(now)
         }
-        None => known.ordinal < replicas,
+        None => member.ordinal < replicas,
     };
-    let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));
-    let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
+    let id = |member: &MemberFacts<'_>| member.id().or(member.record.map(|record| record.id));
+    let down: Vec<_> = roster.members().filter(is_down).map(|member| (member.ordinal, id(member))).collect();
     let mut by_member = if down.is_empty() {
         BTreeMap::new()
     } else {

@@ -31,7 +31,7 @@ use crate::{
     },
     world::{
         observed::{Intended, Live, Observed, journal::Replaced},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -59,7 +59,7 @@ pub fn resolve(
     // need to be replaced.
     if !std::mem::take(&mut intended.repairs).is_empty() {
         let is_back =
-            |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
+            |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(MemberFacts::answer).is_some();
         intended.replace.retain(|_, old| !is_back(old));
     }
     let cancelled = reverted::cancel_replacements(desired, live, roster, intent, &mut intended.replace);
@@ -110,17 +110,17 @@ fn resolve_replacements(
             }
         }
     }
-    for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
+    for member in roster.members().filter(|member| adopt_cluster::has_no_volume(desired, observed, member)) {
         // A Helm chart's start script might have re-added the member with a new ID, so always use a voter's current
         // ID.
-        if known.is_voter() || !replace.contains_key(&known.name) {
-            replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, pvc_uid: None });
+        if member.is_voter() || !replace.contains_key(&member.name) {
+            replace.insert(member.name.clone(), Replaced { id: member.id(), started: true, pvc_uid: None });
         }
     }
     if desired.names.data_in_pods && roster.has_quorum() {
-        for (known, lost) in lost_in_pods::members_to_replace(roster, desired.stack.members.into()) {
-            if !is_replacement_pending(roster, replace, &known.name) {
-                replace.insert(known.name.clone(), lost);
+        for (member, lost) in lost_in_pods::members_to_replace(roster, desired.stack.members.into()) {
+            if !is_replacement_pending(roster, replace, &member.name) {
+                replace.insert(member.name.clone(), lost);
             }
         }
     }
@@ -207,7 +207,7 @@ fn require_takeable_field<'a>(
 /// name. Once etcd lists the new member, `name` refers to the new member.
 fn is_replacement_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &str) -> bool {
     let Some(old) = replace.get(name) else { return false };
-    let listed = roster.members().find(|known| known.name == name).and_then(|known| known.listed);
+    let listed = roster.members().find(|member| member.name == name).and_then(|member| member.listed);
     listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
 }
 
@@ -221,17 +221,17 @@ fn resolve_member_to_replace(
 ) -> Result<Replaced, Blocked> {
     let highest = roster.highest_listed_ordinal();
     // A member that does not exist yet cannot be replaced. The plan adds it even without `--replace`.
-    let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
-    if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {
+    let is_there = |member: &&MemberFacts<'_>| member.name == name && Some(member.ordinal) <= highest;
+    if highest.is_none() && roster.members().any(|member| member.name == name && member.record.is_some()) {
         return Err(Blocked::because(
             Code::NoSuchMember,
             format!("{name} cannot be replaced while no member answers"),
             "first apply without `--replace`, to bring the other members back",
         ));
     }
-    let Some(known) = roster.members().find(is_there) else {
+    let Some(member) = roster.members().find(is_there) else {
         let all = roster.members().take(desired.stack.members.into());
-        let all: Vec<&str> = all.map(|known| known.name.as_str()).collect();
+        let all: Vec<&str> = all.map(|member| member.name.as_str()).collect();
         return Err(Blocked::because(
             Code::NoSuchMember,
             format!("there is no member `{name}` to replace"),
@@ -242,15 +242,15 @@ fn resolve_member_to_replace(
             },
         ));
     };
-    let recorded = known.record.filter(|recorded| known.id() == Some(recorded.id));
-    let is_used = !desired.names.data_in_pods && known.pvc.is_some_and(|pvc| pvc.cluster_id.is_some());
+    let recorded = member.record.filter(|recorded| member.id() == Some(recorded.id));
+    let is_used = !desired.names.data_in_pods && member.pvc.is_some_and(|pvc| pvc.cluster_id.is_some());
     // If the PVC is gone, there is nothing to delete, because the member will get a new PVC anyway.
-    let is_gone = !desired.names.data_in_pods && known.pvc.is_none();
+    let is_gone = !desired.names.data_in_pods && member.pvc.is_none();
     let pvc_uid = if is_used || is_gone { None } else { recorded.map(|recorded| &recorded.pvc_uid) };
     Ok(Replaced {
-        id: known.id(),
-        started: known.listed.is_none_or(|member| !member.name.is_empty()),
-        pvc_uid: pvc_uid.or(known.pvc.map(|pvc| &pvc.uid)).cloned(),
+        id: member.id(),
+        started: member.listed.is_none_or(|entry| !entry.name.is_empty()),
+        pvc_uid: pvc_uid.or(member.pvc.map(|pvc| &pvc.uid)).cloned(),
     })
 }
 

@@ -11,7 +11,7 @@ use crate::{
     stack::parse_stored,
     world::{
         observed::{Live, journal::Replaced},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -33,18 +33,18 @@ pub fn cancel_replacements(
     if earlier.class == current.class && earlier.size == current.size {
         return None;
     }
-    let is_needless = |known: &&Known<'_>| {
-        let (Some(old), Some(pvc)) = (replace.get(&known.name), known.pvc) else { return false };
+    let is_needless = |member: &&MemberFacts<'_>| {
+        let (Some(old), Some(pvc)) = (replace.get(&member.name), member.pvc) else { return false };
         let is_sound =
-            known.is_voter() && roster.ailment(known).is_none() && known.recorded_pvc_problem().is_none();
+            member.is_voter() && roster.ailment(member).is_none() && member.recorded_pvc_problem().is_none();
         is_sound
-            && old.id == known.id()
-            && !intent.replace.contains(&known.name)
+            && old.id == member.id()
+            && !intent.replace.contains(&member.name)
             && matches_storage(pvc, &earlier, live) != Some(true)
             && matches_storage(pvc, current, live) != Some(false)
     };
     let cancelled: Vec<&str> =
-        roster.members().filter(is_needless).map(|known| known.name.as_str()).collect();
+        roster.members().filter(is_needless).map(|member| member.name.as_str()).collect();
     if cancelled.is_empty() {
         return None;
     }

@@ -21,7 +21,7 @@ use crate::{
     },
     world::{
         observed::{Lookup, Pvc, Quota, Scope},
-        roster::Known,
+        roster::MemberFacts,
     },
 };
 
@@ -52,9 +52,9 @@ fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
         return Vec::new();
     }
     let storage = &given.desired.stack.storage;
-    let members = given.roster.members().filter(|known| given.intended.replace.contains_key(&known.name));
-    let changes = members.filter_map(|known| {
-        let old = known.pvc?;
+    let members = given.roster.members().filter(|member| given.intended.replace.contains_key(&member.name));
+    let changes = members.filter_map(|member| {
+        let old = member.pvc?;
         let class = storage.class.clone().or_else(|| old.class.clone());
         let size = old.requested?;
         (class != old.class || size != storage.size)
@@ -85,7 +85,7 @@ impl<'a> Demand<'a> {
     fn of(given: Given<'a>) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let members = usize::from(desired.stack.members);
-        let has_pod = |known: &&Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
+        let has_pod = |member: &&MemberFacts<'_>| member.pod.is_some_and(|pod| !pod.terminating);
         // The dry run used the next pod or PVC to be created. If nothing will be created, it used the first member's
         // pod or PVC.
         let stored = |next: Option<Object>, first: &'a Object| {
@@ -97,7 +97,7 @@ impl<'a> Demand<'a> {
             members,
             pods: roster.members().take(members).filter(has_pod).count(),
             pvcs: match &desired.pvc {
-                Some(_) => roster.members().take(members).filter(|known| known.pvc.is_some()).count(),
+                Some(_) => roster.members().take(members).filter(|member| member.pvc.is_some()).count(),
                 None => members,
             },
             pod: stored(next_pod(desired, &observed.live), &desired.pod),
@@ -251,8 +251,8 @@ fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, 
     given
         .roster
         .members()
-        .filter(|known| is_grown(known.ordinal))
-        .filter_map(|known| more(known.pvc?))
+        .filter(|member| is_grown(member.ordinal))
+        .filter_map(|member| more(member.pvc?))
         .collect()
 }
 

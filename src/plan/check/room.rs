@@ -13,7 +13,7 @@ use crate::{
     value::message::{Message, message},
     world::{
         observed::{Lookup, Observed},
-        roster::Known,
+        roster::MemberFacts,
         rules::placement::volume_bound_to,
     },
 };
@@ -133,7 +133,7 @@ pub fn check_any_node_accepts_pods(
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
 pub fn check_stranded_volume(given: Given<'_>, ordinal: usize, constraints: Constraints) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
+    let MemberFacts { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = constraints.describe(placement::rejection_reason(desired, node)?);
     let volume = match &live.volumes {
         Lookup::Found(all) => placement::stranded_volume(desired, live, all, ordinal)?,
@@ -160,7 +160,7 @@ pub fn check_room_beside_members<'a>(
     warnings: &mut Vec<Warning>,
 ) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let Known { name: member, node: Some(current), .. } = roster.at(ordinal)? else { return None };
+    let MemberFacts { name: member, node: Some(current), .. } = roster.at(ordinal)? else { return None };
     let found = placement::find_node_for_restart(desired, live, ordinal, promised);
     promised.insert(ordinal, found.as_ref().copied().unwrap_or(current));
     // The other checks report a node that accepts none of the stack's pods.

@@ -79,8 +79,8 @@ fn new_node<'a>(
     let Given { desired, observed, roster, .. } = given;
     let live = &observed.live;
     let current = current_node(given, ordinal);
-    let known = roster.at(ordinal)?;
-    let keeps_volume = !is_replaced && (current.is_some() || known.pvc.is_some() && known.record.is_some());
+    let member = roster.at(ordinal)?;
+    let keeps_volume = !is_replaced && (current.is_some() || member.pvc.is_some() && member.record.is_some());
     if keeps_volume {
         let node = placement::find_node_for_restart(desired, live, ordinal, moved).ok()?;
         return current.is_none_or(|current| current.name != node.name).then_some(node);

@@ -44,14 +44,14 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>) -> Checked {
 /// Warns if a member's PVC is waiting for the provisioner of this class. That does not block the plan, because the
 /// provisioner may be installed while the run waits.
 fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
-    given.roster.members().find_map(|known| {
-        let pvc = known.pvc.filter(|pvc| pvc.class.as_ref() == Some(&class.name))?;
-        let cause = known.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
+    given.roster.members().find_map(|member| {
+        let pvc = member.pvc.filter(|pvc| pvc.class.as_ref() == Some(&class.name))?;
+        let cause = member.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
         Some(WarningCode::PvcPending.warning(format!(
             "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
             pvc.name,
             class.name,
-            cause.suggest_fix(&known.name)
+            cause.suggest_fix(&member.name)
         )))
     })
 }

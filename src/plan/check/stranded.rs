@@ -38,8 +38,10 @@ fn stranded_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<S
     let Some(volumes) = observed.live.volumes.found() else { return Vec::new() };
     (0..desired.stack.members.into())
         .filter_map(|ordinal| roster.at(ordinal))
-        .filter(|known| known.node.is_some())
-        .filter(|known| placement::stranded_volume(desired, &observed.live, volumes, known.ordinal).is_some())
-        .map(|known| known.name.clone())
+        .filter(|member| member.node.is_some())
+        .filter(|member| {
+            placement::stranded_volume(desired, &observed.live, volumes, member.ordinal).is_some()
+        })
+        .map(|member| member.name.clone())
         .collect()
 }

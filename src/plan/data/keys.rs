@@ -30,7 +30,7 @@ use crate::{
     },
     world::{
         observed::{EMPTY_REVISION, Intended, Members, Observed, journal::Run},
-        roster::Known,
+        roster::MemberFacts,
     },
 };
 
@@ -420,7 +420,8 @@ struct SizeLimits {
 fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> SizeLimits {
     let etcd = &desired.stack.etcd;
     let set = observed.live.object(&desired.names.stateful_set());
-    let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
+    let quotas =
+        roster.members().filter_map(MemberFacts::answer).filter_map(|status| running_quota(status, set));
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
     SizeLimits {
         quota: quotas.fold(etcd.quota, u64::min),
@@ -458,8 +459,11 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
             ),
         );
     }
-    let in_use =
-        roster.members().filter_map(Known::answer).map(|status| status.db_size_in_use.unsigned_abs()).max();
+    let in_use = roster
+        .members()
+        .filter_map(MemberFacts::answer)
+        .map(|status| status.db_size_in_use.unsigned_abs())
+        .max();
     let needs = in_use.unwrap_or(0) + changes.bytes + OVERHEAD_BYTES_PER_KEY * changes.writes() as u64;
     let is_full =
         roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));

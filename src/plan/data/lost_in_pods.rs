@@ -21,7 +21,7 @@ use crate::{
     },
     world::{
         observed::journal::Replaced,
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -30,7 +30,7 @@ use crate::{
 pub fn members_to_replace<'a>(
     roster: &'a Roster<'a>,
     wanted: usize,
-) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
+) -> impl Iterator<Item = (&'a MemberFacts<'a>, Replaced)> {
     let highest = roster.highest_listed_ordinal();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
         let pvc_uid = member.record.map(|record| record.pvc_uid.clone());
@@ -63,8 +63,8 @@ pub fn warning(given: Given<'_>) -> Option<Warning> {
 /// of voters responds, because one of them has every acknowledged write.
 pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     let responding_voters =
-        roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
-    let may_have_unsaved_data = |member: &&Known<'_>| {
+        roster.members().filter_map(MemberFacts::answer).filter(|status| status.role == Role::Voter).count();
+    let may_have_unsaved_data = |member: &&MemberFacts<'_>| {
         member.has_data_in_pod()
             && member.answer().is_none()
             && member.pod.is_some_and(|pod| !pod.terminating)
@@ -115,7 +115,7 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
     let are_unrecorded = roster.members().all(|member| member.record.is_none())
         && matches!(recorded_cluster(given.desired, &given.observed.live), Ok(Some(_)));
     // Learners and removed members may have all the data, but they cannot vote.
-    let votes = |member: &&Known<'_>| match roster.reading {
+    let votes = |member: &&MemberFacts<'_>| match roster.reading {
         Some(_) => member.is_voter(),
         None if are_unrecorded => member.pod.is_some(),
         None => member.record.is_some(),

@@ -41,7 +41,7 @@ use crate::{
             Intended, Live, Observed, Pvc,
             journal::{Restored, Run, Source},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::space::MAINTAIN_DELETES,
     },
 };
@@ -450,7 +450,7 @@ fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
 fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
-    let keeps_volume = |member: &&Known<'_>| {
+    let keeps_volume = |member: &&MemberFacts<'_>| {
         !member.volume_is_gone() && (roster.has_quorum() || !member.cannot_start_again())
     };
     let mut members = roster.members().take(needed).filter(keeps_volume);

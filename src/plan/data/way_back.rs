@@ -20,7 +20,7 @@ use crate::{
     },
     world::{
         observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
-        roster::Known,
+        roster::MemberFacts,
         rules::way_back::{Judge, Lineage, describe_writes_in},
     },
 };
@@ -91,7 +91,7 @@ pub fn help_for_choices(judge: &Judge<'_>) -> Option<Message> {
 /// Without a quorum, a backup of the members' own history is not included just for having a higher revision. A volume
 /// could have newer data than any responding member, so revisions are compared once a run has read the volumes.
 pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
-    let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
+    let best = roster.members().filter_map(MemberFacts::answer).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
     judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()

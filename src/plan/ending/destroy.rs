@@ -323,8 +323,8 @@ fn warn_about_kept_objects(
             desired.namespace.key
         )));
     }
-    let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
-    let unrecorded: Vec<&str> = unrecorded.map(|known| known.name.as_str()).collect();
+    let unrecorded = roster.members().filter(|member| member.has_started() && member.record.is_none());
+    let unrecorded: Vec<&str> = unrecorded.map(|member| member.name.as_str()).collect();
     // Healthy voters need no warning, because the run records them in the journal before stopping them.
     let is_healthy = |name: &&str| {
         plan.etcd

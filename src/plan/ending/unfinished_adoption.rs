@@ -22,7 +22,7 @@ use crate::{
     },
     world::{
         observed::{Live, Observed, Pod},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -147,7 +147,7 @@ fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>
 }
 
 /// Returns a member's original peer URLs, or `None` if the adoption has not changed them.
-fn peer_urls_to_restore(names: &Names, member: &Known<'_>) -> Option<Vec<String>> {
+fn peer_urls_to_restore(names: &Names, member: &MemberFacts<'_>) -> Option<Vec<String>> {
     let listed = &member.listed?.peer_urls;
     let our_urls = names.both_peer_urls(member.ordinal);
     let peer_urls = original_peer_urls(member.pod?, &our_urls);
@@ -173,7 +173,11 @@ fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
 ///
 /// Both waits are needed. If a new StatefulSet has taken over running pods, `rollout status` reports success before the
 /// first pod has restarted. And `updatedReplicas` counts the last pod before its container has started.
-fn reenable_prestop_hook_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<Message> {
+fn reenable_prestop_hook_command(
+    names: &Names,
+    member: &MemberFacts<'_>,
+    replicas: usize,
+) -> Option<Message> {
     let hook = member.pod?.stop_hook.as_ref()?;
     let script = hook.needs?.script_to_rearm_hook(member.listed?.id);
     let set = format!("statefulset/{}", names.stateful_set().name);

@@ -29,7 +29,7 @@ use crate::{
     },
     world::{
         observed::{Members, guard::Unreached},
-        roster::Known,
+        roster::MemberFacts,
         rules::space::{NEARLY_FULL_PERCENT, is_defragmenting_enough},
     },
 };
@@ -189,12 +189,12 @@ fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
 ///
 /// Safety requires a quorum and at least three voters, all healthy. `except` is the member to be replaced, which counts
 /// as a voter but need not be healthy.
-fn health_obstacle(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
-    let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
-    let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
-    let unhealthy = || others().find(|known| context.roster.ailment(known).is_some());
+fn health_obstacle(context: GuardContext<'_>, except: Option<&MemberFacts<'_>>) -> Option<String> {
+    let is_other = |member: &&MemberFacts<'_>| except.is_none_or(|except| except.ordinal != member.ordinal);
+    let others = || context.roster.members().filter(is_other).filter(|member| member.is_voter());
+    let unhealthy = || others().find(|member| context.roster.ailment(member).is_some());
     quorum_obstacle(context)
-        .or_else(|| unhealthy().map(|known| format!("{} is not healthy", known.name)))
+        .or_else(|| unhealthy().map(|member| format!("{} is not healthy", member.name)))
         .or_else(|| {
             (others().count() + usize::from(except.is_some()) < 3)
                 .then(|| "there are fewer than three voters".to_owned())
@@ -219,7 +219,7 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
     };
     let live = &observed.live;
     let mut concerns = Vec::new();
-    let unreached = |known: &Known<'_>| members::unreached(context, known);
+    let unreached = |member: &MemberFacts<'_>| members::unreached(context, member);
     let cluster_concern = |key: &str, message: Message| Concern {
         unreached: roster.members().filter_map(unreached).collect(),
         ..concern(key.to_owned(), message)
@@ -232,9 +232,9 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
             let message = "there is no quorum, so the guard cannot replace any member";
             concerns.push(cluster_concern("quorum", message.into()));
         }
-        _ => concerns.extend(members::unhealthy_without_proof(context).map(|(known, message)| Concern {
-            unreached: Vec::from_iter(unreached(known)),
-            ..concern(known.name.clone(), message.into())
+        _ => concerns.extend(members::unhealthy_without_proof(context).map(|(member, message)| Concern {
+            unreached: Vec::from_iter(unreached(member)),
+            ..concern(member.name.clone(), message.into())
         })),
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);

@@ -17,7 +17,7 @@ use crate::{
         object::Kind,
         repair::Repair,
     },
-    world::roster::Known,
+    world::roster::MemberFacts,
 };
 
 /// Returns the first of these reasons to reject the plan, or `None` if the guard may execute it:
@@ -86,7 +86,7 @@ fn repair_allows(
     let is_replaced = |ordinal: usize| {
         joins && repair != Repair::Sizes && plan.intended.replace.contains_key(&names.member(ordinal))
     };
-    let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
+    let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|member| member.record.is_none());
     match action {
         Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {
             let mut leaves = desired.secrets.iter().filter(|secret| secret.ca.is_some());
@@ -96,7 +96,7 @@ fn repair_allows(
         Action::RemoveMember { id: None, .. } | Action::ForgetMember { .. } => repair.scales(),
         Action::RemoveMember { name, .. } => names.ordinal_named(name).is_some_and(|ordinal| {
             let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
-            leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(Known::answer).is_none()
+            leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(MemberFacts::answer).is_none()
         }),
         Action::Empty { ordinal, .. } | Action::DeletePvc { ordinal, .. } => {
             is_replaced(*ordinal)
@@ -110,7 +110,7 @@ fn repair_allows(
         Action::Apply { object, .. } if object.key == names.stateful_set() => repair.scales(),
         Action::Apply { object, .. } if object.key.kind == Kind::PersistentVolumeClaim => {
             let mut leaving = roster.members().skip(desired.stack.members.into());
-            repair == Repair::Sizes && leaving.any(|known| names.pvc(known.ordinal) == object.key)
+            repair == Repair::Sizes && leaving.any(|member| names.pvc(member.ordinal) == object.key)
         }
         Action::Apply { object, .. } => {
             repair == Repair::Sizes && desired.size_dependent_objects().any(|key| key == object.key)
@@ -126,5 +126,5 @@ fn repair_allows(
 
 /// Returns true if the PVC at this ordinal has the data of a member that was removed from this cluster.
 fn has_former_member_pvc_at(context: GuardContext<'_>, ordinal: usize) -> bool {
-    context.roster.at(ordinal).is_some_and(|known| super::proofs::has_former_member_pvc(context, known))
+    context.roster.at(ordinal).is_some_and(|member| super::proofs::has_former_member_pvc(context, member))
 }

@@ -17,7 +17,7 @@ use super::{
     GuardContext,
     proofs::{Concern, Need},
 };
-use crate::{value::member::Id, world::roster::Known};
+use crate::{value::member::Id, world::roster::MemberFacts};
 
 /// After etcd exits in a new pod, the exit justifies deleting the PVC for this long.
 const PROOF_MAX_AGE: SignedDuration = SignedDuration::from_mins(1);
@@ -86,12 +86,12 @@ impl Waits {
         needs: &[Need],
         concerns: &[Concern],
     ) {
-        let is_down = |known: &&Known<'_>| known.listed.is_some() && known.answer().is_none();
-        let down: Vec<&Known<'_>> = context.roster.members().filter(is_down).collect();
-        let is_still_down = |member: &Id| down.iter().any(|known| known.id() == Some(*member));
+        let is_down = |member: &&MemberFacts<'_>| member.listed.is_some() && member.answer().is_none();
+        let down: Vec<&MemberFacts<'_>> = context.roster.members().filter(is_down).collect();
+        let is_still_down = |member: &Id| down.iter().any(|facts| facts.id() == Some(*member));
         self.first_pods.retain(|member, _| is_still_down(member));
         self.retries.retain(|member, _| is_still_down(member));
-        let crashing = down.iter().filter_map(|known| Some(Need::key_of_lost_volume(&known.pod?.uid)));
+        let crashing = down.iter().filter_map(|member| Some(Need::key_of_lost_volume(&member.pod?.uid)));
         let concerns = concerns.iter().map(|concern| concern.key.clone());
         let held: Vec<String> = needs.iter().map(Need::key).chain(concerns).chain(crashing).collect();
         self.since.retain(|key, _| held.contains(key));

@@ -27,7 +27,7 @@ use crate::{
 pub fn objects_to_discard(given: Given<'_>, state: &State, template: &Template) -> Discard {
     let Some(bootstrap) = stuck_bootstrap(given) else { return Discard::default() };
     let has_stateful_set = given.observed.live.object(&given.desired.names.stateful_set()).is_some();
-    let Some(pvc) = given.roster.at(0).and_then(|known| known.pvc) else {
+    let Some(pvc) = given.roster.at(0).and_then(|member| member.pvc) else {
         // The API server may have refused the PVC, for example because it exceeds a quota.
         return Discard { stateful_set: state.recreate.is_due, pvc: None };
     };

@@ -31,7 +31,7 @@ use crate::{
         trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
     value::{object::ObjectKey, repair::Repair},
-    world::{observed::journal::Replaced, roster::Known},
+    world::{observed::journal::Replaced, roster::MemberFacts},
 };
 
 /// Plans the repairs in `scope`: recreating a pod, changing members, or just renewing certificates. Repairs never
@@ -221,26 +221,25 @@ fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     // scale-up has started, so a PVC without a cluster ID is unused. This holds even if the pod that found the PVC
     // empty is gone.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
-    let was_unused = |known: &Known<'_>| {
-        let is_unannotated = known.pvc.is_some_and(|pvc| pvc.cluster_id.is_none() && !pvc.terminating);
-        let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
+    let was_unused = |member: &MemberFacts<'_>| {
+        let is_unannotated = member.pvc.is_some_and(|pvc| pvc.cluster_id.is_none() && !pvc.terminating);
+        let is_out = member.pod.is_none() && member.record.is_none() && !member.has_started();
         size == Some(given.desired.stack.members) && is_unannotated && is_out
     };
-    given.ordinals_where(|known| is_unused(known) || was_unused(known))
+    given.ordinals_where(|member| is_unused(member) || was_unused(member))
 }
 
 /// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
 /// Adding them has to wait, because a learner that cannot start prevents every other member from joining.
 fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
-    let waits = |known: &Known<'_>| {
-        let is_out = |old: &Replaced| {
-            known.listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
-        };
-        let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
-        desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
+    let waits = |member: &MemberFacts<'_>| {
+        let is_out =
+            |old: &Replaced| member.listed.is_none_or(|entry| old.is_still(entry.id, !entry.name.is_empty()));
+        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
+        desired.names.data_in_pods && !runs && intended.replace.get(&member.name).is_some_and(is_out)
     };
-    given.ordinals_where(|known| known.ordinal < replica_count && waits(known))
+    given.ordinals_where(|member| member.ordinal < replica_count && waits(member))
 }
 
 /// Adds a `StillDown` precondition if `step` removes a member in order to replace it. The member may have recovered
@@ -262,12 +261,12 @@ fn add_still_down_precondition(given: Given<'_>, step: &mut Step) {
 fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
-        let known = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
-        if !known.has_started() {
+        let member = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
+        if !member.has_started() {
             return None;
         }
-        let pvc = known.pvc.filter(|pvc| pvc.cluster_id.is_none() && known.record.is_none())?;
-        let object = pvc_without_spec(inputs, known.ordinal);
+        let pvc = member.pvc.filter(|pvc| pvc.cluster_id.is_none() && member.record.is_none())?;
+        let object = pvc_without_spec(inputs, member.ordinal);
         let expects = Expects::Uid(pvc.uid.clone());
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
     };

@@ -157,7 +157,7 @@ fn build_restore_state(
         return Err(vec![reason]);
     }
     let mut to_delete = restore::ordinals_to_enlarge(given, recreate);
-    to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
+    to_delete.extend(roster.at(0).filter(|member| member.volume_is_gone()).map(|member| member.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),
         earlier,
@@ -180,7 +180,7 @@ fn build_restore_state(
         restore: Some(restoring),
         lost,
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
-        pvcs: roster.members().filter(|known| known.pvc.is_some()).map(classify_unused_pvc).collect(),
+        pvcs: roster.members().filter(|member| member.pvc.is_some()).map(classify_unused_pvc).collect(),
         ..objects(given)
     })
 }

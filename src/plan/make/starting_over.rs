@@ -33,7 +33,7 @@ use crate::{
             Intended, Journal, Lookup, Members, Observed,
             journal::{Restored, Source},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -192,7 +192,8 @@ fn block_if_survivors_unsuitable(
     if !intended.restore.as_ref()?.is_recovery() {
         return None;
     }
-    let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
+    let answers =
+        roster.members().filter_map(MemberFacts::answer).filter(|status| status.role == Role::Voter);
     let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
         let reason =
             "no member answers, and data that is stored in a pod can only be read through a running etcd";
@@ -201,15 +202,15 @@ fn block_if_survivors_unsuitable(
     if let Some(reason) = way_back::block_if_backup_is_newer(given, newest_revision) {
         return Some(reason);
     }
-    let known = roster.most_up_to_date_voter()?;
-    limit::OLD_KEYS.admit(known.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
+    let member = roster.most_up_to_date_voter()?;
+    limit::OLD_KEYS.admit(member.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
         let reason = format!(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",
-            known.name
+            member.name
         );
         let help = message!(
             "save a snapshot with {save}, and restore it into a stack with volumes",
-            save = Command::save_member_snapshot(&known.name),
+            save = Command::save_member_snapshot(&member.name),
         );
         Blocked::because(Code::CannotRecover, reason, help)
     })
@@ -231,8 +232,8 @@ fn teardown_steps(
     let [service, set, bootstrap] = recreated_objects(desired);
     let mut steps = Vec::new();
     // A learner refuses to send a snapshot.
-    let can_send = |known: &Known<'_>| {
-        known.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
+    let can_send = |member: &MemberFacts<'_>| {
+        member.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
     };
     let ordinals = Vec::from_iter(given.ordinals_where(can_send));
     if !ordinals.is_empty() {
@@ -240,7 +241,7 @@ fn teardown_steps(
         let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }
-    let pods = Vec::from_iter(given.ordinals_where(|known| known.pod.is_some()));
+    let pods = Vec::from_iter(given.ordinals_where(|member| member.pod.is_some()));
     if !pods.is_empty() {
         let stop = match live.object(&set).and_then(|object| object.uid()) {
             Some(uid) => Action::StopMembers {
@@ -250,13 +251,13 @@ fn teardown_steps(
             },
             None => Action::EndPods { ordinals: pods.clone() },
         };
-        let with_data = roster.members().filter(|known| known.has_data_in_pod());
+        let with_data = roster.members().filter(|member| member.has_data_in_pod());
         let title =
             format!("delete {service}, then stop {}, which deletes their data", members(&pods).join(", "));
         let step = Step::new(title, delete(&service).into_iter().chain([stop]).collect())
             .requires([Precondition::SnapshotReadable, Precondition::NoQuorum])
             .waits_for(pods.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }))
-            .costing(with_data.map(|known| Cost::DataLoss { pvc: known.name.clone() }));
+            .costing(with_data.map(|member| Cost::DataLoss { pvc: member.name.clone() }));
         steps.push(step);
     }
     let left = pods.is_empty().then_some(&service).into_iter().chain([&set, &bootstrap]);

@@ -161,7 +161,7 @@ fn postpone_min_available(comparison: &mut Comparison, budget: &Object) {
 fn min_available_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
     let recorded = || observed.live.journal.found().map_or(0, |journal| journal.members.len());
     let voters = if roster.reading.is_some() { roster.voters() } else { recorded() };
-    let has_pods = roster.members().any(|known| known.pod.is_some());
+    let has_pods = roster.members().any(|member| member.pod.is_some());
     if has_pods { must_stay_up(&desired.names, voters) } else { 0 }
 }
 

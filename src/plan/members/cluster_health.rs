@@ -26,7 +26,7 @@ use crate::{
     },
     world::{
         observed::{EtcdReading, Observed, Pod, Trouble},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
             links, space,
@@ -202,7 +202,8 @@ fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Block
     if !first.has_alarm || !first.quorum {
         return None;
     }
-    let stays = |known: &&Known<'_>| first.is_learner(known.ordinal) && !last.left.contains(&known.ordinal);
+    let stays =
+        |member: &&MemberFacts<'_>| first.is_learner(member.ordinal) && !last.left.contains(&member.ordinal);
     let name = &roster.members().find(stays)?.name;
     let room = if last.space == Space::Full {
         " together with either `--maintain` or a larger `etcd.quota`"
@@ -240,15 +241,15 @@ fn predict_health(given: Given<'_>, state: &State) -> Health {
     let Given { desired, roster, .. } = given;
     let ours = state.members.keys().filter(|ordinal| !state.is_learner(**ordinal)).map(|ordinal| {
         // Members that join during the plan are assumed to be healthy.
-        let known = roster.at(*ordinal).filter(|known| known.listed.is_some());
-        let sick = if state.is_dead(*ordinal) { known } else { None };
+        let member = roster.at(*ordinal).filter(|member| member.listed.is_some());
+        let sick = if state.is_dead(*ordinal) { member } else { None };
         Voter {
             name: desired.names.member(*ordinal),
-            id: known.and_then(Known::id).unwrap_or(Id(0)),
+            id: member.and_then(MemberFacts::id).unwrap_or(Id(0)),
             ordinal: Some(*ordinal),
             peer_url: desired.names.peer_url(*ordinal),
-            complaint: sick.and_then(|known| roster.complaint(known)),
-            ailment: sick.and_then(|known| roster.ailment(known)),
+            complaint: sick.and_then(|member| roster.complaint(member)),
+            ailment: sick.and_then(|member| roster.ailment(member)),
             is_done_without: state.behind.contains(ordinal),
         }
     });
@@ -264,7 +265,7 @@ fn predict_health(given: Given<'_>, state: &State) -> Health {
     });
     let has_left = |alarm: &&Alarm| {
         let whose = roster.with_id(alarm.member_id);
-        alarm.is_of_corruption() && whose.is_some_and(|known| state.left.contains(&known.ordinal))
+        alarm.is_of_corruption() && whose.is_some_and(|member| state.left.contains(&member.ordinal))
     };
     // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
     let is_reported_separately = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
@@ -301,10 +302,10 @@ fn blocked_by_unhealthy_voters(
     health: &Health,
 ) -> Blocked {
     let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
-    let sick: Vec<&Known<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
+    let sick: Vec<&MemberFacts<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
     let pod_problems: Vec<String> = sick
         .iter()
-        .filter_map(|known| Some(format!("{}: {}", known.name, known.describe_why_down()?)))
+        .filter_map(|member| Some(format!("{}: {}", member.name, member.describe_why_down()?)))
         .collect();
     let cuts: Vec<String> = roster
         .reading
@@ -320,14 +321,14 @@ fn blocked_by_unhealthy_voters(
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
          `--maintain`"
             .to_owned()
-    } else if pod_problems.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
+    } else if pod_problems.is_empty() && sick.iter().all(|member| member.evidence().is_some()) {
         "first fix the problems reported above, or revert the stack file if a recent edit caused them"
             .to_owned()
     } else if pod_problems.is_empty() {
         "check the pods named here. Revert the stack file if a recent edit broke them, or use `--replace` \
          to replace a member that is lost"
             .to_owned()
-    } else if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) {
+    } else if sick.iter().any(|member| member.trouble().is_some_and(Trouble::is_of_image)) {
         format!("if the stack file names the wrong image, correct or revert it ({})", pod_problems.join("; "))
     } else {
         // The data of these members is intact, and a replacement would not start either.
@@ -344,16 +345,16 @@ fn blocked_by_unhealthy_voters(
 pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
-    let describe_member = |known: &Known<'_>| {
-        let name = &known.name;
-        let what = roster.ailment(known)?;
-        if known.mixup().is_some() {
+    let describe_member = |member: &MemberFacts<'_>| {
+        let name = &member.name;
+        let what = roster.ailment(member)?;
+        if member.mixup().is_some() {
             return None;
         }
-        if let Some(cause) = known.describe_cause_beyond_pod_status() {
+        if let Some(cause) = member.describe_cause_beyond_pod_status() {
             return Some(message!("{name} {what}: {cause}", name, what, cause));
         }
-        Some(match known.trouble() {
+        Some(match member.trouble() {
             Some(trouble) => message!(
                 "{name} {what}: its pod is not running ({trouble})",
                 name,
@@ -369,7 +370,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
                 )
             }
             // Do not suggest `--replace`: the data is probably intact, and a new member would fail the same way.
-            None if known.evidence().is_some() && known.pod.is_some_and(Pod::is_running) => {
+            None if member.evidence().is_some() && member.pod.is_some_and(Pod::is_running) => {
                 message!("{name} {what}", name, what)
             }
             None => {
@@ -404,7 +405,7 @@ pub fn first_member_down_warning(given: Given<'_>) -> Option<Warning> {
 
 fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     let whose = |alarm: &Alarm| match roster.with_id(alarm.member_id) {
-        Some(known) => known.name.clone(),
+        Some(member) => member.name.clone(),
         None => format!("member {}", alarm.member_id),
     };
     let first = alarms.first()?;
@@ -416,7 +417,7 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
 /// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> Message {
+fn alarm_advice(alarm: &Alarm, whose: Option<&MemberFacts<'_>>) -> Message {
     let disarm = Command::fixed("etcdctl alarm disarm");
     if alarm.is_of_space() {
         message!(
@@ -426,7 +427,7 @@ fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> Message {
             disarm
         )
     } else if alarm.is_of_corruption()
-        && let Some(Known { name, .. }) = whose
+        && let Some(MemberFacts { name, .. }) = whose
     {
         message!("{replace} rebuilds it from the other members", replace = Command::replace(name))
     } else {
@@ -472,25 +473,26 @@ pub fn unhealthy_voters(
     roster: &Roster<'_>,
     members: &BTreeMap<usize, Listed>,
 ) -> (BTreeSet<usize>, BTreeSet<usize>) {
-    let votes =
-        |known: &&Known<'_>| matches!(members.get(&known.ordinal), Some(Listed::Voter | Listed::Unstarted));
+    let votes = |member: &&MemberFacts<'_>| {
+        matches!(members.get(&member.ordinal), Some(Listed::Voter | Listed::Unstarted))
+    };
     // Without a member list, every voter counts as unhealthy.
-    let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.ailment(known).is_some();
-    let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
-    let silent = sick.iter().filter(|known| !known.may_be_serving()).map(|known| known.ordinal).collect();
-    (sick.iter().map(|known| known.ordinal).collect(), silent)
+    let is_sick = |member: &&MemberFacts<'_>| roster.reading.is_none() || roster.ailment(member).is_some();
+    let sick: Vec<&MemberFacts<'_>> = roster.members().filter(votes).filter(is_sick).collect();
+    let silent = sick.iter().filter(|member| !member.may_be_serving()).map(|member| member.ordinal).collect();
+    (sick.iter().map(|member| member.ordinal).collect(), silent)
 }
 
 /// Returns the voters that have fallen behind the leader.
 pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
-    let lags = |known: &&Known<'_>| {
-        let answer = roster.reading.zip(known.answer());
+    let lags = |member: &&MemberFacts<'_>| {
+        let answer = roster.reading.zip(member.answer());
         answer.is_some_and(|(reading, status)| reading.membership.lags(status, reading.due))
     };
-    roster.members().filter(lags).map(|known| known.ordinal).collect()
+    roster.members().filter(lags).map(|member| member.ordinal).collect()
 }
 
 /// Returns the members that have a CORRUPT alarm.
 pub fn corrupt_members(roster: &Roster<'_>) -> BTreeSet<usize> {
-    roster.members().filter(|known| known.is_corrupt()).map(|known| known.ordinal).collect()
+    roster.members().filter(|member| member.is_corrupt()).map(|member| member.ordinal).collect()
 }

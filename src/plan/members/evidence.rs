@@ -7,7 +7,7 @@ use crate::{
     value::message::{Message, message},
     world::{
         observed::Clue,
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::causes::Cause,
     },
 };
@@ -15,22 +15,22 @@ use crate::{
 /// Returns one warning per member that has evidence. It lists the cause, if known, followed by the evidence.
 pub fn warnings(roster: &Roster<'_>) -> Vec<Warning> {
     let mut shown = BTreeSet::new();
-    let warning = |known: &Known<'_>| {
-        let clues = known.clues();
+    let warning = |member: &MemberFacts<'_>| {
+        let clues = member.clues();
         if clues.is_empty() {
             return None;
         }
         let cause = || {
             roster
-                .cause_to_display(known)
-                .or_else(|| known.describe_why_down())
+                .cause_to_display(member)
+                .or_else(|| member.describe_why_down())
                 .map(|cause| format!("cause: {cause}"))
         };
-        let cause = known.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
+        let cause = member.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
         let lines = cause.map(Message::from).into_iter().chain(Clue::format_new_clues(&clues, &mut shown));
         Some(WarningCode::MemberDiagnostics.warning(message!(
             "diagnostics for {name}:\n{lines}",
-            name = known.name,
+            name = member.name,
             lines = Message::join(lines, "\n")
         )))
     };

@@ -14,7 +14,7 @@ use crate::{
     value::member::{Member, Role},
     world::{
         observed::Observed,
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::health,
     },
 };
@@ -28,11 +28,11 @@ pub fn members<'a>(
 ) -> Vec<&'a Member> {
     let Some(reading) = roster.reading else { return Vec::new() };
     let refusing = outlived(desired, observed, &Default::default(), now).refusing;
-    let if_healthy = |known: &Known<'a>| {
-        let member = roster.entry_by_url_or_name(known)?;
-        let is_healthy = known.mixup().is_none()
-            && health::ailment(reading, member, &known.name).is_none()
-            && !refusing.contains(&known.ordinal);
+    let if_healthy = |facts: &MemberFacts<'a>| {
+        let member = roster.entry_by_url_or_name(facts)?;
+        let is_healthy = facts.mixup().is_none()
+            && health::ailment(reading, member, &facts.name).is_none()
+            && !refusing.contains(&facts.ordinal);
         is_healthy.then_some(member)
     };
     roster.members().filter_map(if_healthy).collect()

@@ -35,7 +35,7 @@ use crate::{
     },
     world::{
         observed::{Journal, Live, Lookup, Members, Observed, Pod, Pvc, journal::Replaced},
-        roster::Known,
+        roster::MemberFacts,
     },
 };
 
@@ -133,9 +133,9 @@ fn members_with_lost_ca(given: Given<'_>) -> BTreeSet<usize> {
     if given.desired.names.data_in_pods || !lost_ca::is_pending(given) {
         return BTreeSet::new();
     }
-    let may_run = |known: &Known<'_>| {
-        known.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
-            && (known.pod.is_some_and(|pod| pod.ready) || !known.cannot_start_again())
+    let may_run = |member: &MemberFacts<'_>| {
+        member.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
+            && (member.pod.is_some_and(|pod| pod.ready) || !member.cannot_start_again())
     };
     given.ordinals_where(may_run)
 }
@@ -152,7 +152,7 @@ pub fn objects(given: Given<'_>) -> State {
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
         pvcs: pvcs_with_only_pre_restore_data(given).collect(),
-        has_pods: given.roster.members().any(|known| known.pod.is_some()),
+        has_pods: given.roster.members().any(|member| member.pod.is_some()),
         hibernates: desired.stack.hibernate,
         shrink: Shrinking {
             delete_pvcs: desired.deletes_pvcs(),
@@ -171,12 +171,13 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
     let replace = pending_replacements(given, &ids);
     let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
-    let has_lost_pvc =
-        |known: &Known<'_>| members.contains_key(&known.ordinal) && known.recorded_pvc_problem().is_some();
+    let has_lost_pvc = |member: &MemberFacts<'_>| {
+        members.contains_key(&member.ordinal) && member.recorded_pvc_problem().is_some()
+    };
     // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
-    let has_left = |known: &Known<'_>| {
-        let ordinal = known.ordinal;
-        let recorded = known.record.is_some();
+    let has_left = |member: &MemberFacts<'_>| {
+        let ordinal = member.ordinal;
+        let recorded = member.record.is_some();
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
     let is_theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &intended.adopt).is_some();
@@ -187,7 +188,7 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         unreachable: unreachable::unresponsive_since_restart(given),
         behind: cluster_health::lagging_voters(roster),
         corrupt: cluster_health::corrupt_members(roster),
-        leader: roster.leader().map(|known| known.ordinal),
+        leader: roster.leader().map(|member| member.ordinal),
         unrecorded: unrecorded_voters(given, &ids),
         pvcs: classify_pvcs(given, &members),
         without_pvc: given.ordinals_where(has_lost_pvc),
@@ -239,7 +240,7 @@ fn pending_rollout(
         grows_first: BTreeSet::new(),
         unbound: volumes::unbound_pvcs_to_recreate(given, state),
         crashing: given
-            .ordinals_where(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
+            .ordinals_where(|member| member.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
     }
 }
 
@@ -259,8 +260,8 @@ fn skip_restarts_that_lose_data(mut state: State) -> State {
 /// Returns the work that remains for `--maintain`, skipping what an interrupted run has already done.
 fn remaining_maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
     // A learner refuses to defragment.
-    let is_due = |known: &Known<'_>| {
-        members.get(&known.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&known.name)
+    let is_due = |member: &MemberFacts<'_>| {
+        members.get(&member.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&member.name)
     };
     Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals_where(is_due) }
 }
@@ -274,12 +275,12 @@ fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> 
     if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
         return None;
     }
-    let has_pod = |known: &Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
-    let is_needed = |known: &&Known<'_>| match members.get(&known.ordinal) {
-        Some(listed) if listed.has_started() || has_pod(known) => true,
-        _ => !roster.has_quorum() && (has_pod(known) || known.record.is_some()),
+    let has_pod = |member: &MemberFacts<'_>| member.pod.is_some_and(|pod| !pod.terminating);
+    let is_needed = |member: &&MemberFacts<'_>| match members.get(&member.ordinal) {
+        Some(listed) if listed.has_started() || has_pod(member) => true,
+        _ => !roster.has_quorum() && (has_pod(member) || member.record.is_some()),
     };
-    let highest = roster.members().filter(is_needed).map(|known| known.ordinal).max();
+    let highest = roster.members().filter(is_needed).map(|member| member.ordinal).max();
     Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals_where(has_pod) })
 }
 
@@ -290,25 +291,25 @@ fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     // The journal can omit members. If it was deleted, an interrupted run may have recreated it with only the joining
     // member.
     let highest_recorded =
-        roster.members().filter(|known| known.record.is_some()).map(|known| known.ordinal).max();
-    let is_left_out = |known: &Known<'_>| {
-        known.record.is_none()
-            && Some(known.ordinal) < highest_recorded
-            && known.may_hold_data()
-            && !given.intended.replace.contains_key(&known.name)
+        roster.members().filter(|member| member.record.is_some()).map(|member| member.ordinal).max();
+    let is_left_out = |member: &MemberFacts<'_>| {
+        member.record.is_none()
+            && Some(member.ordinal) < highest_recorded
+            && member.may_hold_data()
+            && !given.intended.replace.contains_key(&member.name)
     };
-    let listed = |known: &Known<'_>| match &observed.members {
-        Members::Read(_) => known.listed.map(|member| (member.id, listed_state(member))),
+    let listed = |member: &MemberFacts<'_>| match &observed.members {
+        Members::Read(_) => member.listed.map(|entry| (entry.id, listed_state(entry))),
         Members::NotRunning if !by_pvcs.is_empty() => {
-            by_pvcs.contains(&known.ordinal).then_some((UNKNOWN_ID, Listed::Voter))
+            by_pvcs.contains(&member.ordinal).then_some((UNKNOWN_ID, Listed::Voter))
         }
         Members::Failed(_) if !by_pvcs.is_empty() => {
-            (by_pvcs.contains(&known.ordinal) && known.pod.is_some()).then_some((UNKNOWN_ID, Listed::Voter))
+            (by_pvcs.contains(&member.ordinal) && member.pod.is_some()).then_some((UNKNOWN_ID, Listed::Voter))
         }
-        Members::NotRunning if is_left_out(known) => Some((UNKNOWN_ID, Listed::Voter)),
-        Members::NotRunning | Members::Failed(_) => known.record.map(|record| (record.id, Listed::Voter)),
+        Members::NotRunning if is_left_out(member) => Some((UNKNOWN_ID, Listed::Voter)),
+        Members::NotRunning | Members::Failed(_) => member.record.map(|record| (record.id, Listed::Voter)),
     };
-    roster.members().filter_map(|known| Some((known.ordinal, listed(known)?))).collect()
+    roster.members().filter_map(|member| Some((member.ordinal, listed(member)?))).collect()
 }
 
 /// A placeholder ID for a member that is inferred from its PVC. etcd never assigns this ID.
@@ -342,8 +343,11 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
         return BTreeSet::new();
     }
     // Ordinals are contiguous, so a lower ordinal without a PVC is a member that has lost its PVC.
-    let highest =
-        roster.members().filter(|known| known.pvc.iter().any(is_current)).map(|known| known.ordinal).max();
+    let highest = roster
+        .members()
+        .filter(|member| member.pvc.iter().any(is_current))
+        .map(|member| member.ordinal)
+        .max();
     highest.into_iter().flat_map(|highest| 0..=highest).collect()
 }
 
@@ -351,8 +355,9 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
 pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
     let Given { observed, roster, .. } = given;
     let ordinals = members_inferred_from_pvcs(given);
-    let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.pvc.is_some());
-    let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
+    let members =
+        roster.members().filter(|members| ordinals.contains(&members.ordinal) && members.pvc.is_some());
+    let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
     let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
     let is_deleted = bootstrap.is_none_or(|bootstrap| bootstrap.pvc_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
@@ -402,15 +407,15 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
         let names_cluster = given.desired.names.data_in_pods || pvc.cluster_id == given.recorded;
         !names_cluster || pvc.data_dir.as_ref().is_some_and(|named| *named != data_dir)
     };
-    let is_known = |known: &Known<'_>, id: Id| {
-        let url = given.desired.names.peer_url(known.ordinal);
+    let is_known = |member: &MemberFacts<'_>, id: Id| {
+        let url = given.desired.names.peer_url(member.ordinal);
         // Someone may have finished a change of `tls.peer.mode` by hand.
-        let is_there = known.listed.is_some_and(|member| member.peer_urls == [url.as_str()]);
-        known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
+        let is_there = member.listed.is_some_and(|entry| entry.peer_urls == [url.as_str()]);
+        member.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
     // Skip members without a PVC. They are recorded when they rejoin.
-    given.ordinals_where(|known| match (ids.get(&known.ordinal), known.pvc) {
-        (Some((id, Listed::Voter)), Some(pvc)) => has_wrong_annotations(pvc) || !is_known(known, *id),
+    given.ordinals_where(|member| match (ids.get(&member.ordinal), member.pvc) {
+        (Some((id, Listed::Voter)), Some(pvc)) => has_wrong_annotations(pvc) || !is_known(member, *id),
         _ => false,
     })
 }
@@ -419,25 +424,25 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
 fn pvcs_with_only_pre_restore_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
-        |known: &&Known<'_>| known.pvc.is_some_and(|pvc| restore::lacks_active_data(live, pvc));
+        |member: &&MemberFacts<'_>| member.pvc.is_some_and(|pvc| restore::lacks_active_data(live, pvc));
     roster.members().filter(is_elsewhere).map(classify_unused_pvc)
 }
 
 /// Classifies a PVC that the current cluster has not used. A new member can reuse it unless its volume was deleted.
-pub fn classify_unused_pvc(known: &Known<'_>) -> (usize, Volume) {
-    (known.ordinal, if known.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
+pub fn classify_unused_pvc(member: &MemberFacts<'_>) -> (usize, Volume) {
+    (member.ordinal, if member.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
 
 fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
     let Given { roster, intended, .. } = given;
-    let classify = |known: &Known<'_>| {
-        let pvc = known.pvc?;
-        let is_recorded = known.record.is_some_and(|record| record.pvc_uid == pvc.uid);
-        let replaced = intended.replace.get(&known.name);
+    let classify = |member: &MemberFacts<'_>| {
+        let pvc = member.pvc?;
+        let is_recorded = member.record.is_some_and(|record| record.pvc_uid == pvc.uid);
+        let replaced = intended.replace.get(&member.name);
         if given.desired.names.data_in_pods {
             let is_new = |old: &Replaced| old.pvc_uid.as_deref() != Some(pvc.uid.as_str());
-            return Some(match members.contains_key(&known.ordinal) {
-                true if replaced.is_some_and(|old| old.id == known.id() && is_new(old)) => Volume::Fresh,
+            return Some(match members.contains_key(&member.ordinal) {
+                true if replaced.is_some_and(|old| old.id == member.id() && is_new(old)) => Volume::Fresh,
                 true => Volume::Held,
                 // Only the pod that the journal recorded holds old data. Any other pod is empty and waiting to join.
                 false if is_recorded => Volume::Old,
@@ -445,8 +450,8 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
             });
         }
         Some(match replaced {
-            Some(old) if old.pvc_uid.is_none() && old.id == known.id() => Volume::Fresh,
-            _ if members.contains_key(&known.ordinal) => Volume::Held,
+            Some(old) if old.pvc_uid.is_none() && old.id == member.id() => Volume::Fresh,
+            _ if members.contains_key(&member.ordinal) => Volume::Held,
             Some(old) if old.pvc_uid.as_deref() != Some(pvc.uid.as_str()) => Volume::Fresh,
             _ if pvc.cluster_id.is_some() => Volume::Old,
             _ if is_recorded => Volume::Old,
@@ -455,12 +460,12 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
     };
     let started = |ordinal: &usize| members.get(ordinal).is_some_and(|listed| listed.has_started());
     let is_replaced = |ordinal: usize| {
-        let uid = roster.at(ordinal).and_then(|known| known.pvc).map(|pvc| &pvc.uid);
+        let uid = roster.at(ordinal).and_then(|member| member.pvc).map(|pvc| &pvc.uid);
         intended.replace.values().any(|old| old.pvc_uid.as_ref() == uid)
     };
     let elsewhere = pvcs_with_only_pre_restore_data(given)
         .filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
-    let all = roster.members().filter_map(|known| Some((known.ordinal, classify(known)?)));
+    let all = roster.members().filter_map(|member| Some((member.ordinal, classify(member)?)));
     all.chain(elsewhere).collect()
 }
 
@@ -482,7 +487,7 @@ pub fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize
     }
     let current = stateful_set.and_then(|set| current_revision(live, set));
     let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
-    given.ordinals_where(|known| known.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
+    given.ordinals_where(|member| member.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
 }
 
 /// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.

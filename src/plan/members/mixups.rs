@@ -6,7 +6,7 @@ use crate::{
     value::{command::Command, message::message},
     world::{
         observed::{Mixup, journal::Restored},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -15,30 +15,30 @@ use crate::{
 pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     let intended = &plan.intended;
     let mut reasons = Vec::new();
-    for known in roster.members() {
-        let Some(what) = known.describe_mixup().map(|what| format!("{} {what}", known.name)) else {
+    for member in roster.members() {
+        let Some(what) = member.describe_mixup().map(|what| format!("{} {what}", member.name)) else {
             continue;
         };
         let restores = intended
             .restore
             .as_ref()
-            .is_some_and(|restore| !restore.is_recovery() || known.mixup_that_caused_stop().is_some());
+            .is_some_and(|restore| !restore.is_recovery() || member.mixup_that_caused_stop().is_some());
         // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
         // needed to bring the other members back.
-        let is_harmless = known.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
-        if !is_harmless && !restores && intended.end.is_none() && !intended.replace.contains_key(&known.name)
+        let is_harmless = member.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
+        if !is_harmless && !restores && intended.end.is_none() && !intended.replace.contains_key(&member.name)
         {
             reasons.push(Blocked::because(
                 Code::OtherCluster,
                 what,
                 message!("{status} says what to do", status = Command::tool("status")),
             ));
-        } else if known.pvc.is_some_and(|pvc| plan.needs().data_loss.contains(&pvc.name)) {
+        } else if member.pvc.is_some_and(|pvc| plan.needs().data_loss.contains(&pvc.name)) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
             )));
         } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
-            && known.mixup() == Some(&Mixup::Unseen)
+            && member.mixup() == Some(&Mixup::Unseen)
         {
             plan.warnings.push(WarningCode::MismatchedVolumeIgnored.warning(format!(
                 "{what}. The recovery ignores a volume that holds another member's data, even if that \
@@ -52,7 +52,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     // Drop the plan's other blocking reasons, which would wrongly describe these members as dead. But without
     // `cluster.data_folder`, a volume that looks empty is no other member's, so those reasons may well be right.
     let may_all_be_empty = names.data_dir_prefix.is_none()
-        && roster.members().filter_map(Known::mixup).all(|mixup| *mixup == Mixup::Unseen);
+        && roster.members().filter_map(MemberFacts::mixup).all(|mixup| *mixup == Mixup::Unseen);
     if may_all_be_empty {
         reasons.append(&mut plan.blocked);
     }

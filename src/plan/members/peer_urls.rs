@@ -16,7 +16,7 @@ use crate::{
         ownership::adopt_cluster,
     },
     value::{certificate::Side, member::Member},
-    world::roster::Known,
+    world::roster::MemberFacts,
 };
 
 /// Changes to the peer URLs in etcd's member list.
@@ -61,7 +61,7 @@ pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut
     let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
     let first =
         if is_sick && is_adopting_peer_auto_tls(given) { first.map(without_preconditions) } else { first };
-    let is_listed = roster.members().any(|known| known.listed.is_some());
+    let is_listed = roster.members().any(|member| member.listed.is_some());
     let can_register_urls = is_confirmed || is_listed && first.is_none();
     let readiness = Readiness { can_register_urls, begins_unhealthy: first.is_some() && is_sick };
     if let Some(reason) = peer_tls_change_blocker(given, readiness, moves) {
@@ -83,14 +83,14 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
     let roster = given.roster;
     let tls = given.desired.names.peer_tls;
     // Ignore a removed member's pod, because the pod is recreated before the replacement joins.
-    let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
-    let mut pods = roster.members().filter(counts).filter_map(|known| known.pod).peekable();
+    let counts = |member: &&MemberFacts<'_>| member.listed.is_some() || !roster.has_quorum();
+    let mut pods = roster.members().filter(counts).filter_map(|member| member.pod).peekable();
     match pods.peek() {
         Some(_) => pods.any(|pod| pod.plain.contains(&Side::Peer) == tls),
         // Use the scheme that most members have. A member that was removed during a switch keeps its old URL in the
         // journal.
         None => {
-            let records = || roster.members().filter_map(|known| known.record);
+            let records = || roster.members().filter_map(|member| member.record);
             2 * records().filter(|record| record.peer_url.starts_with("http:") == tls).count()
                 > records().count()
         }
@@ -100,7 +100,7 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
 /// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during that
 /// time: each peer has two URLs, and a new member would only be given one of them.
 pub fn is_switch_in_progress(given: Given<'_>) -> bool {
-    let mut listed = given.roster.members().filter_map(|known| known.listed);
+    let mut listed = given.roster.members().filter_map(|member| member.listed);
     let has_begun = is_adopting_peer_auto_tls(given) || listed.all(|member| member.peer_urls.len() > 1);
     given.roster.has_quorum() && is_mode_changing(given) && has_begun
 }
@@ -122,10 +122,10 @@ fn set_peer_urls_step(
     urls: impl Fn(usize) -> Vec<String>,
     needs_update: impl Fn(&Member, &[String]) -> bool,
 ) -> Option<Step> {
-    let change = |known: &Known<'_>| {
-        let peer_urls = urls(known.ordinal);
-        let is_due = known.listed.is_some_and(|member| needs_update(member, &peer_urls));
-        is_due.then(|| Action::SetPeerUrls { name: known.name.clone(), peer_urls })
+    let change = |member: &MemberFacts<'_>| {
+        let peer_urls = urls(member.ordinal);
+        let is_due = member.listed.is_some_and(|entry| needs_update(entry, &peer_urls));
+        is_due.then(|| Action::SetPeerUrls { name: member.name.clone(), peer_urls })
     };
     let actions: Vec<Action> = given.roster.members().filter_map(change).collect();
     (!actions.is_empty()).then(|| Step::new(title, actions).requires([Precondition::VotersHealthy]))

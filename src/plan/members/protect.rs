@@ -12,9 +12,9 @@ use crate::{
 
 /// Returns a step that annotates the unprotected data PVCs, including those of former members.
 pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
-    let exposed = inputs.roster.members().filter_map(|known| {
-        let pvc = known.pvc.filter(|pvc| pvc.prunable && pvc.cluster_id.is_some() && !pvc.terminating)?;
-        Some(Action::ProtectPvc { ordinal: known.ordinal, pvc: pvc.name.clone() })
+    let exposed = inputs.roster.members().filter_map(|member| {
+        let pvc = member.pvc.filter(|pvc| pvc.prunable && pvc.cluster_id.is_some() && !pvc.terminating)?;
+        Some(Action::ProtectPvc { ordinal: member.ordinal, pvc: pvc.name.clone() })
     });
     let actions: Vec<Action> = exposed.collect();
     let title = format!("annotate {}, so that Argo CD never prunes the data", count(actions.len(), "PVC"));

@@ -11,14 +11,14 @@ use crate::{
     value::{command::Command, message::message},
     world::{
         observed::{Journal, Pod, journal::Run},
-        roster::Known,
+        roster::MemberFacts,
     },
 };
 
 /// Returns the members that are Ready but have not responded since their pod template changed.
 pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
-    let answering = given.roster.members().filter(|known| known.answer().is_some());
-    let answering: Vec<&Pod> = answering.filter_map(|known| known.pod).collect();
+    let answering = given.roster.members().filter(|member| member.answer().is_some());
+    let answering: Vec<&Pod> = answering.filter_map(|member| member.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
     // A pod's creation time has a resolution of one second.
     let is_from_unfinished_run =
@@ -28,7 +28,7 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
         // If there are several members and none responds, our connection is the more likely cause.
         [] => {
             is_from_unfinished_run(pod)
-                && given.roster.members().filter(|known| known.record.is_some()).count() == 1
+                && given.roster.members().filter(|member| member.record.is_some()).count() == 1
         }
         others => {
             others.iter().all(|other| other.revision != pod.revision)
@@ -36,7 +36,7 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
         }
     };
     let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
-    given.ordinals_where(|known| known.answer().is_none() && known.pod.is_some_and(runs_changed))
+    given.ordinals_where(|member| member.answer().is_none() && member.pod.is_some_and(runs_changed))
 }
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
@@ -52,15 +52,15 @@ pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<Wa
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
 /// because learners are not restarted until they are promoted.
 pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<Warning> {
-    let is_stuck_learner = |known: &&Known<'_>| {
-        let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
-        let stays = known.ordinal < state.wanted && !state.replace.contains_key(&known.ordinal);
-        let is_learner = state.members.get(&known.ordinal) == Some(&Listed::Learner);
+    let is_stuck_learner = |member: &&MemberFacts<'_>| {
+        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
+        let stays = member.ordinal < state.wanted && !state.replace.contains_key(&member.ordinal);
+        let is_learner = state.members.get(&member.ordinal) == Some(&Listed::Learner);
         is_learner
             && stays
             && runs
-            && known.answer().is_none()
-            && state.rollout.outdated.contains(&known.ordinal)
+            && member.answer().is_none()
+            && state.rollout.outdated.contains(&member.ordinal)
     };
     let name = &given.roster.members().find(is_stuck_learner)?.name;
     Some(WarningCode::LearnerUnresponsive.warning(message!(

@@ -256,10 +256,10 @@ impl RunningVersions {
         let versions = reading.versions();
         let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
-        let silent = given.roster.members().filter(|known| known.answer().is_none());
+        let silent = given.roster.members().filter(|member| member.answer().is_none());
         Some(RunningVersions {
             is_anybody_silent: reading.is_anybody_silent(),
-            silent_roles: silent.filter_map(|known| Some(known.listed?.role)).collect(),
+            silent_roles: silent.filter_map(|member| Some(member.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,
             template,
@@ -419,7 +419,7 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
     };
     let leaves = |moved: &Moved| if old(&moved.after).is_none() { old(&moved.before) } else { None };
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);
-    let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
+    let runs = given.roster.members().find_map(|member| newer(member.ordinal))?;
     let has_lost = moves.first().is_some_and(|first| !first.before.without_pvc.is_empty());
     let is_removal_optional = !has_lost
         && !given.desired.names.data_in_pods
@@ -484,9 +484,9 @@ fn version_change_blocker(
     }
     // Unhealthy members do not block a rollback by restarts, since the newer version may be what broke them.
     let can_roll_back_by_restart = running.can_roll_back_by_restart(wanted);
-    let sick = given.roster.members().find_map(|known| {
-        known.listed?;
-        Some(format!("{} {}", known.name, given.roster.complaint(known)?))
+    let sick = given.roster.members().find_map(|member| {
+        member.listed?;
+        Some(format!("{} {}", member.name, given.roster.complaint(member)?))
     });
     let is_reported = already_blocked.iter().any(|reason| reason.is(Code::Unhealthy));
     if !is_reported

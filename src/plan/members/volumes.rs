@@ -27,7 +27,7 @@ use crate::{
     },
     world::{
         observed::{Live, Observed, Pvc},
-        roster::Known,
+        roster::MemberFacts,
         rules::pvcs::expansion::{
             find_proof_of_fixed_size, find_refusal_of_size, has_expandable_class, has_expansion_recovery,
             may_allow_expansion, needs_remount, request_to_lower,
@@ -80,7 +80,7 @@ pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
 pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
-        let pvc = given.roster.at(*ordinal).and_then(|known| known.pvc);
+        let pvc = given.roster.at(*ordinal).and_then(|member| member.pvc);
         pvc.is_some_and(Pvc::waits_for_restart)
     };
     small.iter().copied().filter(waits).collect()
@@ -91,7 +91,7 @@ pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTr
 pub fn expecting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
     let will_wait = |pvc: &Pvc| pvc.assured_size() < Some(size) && needs_remount(&given.observed.live, pvc);
-    given.ordinals_where(|known| small.contains(&known.ordinal) && known.pvc.is_some_and(will_wait))
+    given.ordinals_where(|member| small.contains(&member.ordinal) && member.pvc.is_some_and(will_wait))
 }
 
 /// Returns the members whose volumes grow before the pod template changes. `live_revision` is the revision of the
@@ -118,12 +118,12 @@ pub fn members_to_expand_first(
         && state.sick.is_empty()
         && state.unrecorded.is_empty()
         && !state.has_alarm;
-    given.ordinals_where(|known| {
-        let Some(pod) = known.pod.filter(|pod| pod.phase == "Running") else { return false };
+    given.ordinals_where(|member| {
+        let Some(pod) = member.pod.filter(|pod| pod.phase == "Running") else { return false };
         let may_restart = is_cluster_settled && pod.revision.as_deref() == live_revision;
-        rollout.small.contains(&known.ordinal)
-            && (state.quorum || rollout.crashing.contains(&known.ordinal))
-            && (may_restart || !rollout.needs_restart_to_grow(known.ordinal))
+        rollout.small.contains(&member.ordinal)
+            && (state.quorum || rollout.crashing.contains(&member.ordinal))
+            && (may_restart || !rollout.needs_restart_to_grow(member.ordinal))
     })
 }
 
@@ -134,8 +134,8 @@ pub fn unbound_pvcs_to_recreate(given: Given<'_>, state: &State) -> BTreeSet<usi
         let matches = matches_storage(pvc, &given.desired.stack.storage, &given.observed.live);
         pvc.terminating || !matches.unwrap_or(!state.recreate.is_due)
     };
-    given.ordinals_where(|known: &Known<'_>| {
-        known.pvc.is_some_and(|pvc| pvc.is_unbound() && is_unsuitable(pvc))
+    given.ordinals_where(|member: &MemberFacts<'_>| {
+        member.pvc.is_some_and(|pvc| pvc.is_unbound() && is_unsuitable(pvc))
     })
 }
 

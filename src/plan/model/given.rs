@@ -13,7 +13,7 @@ use crate::{
             Intended, Observed,
             journal::{Restored, Source},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -62,8 +62,8 @@ impl<'a> Given<'a> {
     }
 
     /// Returns the ordinals of the members for which `test` is true.
-    pub fn ordinals_where(self, test: impl Fn(&Known<'a>) -> bool) -> BTreeSet<usize> {
-        self.roster.members().filter(|known| test(known)).map(|known| known.ordinal).collect()
+    pub fn ordinals_where(self, test: impl Fn(&MemberFacts<'a>) -> bool) -> BTreeSet<usize> {
+        self.roster.members().filter(|member| test(member)).map(|member| member.ordinal).collect()
     }
 
     /// Returns true if this stack has had a running cluster, even if a restore is about to replace its data.

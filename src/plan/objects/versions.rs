@@ -3,7 +3,7 @@
 use crate::{
     desired::{Desired, STACK_LABEL},
     plan::model::facts::running_version,
-    value::version::{Known, Version, flag_known},
+    value::version::{FlagSupport, Version, flag_support},
     world::observed::Live,
 };
 
@@ -46,7 +46,7 @@ pub fn between(desired: &Desired, live: &Live) -> Option<Vec<Version>> {
             .etcd
             .extra_args
             .keys()
-            .all(|flag| flag != "feature-gates" && flag_known(*version, flag) == Known::Yes)
+            .all(|flag| flag != "feature-gates" && flag_support(*version, flag) == FlagSupport::Yes)
     };
     all.iter().all(knows_flags).then_some(all)
 }

@@ -4,13 +4,13 @@ use super::Inputs;
 use crate::{
     plan::{Action, Step},
     value::{pvc_metadata::PvcMetadata, quantity::count},
-    world::roster::Known,
+    world::roster::MemberFacts,
 };
 
 pub fn pvcs(inputs: &Inputs<'_>) -> Option<Step> {
     let template = inputs.desired.pvc_of(0)?.body;
     let wanted = PvcMetadata::from_pvc(&template);
-    let label = |member: &Known<'_>| {
+    let label = |member: &MemberFacts<'_>| {
         let pvc = member.pvc.filter(|pvc| pvc.metadata != wanted && !pvc.terminating)?;
         let mut patch = wanted.merge_patch_from(&pvc.metadata);
         // Take the values from the template. Otherwise, removing the user's own Argo CD options from the stack file

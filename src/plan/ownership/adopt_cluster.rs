@@ -32,7 +32,7 @@ use crate::{
             Live, Members, Observed,
             journal::{Adopted, Run},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -127,11 +127,11 @@ pub fn starts_adoption(given: Given<'_>) -> bool {
 
 /// Returns true if an adopted member has no PVC, which is the case with some older charts. A restart would lose the
 /// member's data, so the member must rejoin with a volume.
-pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
+pub fn has_no_volume(desired: &Desired, observed: &Observed, member: &MemberFacts<'_>) -> bool {
     let inherited = !desired.names.inherited.is_nothing();
     let were_pvcs_read = observed.live.pvcs.found().is_some();
-    let is_running = known.listed.is_some() && known.pod.is_some();
-    inherited && were_pvcs_read && is_running && known.pvc.is_none() && known.record.is_none()
+    let is_running = member.listed.is_some() && member.pod.is_some();
+    inherited && were_pvcs_read && is_running && member.pvc.is_none() && member.record.is_none()
 }
 
 /// Returns a reason not to stop the members if an adopted member has no volume yet. Deleting that member's pod would
@@ -163,12 +163,12 @@ pub fn lost_quorum_without_pvcs_blocker(
     }
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
     let saved = run.and_then(|run| run.snapshot.as_ref());
-    let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
-        (Some(known), _) => {
+    let snapshot = match (roster.members().find(|member| member.answer().is_some()), saved) {
+        (Some(member), _) => {
             message!(
                 "save a snapshot of {member} with {save}",
-                member = known.name,
-                save = Command::save_member_snapshot(&known.name)
+                member = member.name,
+                save = Command::save_member_snapshot(&member.name)
             )
         }
         (None, Some(saved)) => {

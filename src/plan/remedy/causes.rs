@@ -27,7 +27,7 @@ use crate::{
     },
     world::{
         observed::{Pod, Trouble},
-        roster::{Known, pvc_names_of},
+        roster::{MemberFacts, pvc_names_of},
         rules::{restarts, space},
     },
 };
@@ -35,8 +35,8 @@ use crate::{
 /// Advises deleting the PVCs of stranded members, on the condition that no node will ever reach their data again.
 /// Returns `None` if no member is stranded.
 pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
-    let stranded: Vec<&Known<'_>> =
-        given.roster.members().filter(|known| known.is_volume_unreachable()).collect();
+    let stranded: Vec<&MemberFacts<'_>> =
+        given.roster.members().filter(|member| member.is_volume_unreachable()).collect();
     let step = delete(
         given,
         "pvc",
@@ -49,11 +49,11 @@ pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
 /// Turns `advice`, which discards the stranded members' volumes, into a last resort. The volumes might become reachable
 /// again, because a node pool that looks deleted could just be scaled to zero. Returns `advice` unchanged if `stranded`
 /// is empty.
-pub fn only_if_volumes_stay_unreachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
+pub fn only_if_volumes_stay_unreachable(stranded: &[&MemberFacts<'_>], advice: Advice) -> Advice {
     if stranded.is_empty() {
         return advice;
     }
-    let names = Vec::from_iter(stranded.iter().map(|known| known.name.as_str())).join(" and of ");
+    let names = Vec::from_iter(stranded.iter().map(|member| member.name.as_str())).join(" and of ");
     advice.only_if(
         &format!("no node will ever reach the volume of {names} again"),
         format!("bring back a node that can reach the volume of {names}").into(),
@@ -65,10 +65,10 @@ pub fn only_if_volumes_stay_unreachable(stranded: &[&Known<'_>], advice: Advice)
 /// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
 /// unidentified PVC could then be the last copy.
 pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
-    if !given.roster.members().any(|known| known.may_hold_data()) {
+    if !given.roster.members().any(|member| member.may_hold_data()) {
         return None;
     }
-    let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
+    let doubtful = given.roster.members().filter(|member| member.pod.is_none() && !member.may_hold_data());
     let pvcs = pvc_names_of(doubtful);
     let step = delete(given, "pvc", &pvcs, "lets the other members start without it")?;
     let look = format!("find out what is on PVC {}: it is not the member's original PVC", pvcs.join(" and "));
@@ -89,8 +89,8 @@ pub fn kubectl_remedy(command: &[&str], names: &[&str], purpose: impl Into<Messa
 
 /// Returns the members whose PVC is terminating and will disappear with their pod.
 fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
-    let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.is_pvc_terminating());
-    keeping.map(|known| known.name.as_str()).collect()
+    let keeping = given.roster.members().filter(|member| member.pod.is_some() && member.is_pvc_terminating());
+    keeping.map(|member| member.name.as_str()).collect()
 }
 
 /// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
@@ -98,7 +98,7 @@ fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
 pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
     let pods = members_with_terminating_pvcs(given);
     let affected_voters =
-        given.roster.members().filter(|known| known.is_voter() && pods.contains(&known.name.as_str()));
+        given.roster.members().filter(|member| member.is_voter() && pods.contains(&member.name.as_str()));
     if affected_voters.count() < given.roster.voters() {
         return None;
     }
@@ -128,16 +128,16 @@ pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Opti
 /// Restarting the sending member is only advised if its database has outgrown the others and a restart is safe. That
 /// requires at least three voters, no unhealthy member, and data that survives the restart.
 pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
-    let known =
-        roster.members().find(|known| roster.has_space_alarm() && roster.is_sending_snapshot(known))?;
-    let name = known.name.as_str();
+    let member =
+        roster.members().find(|member| roster.has_space_alarm() && roster.is_sending_snapshot(member))?;
+    let name = member.name.as_str();
     let reader = "stop the process that is downloading the snapshot, such as a suspended `backup`";
     let can_be_spared =
         roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
     if can_be_spared
         && roster.oversized_databases().contains_key(name)
         && !desired.names.data_in_pods
-        && known.recorded_pvc_problem().is_none()
+        && member.recorded_pvc_problem().is_none()
     {
         return delete(
             given,
@@ -197,10 +197,10 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let mut contested = plain_plan.blocked.iter().filter_map(edits::conflicting_field);
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
         || contested.any(|owned| edits::is_resources_field(&owned));
-    let down = || roster.members().filter(|known| known.answer().is_none());
+    let down = || roster.members().filter(|member| member.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
-    let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
-    if let Some(Known { name, .. }) = as_wanted().find(|known| known.lacks_write_permission()) {
+    let as_wanted = || down().filter(|member| member.pod.iter().any(keeps_its_template));
+    if let Some(MemberFacts { name, .. }) = as_wanted().find(|member| member.lacks_write_permission()) {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
         let how = Hindrance::VolumeUnwritable.explanation_text();
         let offer = suggest_recreating_pods(given);
@@ -212,23 +212,24 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let killed_repeatedly = restarts::repeated(&observed.live, given.now)
         .into_iter()
         .filter(|restart| restart.exit.is_out_of_memory_kill() && keeps_its_template(&restart.pod));
-    let killed_now = as_wanted().filter(|known| known.trouble().is_some_and(Trouble::is_out_of_memory_kill));
+    let killed_now =
+        as_wanted().filter(|member| member.trouble().is_some_and(Trouble::is_out_of_memory_kill));
     let lacks_memory =
-        killed_repeatedly.map(|restart| &restart.pod.name).chain(killed_now.map(|known| &known.name)).min();
+        killed_repeatedly.map(|restart| &restart.pod.name).chain(killed_now.map(|member| &member.name)).min();
     let mut set: BTreeMap<&str, Quantity> = BTreeMap::new();
     let mut why = Vec::new();
     if let Some((name, limit)) = lacks_memory.zip(stack.suggest_memory_limit()) {
         set.insert("resources.limits.memory", limit);
         why.push(format!("{name} runs out of memory"));
     }
-    let has_no_room = |known: &&Known<'_>| {
+    let has_no_room = |member: &&MemberFacts<'_>| {
         let has_wanted_size =
-            known.pvc.is_some_and(|pvc| pvc.requested >= Some(stack.storage.size) && !pvc.is_expanding());
-        known.is_out_of_disk() && !known.is_full_and_unexpandable() && has_wanted_size
+            member.pvc.is_some_and(|pvc| pvc.requested >= Some(stack.storage.size) && !pvc.is_expanding());
+        member.is_out_of_disk() && !member.is_full_and_unexpandable() && has_wanted_size
     };
-    if let Some(known) = roster.members().find(has_no_room) {
+    if let Some(member) = roster.members().find(has_no_room) {
         set.insert("storage.size", stack.suggest_volume_size());
-        why.push(format!("the volume of {} is full", known.name));
+        why.push(format!("the volume of {} is full", member.name));
     }
     let mut try_first = None;
     if let Some((size, _)) = full_database_sizes(given)
@@ -291,7 +292,7 @@ pub fn maintenance_frees_space(given: Given<'_>) -> bool {
 /// - a member that etcd no longer lists, although it lists a higher ordinal,
 /// - a learner while the NOSPACE alarm is raised, or a stranded learner that has never started,
 /// - a voter that has never started,
-/// - a member that has started, and for which `Known::should_be_replaced` holds.
+/// - a member that has started, and for which `MemberFacts::should_be_replaced` holds.
 ///
 /// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
 pub fn members_to_replace(given: Given<'_>) -> BTreeSet<String> {
@@ -300,22 +301,22 @@ pub fn members_to_replace(given: Given<'_>) -> BTreeSet<String> {
         return BTreeSet::new();
     }
     let highest = roster.highest_listed_ordinal();
-    let is_due = |known: &&Known<'_>| {
-        let begun = intended.replace.get(&known.name);
-        let Some(member) = known.listed else { return begun.is_none() && Some(known.ordinal) < highest };
-        match (member.role, known.has_started()) {
+    let is_due = |facts: &&MemberFacts<'_>| {
+        let begun = intended.replace.get(&facts.name);
+        let Some(member) = facts.listed else { return begun.is_none() && Some(facts.ordinal) < highest };
+        match (member.role, facts.has_started()) {
             (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,
             (Role::Learner, _) if roster.has_space_alarm() => true,
-            (Role::Learner, false) => known.is_volume_unreachable(),
+            (Role::Learner, false) => facts.is_volume_unreachable(),
             (Role::Voter, false) => true,
-            (_, true) => known.should_be_replaced(),
+            (_, true) => facts.should_be_replaced(),
         }
     };
     roster
         .members()
         .take(desired.stack.members.into())
         .filter(is_due)
-        .map(|known| known.name.clone())
+        .map(|member| member.name.clone())
         .collect()
 }
 

@@ -15,7 +15,7 @@ use crate::{
     },
     world::{
         observed::{KnownSnapshot, Live},
-        roster::{Known, pvc_names_of},
+        roster::{MemberFacts, pvc_names_of},
     },
 };
 
@@ -27,10 +27,10 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
         return Message::default();
     }
     // If a member has started on a PVC, etcd's exit message tells us what the PVC contains.
-    let is_unread = |known: &&Known<'_>| {
-        known.pvc.is_some_and(|pvc| pvc.phase == "Bound")
-            && !known.may_hold_data()
-            && known.crash_output().is_none()
+    let is_unread = |member: &&MemberFacts<'_>| {
+        member.pvc.is_some_and(|pvc| pvc.phase == "Bound")
+            && !member.may_hold_data()
+            && member.crash_output().is_none()
     };
     let pvcs = pvc_names_of(roster.members().filter(is_unread)).join(", ");
     if !pvcs.is_empty() {
@@ -40,7 +40,7 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
             pvcs
         );
     }
-    if roster.members().all(|known| known.may_hold_data()) {
+    if roster.members().all(|member| member.may_hold_data()) {
         return Message::default();
     }
     message!(

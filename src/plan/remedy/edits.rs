@@ -14,13 +14,14 @@ use crate::{
         object::{Kind, Object},
         quantity::Quantity,
     },
-    world::{observed::Trouble, roster::Known, rules::starting::StartFailure},
+    world::{observed::Trouble, roster::MemberFacts, rules::starting::StartFailure},
 };
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
 pub fn restore_peer_url(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let has_moved_member = roster.members().any(|known| roster.entry_with_changed_peer_url(known).is_some());
+    let has_moved_member =
+        roster.members().any(|member| roster.entry_with_changed_peer_url(member).is_some());
     if !has_moved_member || !roster.has_quorum() {
         return None;
     }
@@ -50,7 +51,7 @@ const SERVING_FIELDS: [&str; 8] =
 /// If a member is down, every field is a suspect. If all members are serving, the field must match the symptom. A
 /// Service's spec is always a suspect, because broken routing may have no symptom that we can see.
 pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    if !given.roster.has_quorum() || given.roster.members().any(|known| known.evidence().is_some()) {
+    if !given.roster.has_quorum() || given.roster.members().any(|member| member.evidence().is_some()) {
         return advise_taking_fields(given, plain_plan, |_| true, "be the cause");
     }
     let network = &given.observed.live.network;
@@ -70,7 +71,7 @@ pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
 
 /// Advises undoing an edit that lowered the members' memory limit, if a member has run out of memory.
 pub fn revert_lowered_memory_limit(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let mut pods = given.roster.members().filter_map(|known| known.pod);
+    let mut pods = given.roster.members().filter_map(|member| member.pod);
     if !pods.any(|pod| {
         pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
     }) {
@@ -95,17 +96,17 @@ pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advi
 
 /// Advises removing the foreign fields that keep a member's pod from being scheduled, whenever they were added.
 pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let is_unschedulable = |known: &&Known<'_>| {
-        known.pod.and_then(|pod| StartFailure::of(pod, &[])) == Some(StartFailure::Unschedulable)
+    let is_unschedulable = |member: &&MemberFacts<'_>| {
+        member.pod.and_then(|pod| StartFailure::of(pod, &[])) == Some(StartFailure::Unschedulable)
     };
     let mut stuck = given.roster.members().filter(is_unschedulable);
-    let known = stuck.find(|known| scheduling::is_excluded_by_foreign_fields(given, known.ordinal))?;
+    let member = stuck.find(|member| scheduling::is_excluded_by_foreign_fields(given, member.ordinal))?;
     let fields = scheduling::removable_fields(&plain_plan.foreign);
     let purpose = format!(
         "removes what {} has added to the pod template, because no node can run {} with it. Stop that program \
          first, or it may repeat the change",
         fields.first()?.manager,
-        known.name
+        member.name
     );
     let take = blocking_fields(plain_plan).into_iter().chain(fields).collect();
     Some(

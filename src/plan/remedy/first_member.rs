@@ -11,7 +11,7 @@ use crate::{
         command::Command,
         message::{Message, message},
     },
-    world::roster::Known,
+    world::roster::MemberFacts,
 };
 
 /// Advises fixing what keeps the first member from starting, if the plain plan would only wait for that member.
@@ -31,7 +31,7 @@ pub fn fix_cause(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 }
 
 /// Returns `None` if no cause is known, because the member may still be starting.
-fn describe_fix(first: &Known<'_>) -> Option<Message> {
+fn describe_fix(first: &MemberFacts<'_>) -> Option<Message> {
     let name = &first.name;
     if let Some(cause) = first.certain_cause() {
         return Some(cause.suggest_fix(name).into());

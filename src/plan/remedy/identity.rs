@@ -15,16 +15,16 @@ use crate::{
         message::{Message, message},
         object::CONTAINER,
     },
-    world::{observed::Mixup, roster::Known},
+    world::{observed::Mixup, roster::MemberFacts},
 };
 
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
 /// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup, or if
 /// another fault has to be fixed first.
 pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
-    let mut mixed_up: Vec<&Known<'_>> =
-        given.roster.members().filter(|known| known.mixup().is_some()).collect();
-    mixed_up.sort_by_key(|known| !known.has_other_cluster_data());
+    let mut mixed_up: Vec<&MemberFacts<'_>> =
+        given.roster.members().filter(|member| member.mixup().is_some()).collect();
+    mixed_up.sort_by_key(|member| !member.has_other_cluster_data());
     if mixed_up.is_empty() {
         return None;
     }
@@ -52,15 +52,16 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
 ///
 /// With `cluster.data_folder`, members that have swapped their volumes look the same, so that needs a sign of another
 /// fault. Otherwise the other rules would advise a restore although all data is there.
-fn may_wait_for_other_fault(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> bool {
-    let is_down =
-        |known: &Known<'_>| known.record.is_some() && known.mixup().is_none() && known.answer().is_none();
-    mixed_up.iter().all(|known| known.mixup() == Some(&Mixup::Unseen))
+fn may_wait_for_other_fault(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&MemberFacts<'_>]) -> bool {
+    let is_down = |member: &MemberFacts<'_>| {
+        member.record.is_some() && member.mixup().is_none() && member.answer().is_none()
+    };
+    mixed_up.iter().all(|member| member.mixup() == Some(&Mixup::Unseen))
         && (desired.names.data_dir_prefix.is_none() || roster.has_quorum() || roster.members().any(is_down))
 }
 
-fn member_names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
-    mixed_up.iter().map(|known| known.name.as_str()).collect()
+fn member_names<'a>(mixed_up: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
+    mixed_up.iter().map(|member| member.name.as_str()).collect()
 }
 
 /// Advises stopping the first mixed-up member that still runs, and every other member with the same mixup. Returns
@@ -70,11 +71,11 @@ fn member_names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
 /// connections open, and deleting a pod would make the StatefulSet recreate it.
 fn advise_stopping_mixed_up_pods(
     Given { desired, roster, .. }: Given<'_>,
-    mixed_up: &[&Known<'_>],
+    mixed_up: &[&MemberFacts<'_>],
 ) -> Option<Remedy> {
-    let running = mixed_up.iter().copied().filter(|known| known.mixup_that_caused_stop().is_none());
+    let running = mixed_up.iter().copied().filter(|member| member.mixup_that_caused_stop().is_none());
     let first = running.clone().next()?;
-    let pods = member_names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
+    let pods = member_names(&running.filter(|member| member.mixup() == first.mixup()).collect::<Vec<_>>());
     let image = format!("{CONTAINER}={}", first.mixup()?.image_to_stop_pod(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.has_other_cluster_data() && roster.relies_on_unresponsive_voters();
@@ -94,11 +95,14 @@ fn advise_stopping_mixed_up_pods(
 
 /// Plans what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
 /// recover otherwise. Also returns a phrase that says what the plan does.
-fn plan_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> (PlannedAdvice, String) {
+fn plan_fallback_for_lost_volumes(
+    given: Given<'_>,
+    mixed_up: &[&MemberFacts<'_>],
+) -> (PlannedAdvice, String) {
     let (intent, what) = if given.roster.has_quorum() {
         let replace = mixed_up
             .iter()
-            .map(|known| known.name.clone())
+            .map(|member| member.name.clone())
             .chain(causes::members_to_replace(given))
             .collect();
         let maintain = causes::maintenance_frees_space(given);
@@ -122,13 +126,13 @@ fn plan_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> 
 /// volumes. If the plan is blocked, the text suggests an alternative.
 fn describe_fallback(
     given: Given<'_>,
-    mixed_up: &[&Known<'_>],
+    mixed_up: &[&MemberFacts<'_>],
     fallback: PlannedAdvice,
     what: &str,
 ) -> Message {
     let PlannedAdvice { intent, plan, .. } = fallback;
-    let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
-    let volumes: Vec<&str> = replaced.iter().filter_map(|known| known.pvc?.volume.as_deref()).collect();
+    let replaced: &[&MemberFacts<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
+    let volumes: Vec<&str> = replaced.iter().filter_map(|member| member.pvc?.volume.as_deref()).collect();
     let keep = if volumes.is_empty() {
         Message::default()
     } else {
@@ -140,12 +144,12 @@ fn describe_fallback(
     }
     // Only a member that etcd lists can be replaced.
     if given.roster.has_quorum()
-        && let Some(known) = mixed_up.iter().find(|known| known.listed.is_none())
-        && let Some(pvc) = known.pvc
+        && let Some(member) = mixed_up.iter().find(|member| member.listed.is_none())
+        && let Some(pvc) = member.pvc
     {
         let namespace = &given.desired.names.namespace;
         let pvc = &pvc.name;
-        let pod = &known.name;
+        let pod = &member.name;
         let delete =
             Command::kubectl(["-n", namespace, "delete", &format!("pvc/{pvc}"), &format!("pod/{pod}")]);
         return message!(

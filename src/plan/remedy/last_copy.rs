@@ -15,7 +15,7 @@ use crate::{
         model::given::Given,
     },
     value::{member::quorum, message::message, quantity::Quantity},
-    world::{observed::Pvc, roster::Known},
+    world::{observed::Pvc, roster::MemberFacts},
 };
 
 /// The patch that keeps a PersistentVolume when its PVC is deleted.
@@ -36,10 +36,10 @@ pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
 /// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or
 /// terminating, because only a finalizer then protects the PVC. Returns `None` if there is no such PVC.
 fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
-    let going = roster.members().filter(|known| known.may_hold_data() && known.is_pvc_terminating());
-    let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
+    let going = roster.members().filter(|member| member.may_hold_data() && member.is_pvc_terminating());
+    let stopped = going.filter(|member| member.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Pvc> =
-        stopped.filter_map(|known| known.pvc).filter(|pvc| !pvc.finalizers.is_empty()).collect();
+        stopped.filter_map(|member| member.pvc).filter(|pvc| !pvc.finalizers.is_empty()).collect();
     let volumes: Vec<&str> = held.iter().filter_map(|pvc| pvc.volume.as_deref()).collect();
     if volumes.is_empty() {
         return None;
@@ -79,7 +79,7 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
             choices::restore_backup(given)
         }
-        Some(Known { name, .. }) if let Some(refusal) = refusal => Some(
+        Some(MemberFacts { name, .. }) if let Some(refusal) = refusal => Some(
             Remedy::Save {
                 member: name.clone(),
                 purpose: message!(
@@ -89,7 +89,7 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
             }
             .into(),
         ),
-        Some(Known { name, .. }) => {
+        Some(MemberFacts { name, .. }) => {
             let purpose = format!(
                 "saves the data of {name} before it is lost with the pod, and starts a new cluster with \
                  the saved keys"
@@ -104,11 +104,12 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
 ///
 /// Returns `None` if enough members are left, or if the stack file already asks for more than each full volume has.
 fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
-    let voters = roster.members().filter(|known| known.record.is_some()).count();
-    let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_and_unexpandable()).collect();
+    let voters = roster.members().filter(|member| member.record.is_some()).count();
+    let full: Vec<&MemberFacts<'_>> =
+        roster.members().filter(|member| member.is_full_and_unexpandable()).collect();
     let small = restore::ordinals_with_undersized_pvcs(given);
     if voters.saturating_sub(full.len()) >= quorum(voters)
-        || full.iter().all(|known| small.contains(&known.ordinal))
+        || full.iter().all(|member| small.contains(&member.ordinal))
     {
         return None;
     }
@@ -118,13 +119,13 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
         purpose: format!(
             "the volumes of {} are full and cannot grow. First try to free space on them. If you cannot, \
              make this change so that `--recover` can move the data to larger volumes",
-            full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
+            full.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
         )
         .into(),
     })
 }
 
-fn twice_largest_pvc_size<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
-    let largest = members.filter_map(|known| known.pvc?.requested).map(|size| size.bytes()).max();
+fn twice_largest_pvc_size<'a>(members: impl Iterator<Item = &'a MemberFacts<'a>>) -> Quantity {
+    let largest = members.filter_map(|member| member.pvc?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))
 }

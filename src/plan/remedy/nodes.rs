@@ -22,7 +22,7 @@ use crate::{
     },
     world::{
         observed::{Node, Trouble},
-        roster::Known,
+        roster::MemberFacts,
         rules::placement,
     },
 };
@@ -33,22 +33,22 @@ use crate::{
 /// bring the kubelet or the node back. `Advice::remedy` is `kubectl delete node` only if some member responds, and the
 /// unresponsive voters are neither a majority nor needed for the current quorum.
 pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advice> {
-    let voting: Vec<&Known<'_>> =
-        roster.members().filter(|known| known.is_unresponsive_but_voting()).collect();
+    let voting: Vec<&MemberFacts<'_>> =
+        roster.members().filter(|member| member.is_unresponsive_but_voting()).collect();
     let nodes = Vec::from_iter(
-        roster.members().filter_map(Known::not_ready_node_if_unresponsive).collect::<BTreeSet<_>>(),
+        roster.members().filter_map(MemberFacts::not_ready_node_if_unresponsive).collect::<BTreeSet<_>>(),
     );
     let node_list = nodes.join(" and ");
     let silent_voters = roster
         .members()
-        .filter(|known| known.is_voter() && known.not_ready_node_if_unresponsive().is_some())
+        .filter(|member| member.is_voter() && member.not_ready_node_if_unresponsive().is_some())
         .count();
     let may_serve = roster.relies_on_unresponsive_voters() || 2 * silent_voters > roster.voters();
     let delete_nodes =
         kubectl_remedy(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere");
     let what = if !voting.is_empty() {
-        let node = |known: &&Known<'_>| {
-            known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
+        let node = |member: &&MemberFacts<'_>| {
+            member.silent_node().map_or(format!("the former node of {}", member.name), str::to_owned)
         };
         format!(
             "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so do \
@@ -88,17 +88,17 @@ pub fn advise_on_unschedulable_pods(given: Given<'_>) -> Option<Advice> {
     given
         .roster
         .members()
-        .filter(|known| known.is_volume_unreachable())
-        .find_map(|known| advise_rescheduling_on_volume_node(given, known))
+        .filter(|member| member.is_volume_unreachable())
+        .find_map(|member| advise_rescheduling_on_volume_node(given, member))
 }
 
 fn advise_rescheduling_on_volume_node(
     given @ Given { roster, .. }: Given<'_>,
-    known: &Known<'_>,
+    member: &MemberFacts<'_>,
 ) -> Option<Advice> {
-    let name = &known.name;
-    let trouble = known.trouble()?;
-    let node = node_of_volume(given, known);
+    let name = &member.name;
+    let trouble = member.trouble()?;
+    let node = node_of_volume(given, member);
     if !trouble.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
@@ -148,7 +148,7 @@ fn advise_rescheduling_on_volume_node(
         _ => delete(
             given,
             "pvc",
-            &[&known.pvc?.name],
+            &[&member.pvc?.name],
             "deletes the data on that volume, even though it may have the latest writes",
         )?,
     };
@@ -176,9 +176,12 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> Message {
 
 /// Returns a node that can reach the member's volume, preferring Ready and then schedulable nodes. Returns `None`
 /// if there is none, or if the volume or the nodes are unknown.
-fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
+fn node_of_volume<'a>(
+    Given { desired, observed, .. }: Given<'a>,
+    member: &MemberFacts<'_>,
+) -> Option<&'a Node> {
     let volume =
-        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.pvc(known.ordinal))?;
+        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.pvc(member.ordinal))?;
     let nodes =
         observed.live.nodes.found()?.iter().filter(|node| placement::selects_node(&volume.nodes, node));
     nodes.max_by_key(|node| (node.ready, node.schedulable))

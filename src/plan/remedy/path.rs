@@ -15,7 +15,7 @@ use crate::{
     plan::{Plan, applications::probes, model::given::Given},
     value::{message::message, object::Kind},
     world::{
-        roster::{Endpoint, Known, Mismatch},
+        roster::{Endpoint, MemberFacts, Mismatch},
         rules::{causes::Cause, links, stopping::Obstacle},
     },
 };
@@ -83,17 +83,17 @@ fn advise_removing_stray_endpoint(
 /// Advises a new pod for a member whose own pod has lost its routes, because a new pod gets a new network. Returns
 /// `None` if there is no such member, or if deleting the pod could cost the member its data or its membership.
 pub fn recreate_pod_without_routes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
-    let survives_new_pod = |known: &Known<'_>| {
+    let survives_new_pod = |member: &MemberFacts<'_>| {
         !desired.names.data_in_pods
-            && known.pvc.is_some()
-            && known.recorded_pvc_problem().is_none()
-            && !known.is_pvc_terminating()
-            && known.pod.is_some_and(|pod| !pod.terminating && !pod.mounts_no_pvc && pod.foreign.is_none())
+            && member.pvc.is_some()
+            && member.recorded_pvc_problem().is_none()
+            && !member.is_pvc_terminating()
+            && member.pod.is_some_and(|pod| !pod.terminating && !pod.mounts_no_pvc && pod.foreign.is_none())
     };
-    let known = roster
+    let member = roster
         .members()
-        .find(|known| known.cause_from_evidence() == Some(&Cause::NoRoute) && survives_new_pod(known))?;
-    let name = known.name.as_str();
+        .find(|member| member.cause_from_evidence() == Some(&Cause::NoRoute) && survives_new_pod(member))?;
+    let name = member.name.as_str();
     let purpose = message!(
         "gives {name} a new pod with a new network, and keeps its data. If the new pod has the same fault, \
          {fix}",

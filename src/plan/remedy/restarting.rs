@@ -17,7 +17,7 @@ use crate::{
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
     world::{
         observed::{LastExit, Live, ProbeKind, Trouble},
-        roster::Known,
+        roster::MemberFacts,
         rules::restarts::{self, Restart},
     },
 };
@@ -44,8 +44,8 @@ pub fn stop_repeated_kills(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy
     if let Some((planned, purpose)) = fix {
         return advise_apply_in_any_phase(given, planned, &purpose, &killed);
     }
-    let has_other_fault = |known: &Known<'_>| {
-        killed.iter().all(|restart| restart.pod.name != known.name) && known.certain_cause().is_some()
+    let has_other_fault = |member: &MemberFacts<'_>| {
+        killed.iter().all(|restart| restart.pod.name != member.name) && member.certain_cause().is_some()
     };
     if given.roster.members().any(has_other_fault)
         || plain_plan.is_applicable() && plain_plan.clears_space_alarm()
@@ -59,14 +59,14 @@ pub fn stop_repeated_kills(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy
 /// Whether the member could serve if it were left running. A member that fails its startup probe has never served, and
 /// a member that was removed from the cluster exits with 0 by itself.
 fn is_intact_but_killed(Given { roster, .. }: Given<'_>, Restart { pod, exit, .. }: &Restart<'_>) -> bool {
-    let Some(known) = roster.members().find(|known| known.name == pod.name) else { return false };
-    let is_removed = roster.reading.is_some() && known.listed.is_none();
+    let Some(member) = roster.members().find(|member| member.name == pod.name) else { return false };
+    let is_removed = roster.reading.is_some() && member.listed.is_none();
     (exit.suggests_signal() || exit.code == LastExit::NO_RECORD)
         && !exit.has_failed(ProbeKind::Startup)
         && !is_removed
-        && !known.should_be_replaced()
-        && !known.has_recoverable_os_error()
-        && known.trouble().is_none_or(Trouble::is_unexplained_exit)
+        && !member.should_be_replaced()
+        && !member.has_recoverable_os_error()
+        && member.trouble().is_none_or(Trouble::is_unexplained_exit)
 }
 
 /// Plans a plain `apply`, if the stack file has a pod template that may stop the kills.
@@ -127,7 +127,7 @@ fn advise_apply_in_any_phase(
         || intent.allow_new_certificates;
     if !is_passing
         || is_destructive
-        || roster.members().any(|known| known.is_voter() && known.should_be_replaced())
+        || roster.members().any(|member| member.is_voter() && member.should_be_replaced())
     {
         return None;
     }

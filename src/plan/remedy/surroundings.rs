@@ -61,8 +61,8 @@ pub fn renew_external_certificates(given @ Given { desired, roster, .. }: Given<
     }
     let mut what =
         format!("renew the expired certificate {}, with the program that issued it", join_with_and(&secrets));
-    let serving = roster.members().filter(|known| known.seems_to_serve());
-    let serving: Vec<&str> = serving.map(|known| known.name.as_str()).collect();
+    let serving = roster.members().filter(|member| member.seems_to_serve());
+    let serving: Vec<&str> = serving.map(|member| member.name.as_str()).collect();
     let seems_to_have_quorum = roster.has_quorum()
         || roster.reading.is_none() && serving.len() >= quorum(usize::from(desired.stack.members));
     if expired.contains_key(&desired.names.peer_secret()) && seems_to_have_quorum && serving.len() > 1 {
@@ -76,7 +76,7 @@ pub fn renew_external_certificates(given @ Given { desired, roster, .. }: Given<
 
 /// Advises removing a finalizer that holds an unresponsive member's pod or a removed member's PVC.
 pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
-    let hold = roster.members().find_map(|known| known.finalizers_to_remove(roster.has_quorum()))?;
+    let hold = roster.members().find_map(|member| member.finalizers_to_remove(roster.has_quorum()))?;
     let step = Remedy::Kubectl {
         arguments: hold.removal_arguments(&desired.names.namespace),
         purpose: "removes the finalizer".into(),
@@ -96,7 +96,7 @@ pub fn fix_refused_pod(
     plain_plan: &Plan,
 ) -> Option<Advice> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
-    let name = &roster.members().find(|known| known.is_pod_rejected())?.name;
+    let name = &roster.members().find(|member| member.is_pod_rejected())?.name;
     let what = message!(
         "fix the error that makes the API server reject the pod of {name}. The StatefulSet controller \
          keeps retrying, with exponential backoff",

@@ -16,7 +16,7 @@ use crate::{
     value::message::message,
     world::{
         observed::{Observed, Revision},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::links,
     },
 };
@@ -45,11 +45,13 @@ pub fn revert_if_dialing_fails(
     plain_plan: &Plan,
 ) -> Option<Advice> {
     let cuts = links::confirmed_failures(roster.reading?);
-    let cannot_dial = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
+    let cannot_dial =
+        |member: &MemberFacts<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == member.name);
     let (names, fields) = template_difference(given.observed, roster, cannot_dial)?;
     let stops = stops::stops_of_plan(&desired.names, plain_plan);
-    let stays =
-        |known: &Known<'_>| cannot_dial(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
+    let stays = |member: &MemberFacts<'_>| {
+        cannot_dial(member) && stops.iter().all(|stop| stop.ordinal != member.ordinal)
+    };
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
         return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_advice(purpose));
@@ -66,7 +68,7 @@ pub fn revert_if_dialing_fails(
 /// The difference need not be the cause. A member that is down restarts first, so it may be alone on the new
 /// template even if its fault is unrelated.
 pub fn describe_difference(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
-    let (names, fields) = template_difference(observed, roster, |known| roster.ailment(known).is_some())?;
+    let (names, fields) = template_difference(observed, roster, |member| roster.ailment(member).is_some())?;
     Some(format!("the pod of {names} differs from the healthy pods in {fields}"))
 }
 
@@ -75,13 +77,13 @@ pub fn describe_difference(observed: &Observed, roster: &Roster<'_>) -> Option<S
 fn template_difference(
     observed: &Observed,
     roster: &Roster<'_>,
-    is_unhealthy: impl Fn(&Known<'_>) -> bool,
+    is_unhealthy: impl Fn(&MemberFacts<'_>) -> bool,
 ) -> Option<(String, String)> {
-    let voters = roster.members().filter(|known| known.is_voter());
-    let (unhealthy, healthy): (Vec<_>, Vec<_>) = voters.partition(|known| is_unhealthy(known));
-    let template = |group: &[&Known<'_>]| -> Option<&Revision> {
-        let has = |known: &Known<'_>, revision: &Revision| {
-            known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
+    let voters = roster.members().filter(|member| member.is_voter());
+    let (unhealthy, healthy): (Vec<_>, Vec<_>) = voters.partition(|member| is_unhealthy(member));
+    let template = |group: &[&MemberFacts<'_>]| -> Option<&Revision> {
+        let has = |member: &MemberFacts<'_>, revision: &Revision| {
+            member.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
         };
         if group.is_empty() {
             return None;
@@ -91,10 +93,10 @@ fn template_difference(
             .revisions
             .found()?
             .iter()
-            .find(|revision| group.iter().all(|known| has(known, revision)))
+            .find(|revision| group.iter().all(|member| has(member, revision)))
     };
     let fields = differences(&template(&healthy)?.template, &template(&unhealthy)?.template);
     let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));
-    let names: Vec<&str> = unhealthy.iter().map(|known| known.name.as_str()).collect();
+    let names: Vec<&str> = unhealthy.iter().map(|member| member.name.as_str()).collect();
     Some((names.join(" and "), fields.reduce(|list, path| format!("{list}, {path}"))?))
 }

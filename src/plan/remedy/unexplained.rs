@@ -25,7 +25,7 @@ use crate::{
         object::Kind,
         quantity::join_with_and,
     },
-    world::{observed::Pod, roster::Known, rules::causes::Cause},
+    world::{observed::Pod, roster::MemberFacts, rules::causes::Cause},
 };
 
 const GENERIC_FIX: &str = "fix what is shown above";
@@ -41,29 +41,30 @@ const REPAIR_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(3);
 /// There is one exception: a member is down for a known cause, and the `apply` would only resume a run. That run would
 /// wait for the member in vain.
 pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.is_unready_too_long(given.now));
-    let is_stuck = |known: &&Known<'_>| {
-        known.cause_from_evidence().is_some() || known.evidence().is_some() && has_waited(known)
+    let has_waited =
+        |member: &MemberFacts<'_>| member.pod.is_none_or(|pod| pod.is_unready_too_long(given.now));
+    let is_stuck = |member: &&MemberFacts<'_>| {
+        member.cause_from_evidence().is_some() || member.evidence().is_some() && has_waited(member)
     };
-    let stuck: Vec<&Known<'_>> = given.roster.members().filter(is_stuck).collect();
+    let stuck: Vec<&MemberFacts<'_>> = given.roster.members().filter(is_stuck).collect();
     // Prefer an unresponsive member's cause. A responsive member may only be complaining about a faulty peer.
     let explained = stuck
         .iter()
-        .filter(|known| known.cause_from_evidence().is_some() && !known.is_ready_without_client_port())
-        .min_by_key(|known| known.answer().is_some());
-    let cure = explained.and_then(|known| Some(known.cause_from_evidence()?.suggest_fix(&known.name)));
-    let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
+        .filter(|member| member.cause_from_evidence().is_some() && !member.is_ready_without_client_port())
+        .min_by_key(|member| member.answer().is_some());
+    let cure = explained.and_then(|member| Some(member.cause_from_evidence()?.suggest_fix(&member.name)));
+    let waits_in_vain = explained.is_some_and(|member| has_waited(member) && member.answer().is_none())
         && plan_only_resumes_run(given, plain_plan);
     if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
     // A new pod or member would have the same network problem, and a guess does not justify deleting either.
-    if let Some(known) =
-        explained.filter(|known| known.cause_from_evidence().is_some_and(Cause::is_network_failure))
+    if let Some(member) =
+        explained.filter(|member| member.cause_from_evidence().is_some_and(Cause::is_network_failure))
     {
         let what = message!(
             "{fix}. Then run {status} again",
-            fix = known.cause_from_evidence()?.suggest_fix(&known.name),
+            fix = member.cause_from_evidence()?.suggest_fix(&member.name),
             status = Command::tool("status")
         );
         return Some(offer_recovery_without_quorum(given, Remedy::ByHand { what }));
@@ -98,25 +99,26 @@ fn plan_only_resumes_run(given: Given<'_>, plain_plan: &Plan) -> bool {
 /// outside the member's data.
 fn advice_with_quorum(
     given: Given<'_>,
-    explained: Option<&Known<'_>>,
-    stuck: &[&Known<'_>],
+    explained: Option<&MemberFacts<'_>>,
+    stuck: &[&MemberFacts<'_>],
     cure: Option<String>,
 ) -> Option<Advice> {
     let lost = causes::members_to_replace(given);
     // Prefer a member that is not due to be replaced. That member's fault is what blocks replacing the others.
-    let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
+    let member = explained.or(stuck.iter().copied().min_by_key(|member| lost.contains(&member.name)))?;
     let names = &given.desired.names;
-    let is_down = |known: &Known<'_>| {
-        given.roster.ailment(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
+    let is_down = |member: &MemberFacts<'_>| {
+        given.roster.ailment(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
     };
-    let down = || stuck.iter().filter(|known| is_down(known));
+    let down = || stuck.iter().filter(|member| is_down(member));
     // If the pod was never Ready, a new pod would fail in the same way.
-    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.is_running() && pod.was_ready()));
-    let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
+    let may_restart =
+        down().filter(|member| member.pod.is_some_and(|pod| pod.is_running() && pod.was_ready()));
+    let pods: Vec<&str> = may_restart.map(|member| member.name.as_str()).collect();
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
         let silent =
-            down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
-        let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
+            down().filter(|member| member.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
+        let runtime = silent.filter_map(|member| member.pod?.node.as_ref()).next().map(|node| {
             format!(
                 ". If the pod does not terminate, check the container runtime of {node}: etcd hangs when \
                  the runtime stops reading its log output"
@@ -140,12 +142,12 @@ fn advice_with_quorum(
         );
     }
     // A running member still has its data, and a replacement would hit the same problem.
-    let is_elsewhere = known.pod.is_some_and(Pod::is_running) && cure.is_some()
+    let is_elsewhere = member.pod.is_some_and(Pod::is_running) && cure.is_some()
         || down().any(|member| member.has_recoverable_os_error());
-    let may_help = is_down(known) && !is_elsewhere;
-    let mut what = Message::from(cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", known.name)));
+    let may_help = is_down(member) && !is_elsewhere;
+    let mut what = Message::from(cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", member.name)));
     what.push(suggest_recreating_pods(given));
-    let replace = down().map(|known| known.name.clone()).chain(lost).collect();
+    let replace = down().map(|member| member.name.clone()).chain(lost).collect();
     let planned = PlannedAdvice::plan_with_needed_flags(
         given,
         Intent { replace, maintain: causes::maintenance_frees_space(given), ..Intent::default() },
@@ -161,16 +163,16 @@ fn advice_with_quorum(
     }
     Some(Advice::with_manual_last_resort(
         what,
-        replacement_condition(known),
+        replacement_condition(member),
         planned.into_single_remedy(purpose),
     ))
 }
 
 /// Returns what the user must check before replacing a stuck member. The condition must go beyond the cause that
 /// `status` has printed, or it would read as already met.
-fn replacement_condition(known: &Known<'_>) -> String {
-    let name = &known.name;
-    match known.cause_from_evidence() {
+fn replacement_condition(member: &MemberFacts<'_>) -> String {
+    let name = &member.name;
+    match member.cause_from_evidence() {
         Some(Cause::VolumeMissing) => format!("the disk of {name} is lost for good"),
         _ => format!(
             "{name} is still down after that, and its log and Events show no cause outside its volume"
@@ -206,7 +208,7 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
 /// only counts if it came after a member went down, and less than `REPAIR_GRACE_PERIOD` ago.
 fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
     let live = &observed.live;
-    let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
+    let down_since = roster.members().filter_map(|member| member.pod?.unready_since).min()?;
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let applied = run.map(|run| run.finished_at.unwrap_or(run.started_at));
     let written = live

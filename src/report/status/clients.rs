@@ -10,7 +10,7 @@ use crate::{
     },
     world::{
         observed::Live,
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -18,9 +18,9 @@ use crate::{
 /// admission controller can cause that. Only the first such pod is reported for each resource.
 pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Message> {
     let warning =
-        |known: &Known<'_>, resource: &str| {
+        |member: &MemberFacts<'_>, resource: &str| {
             let set = live.object(&desired.names.stateful_set())?;
-            let pod = known.pod.filter(|pod| pod.revision.as_deref() == set.update_revision())?;
+            let pod = member.pod.filter(|pod| pod.revision.as_deref() == set.update_revision())?;
             let wanted: Quantity = set.etcd()?["resources"]["requests"][resource].as_str()?.parse().ok()?;
             let limit = pod
                 .counted
@@ -32,7 +32,7 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
                 "{name} is limited to {limit} of {resource}, less than the {wanted} that the pod template \
                  requests. The pod was resized after it was created. Run {restart} to restore the configured \
                  resources",
-                name = known.name,
+                name = member.name,
  limit, resource, wanted,
                 restart = Command::restart()
             )
@@ -40,7 +40,7 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
         };
     ["cpu", "memory"]
         .into_iter()
-        .filter_map(|resource| roster.members().find_map(|known| warning(known, resource)))
+        .filter_map(|resource| roster.members().find_map(|member| warning(member, resource)))
         .collect()
 }
 

@@ -3,7 +3,7 @@
 use super::{ClusterStatus, State};
 use crate::{
     value::quantity::Quantity,
-    world::roster::{Known, Roster},
+    world::roster::{MemberFacts, Roster},
 };
 
 /// Reports members that are sending a snapshot. If the cluster is unhealthy, also reports unusually large databases
@@ -17,7 +17,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
             Quantity::in_mebibytes(usual)
         )
     };
-    for Known { name, .. } in roster.members().filter(|known| roster.is_sending_snapshot(known)) {
+    for MemberFacts { name, .. } in roster.members().filter(|member| roster.is_sending_snapshot(member)) {
         match grown.remove(name.as_str()).map(compare_sizes) {
             Some(size) => status.attention.push(format!(
                 "{name} is sending a snapshot and cannot reuse free space until the transfer finishes. Its \
@@ -32,7 +32,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
                 .into_iter()
                 .map(|(name, sizes)| format!("the database of {name} has {}", compare_sizes(sizes))),
         );
-        let files = roster.outliers(500, |known| Some(roster.vitals(known)?.open_files)).into_iter();
+        let files = roster.outliers(500, |member| Some(roster.vitals(member)?.open_files)).into_iter();
         status.add_notes(files.map(|(name, (own, usual))| {
             format!("{name} has {own} open files and connections, compared with {usual} on another member")
         }));

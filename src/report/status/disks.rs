@@ -5,7 +5,7 @@ use crate::{
     stack::StorageKind,
     value::quantity::Quantity,
     world::{
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::space::NEARLY_FULL_PERCENT,
     },
 };
@@ -15,10 +15,10 @@ const PREALLOCATED_WAL_BYTES: u64 = 64_000_000;
 
 /// Reports each eviction. If WALs have nearly filled any volumes, also reports the fullest of those volumes.
 pub fn disk_warnings(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
-    let eviction = |known: &Known<'_>| {
-        let eviction = known.pod?.evicted.as_ref()?;
+    let eviction = |member: &MemberFacts<'_>| {
+        let eviction = member.pod?.evicted.as_ref()?;
         let at = eviction.at.strftime("%Y-%m-%d %H:%M UTC");
-        Some(format!("{} was evicted on {at}: {}", known.name, eviction.message))
+        Some(format!("{} was evicted on {at}: {}", member.name, eviction.message))
     };
     roster.members().filter_map(eviction).chain(large_wal_warning(desired, roster)).collect()
 }
@@ -29,13 +29,13 @@ fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     if storage.kind == StorageKind::Node {
         return None;
     }
-    let usage = |known: &Known<'_>| {
-        let log = roster.vitals(known)?.log_bytes;
-        let size = known.pvc.and_then(|pvc| pvc.capacity).unwrap_or(storage.size);
-        let database = u64::try_from(known.answer()?.db_size).ok()?;
+    let usage = |member: &MemberFacts<'_>| {
+        let log = roster.vitals(member)?.log_bytes;
+        let size = member.pvc.and_then(|pvc| pvc.capacity).unwrap_or(storage.size);
+        let database = u64::try_from(member.answer()?.db_size).ok()?;
         let percent_used = ((log + PREALLOCATED_WAL_BYTES + database) * 100).checked_div(size.bytes())?;
         // A large database is covered by the quota warning.
-        (log > database).then(|| (percent_used, known.name.clone(), log, size))
+        (log > database).then(|| (percent_used, member.name.clone(), log, size))
     };
     let (percent_used, name, log, size) = roster.members().filter_map(usage).max()?;
     (percent_used >= NEARLY_FULL_PERCENT).then(|| {

@@ -80,10 +80,10 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
         .found()
         .is_some_and(|journal| journal.bootstrap.is_some() && journal.cluster_id.is_none());
     let staying =
-        roster.members().filter(|known| !is_bootstrapping && known.ordinal < desired.stack.members.into());
+        roster.members().filter(|member| !is_bootstrapping && member.ordinal < desired.stack.members.into());
     status.add_notes(plan::old_class::describe_old_class_pvcs(
         desired,
-        staying.filter_map(|known| Some((known.ordinal, known.pvc?))),
+        staying.filter_map(|member| Some((member.ordinal, member.pvc?))),
     ));
     super::expansions::add(status, desired, &roster);
     differences::add(status, &roster);

@@ -8,7 +8,7 @@ use crate::{
     value::member::quorum,
     world::{
         observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -111,7 +111,7 @@ pub fn cluster_wide_problems(
         Members::Failed(_)
             if !members.is_empty() && members.iter().all(|member| member.healthy == Some(false)) =>
         {
-            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.is_running()));
+            let runs = roster.members().any(|member| member.pod.is_some_and(|pod| pod.is_running()));
             vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
         }
         Members::Failed(_) => Vec::new(),
@@ -123,18 +123,18 @@ pub fn cluster_wide_problems(
 fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
-    let moved = |known: &Known<'_>| {
+    let moved = |member: &MemberFacts<'_>| {
         Some(format!(
             "etcd lists {} at {}",
-            known.name,
-            roster.entry_with_changed_peer_url(known)?.peer_urls.join(", ")
+            member.name,
+            roster.entry_with_changed_peer_url(member)?.peer_urls.join(", ")
         ))
     };
     if let Some(moved) = roster.members().find_map(moved) {
         return Some(format!("{moved}, which is not the address of its pod"));
     }
     let missing: Vec<&str> =
-        started.filter(|known| known.listed.is_none()).map(|known| known.name.as_str()).collect();
+        started.filter(|member| member.listed.is_none()).map(|member| member.name.as_str()).collect();
     let is = if missing.len() == 1 { "is" } else { "are" };
     (roster.has_quorum() && !missing.is_empty())
         .then(|| format!("{} {is} not in etcd's member list", missing.join(", ")))

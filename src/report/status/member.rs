@@ -10,7 +10,7 @@ use crate::{
     value::{member::Member, object::Object},
     world::{
         observed::{EtcdReading, Observed},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::health::complaint,
     },
 };
@@ -19,19 +19,19 @@ use crate::{
 pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let roster = &Roster::of(&desired.names, observed);
     let stateful_set = observed.live.object(&desired.names.stateful_set());
-    let ours = roster.members().filter(|known| {
-        known.pod.is_some() || known.refusal.is_some() || roster.entry_by_url_or_name(known).is_some()
+    let ours = roster.members().filter(|facts| {
+        facts.pod.is_some() || facts.refusal.is_some() || roster.entry_by_url_or_name(facts).is_some()
     });
-    let status_of = |known: &Known<'_>| MemberStatus {
-        cause: roster.cause_to_display(known),
-        ..member_status(roster.reading, known, roster.entry_by_url_or_name(known), stateful_set)
+    let status_of = |facts: &MemberFacts<'_>| MemberStatus {
+        cause: roster.cause_to_display(facts),
+        ..member_status(roster.reading, facts, roster.entry_by_url_or_name(facts), stateful_set)
     };
     let mut all: Vec<MemberStatus> = ours.map(status_of).collect();
     if roster.seems_healthy_but_unreachable() {
         let is_unreached = |name: &str| {
             roster
                 .members()
-                .any(|known| known.name == name && known.query_error_if_otherwise_healthy().is_some())
+                .any(|facts| facts.name == name && facts.query_error_if_otherwise_healthy().is_some())
         };
         all.iter_mut().filter(|member| is_unreached(&member.name)).for_each(|member| member.healthy = None);
     }
@@ -39,7 +39,7 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
         if all.iter().all(|status| status.name != other.name) {
             // A member has no name in etcd until it first starts.
             let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
-            all.push(member_status(roster.reading, &Known::named(&name), Some(other), None));
+            all.push(member_status(roster.reading, &MemberFacts::named(&name), Some(other), None));
         }
     }
     all.sort_by(|status, other| status.name.cmp(&other.name));
@@ -48,40 +48,40 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
 
 fn member_status(
     reading: Option<&EtcdReading>,
-    known: &Known<'_>,
+    facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     stateful_set: Option<&Object>,
 ) -> MemberStatus {
-    let answer = known.answer();
+    let answer = facts.answer();
     let leads = |member: &Member| reading.and_then(EtcdReading::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
-    let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| known.ordinal < all);
+    let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
     let problem =
-        known.describe_mixup().or_else(|| describe_problem(reading, known, listed, will_be_recreated));
+        facts.describe_mixup().or_else(|| describe_problem(reading, facts, listed, will_be_recreated));
     MemberStatus {
-        name: known.name.clone(),
+        name: facts.name.clone(),
         id: listed.map(|member| member.id),
         listed: reading.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
         leader: reading
-            .map(|_| (answer.is_some() || known.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
+            .map(|_| (answer.is_some() || facts.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
         // If no member responds, health is unknown unless Kubernetes shows a problem.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
         cause: None,
-        likely: known.likely_cause().map(|cause| Likely(cause.to_string())),
-        evidence: known.clues(),
+        likely: facts.likely_cause().map(|cause| Likely(cause.to_string())),
+        evidence: facts.clues(),
         version: answer.map(|status| status.version.clone()),
-        node: known.pod.and_then(|pod| pod.node.clone()),
-        zone: known.node.and_then(|node| node.zone.clone()),
+        node: facts.pod.and_then(|pod| pod.node.clone()),
+        zone: facts.node.and_then(|node| node.zone.clone()),
         db_size: answer.map(|status| status.db_size),
         db_size_in_use: answer.map(|status| status.db_size_in_use),
         quota: answer.and_then(|status| running_quota(status, stateful_set)),
-        restarts: known.pod.map(|pod| pod.restarts),
-        killed_for_memory: known.pod.and_then(|pod| pod.killed_for_memory),
+        restarts: facts.pod.map(|pod| pod.restarts),
+        killed_for_memory: facts.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
         performance: reading
-            .and_then(|reading| Some(reading.vitals.get(&known.name)?.as_ref().ok()?.performance.clone())),
+            .and_then(|reading| Some(reading.vitals.get(&facts.name)?.as_ref().ok()?.performance.clone())),
     }
 }
 
@@ -89,51 +89,51 @@ fn member_status(
 /// more specific than a failure to respond.
 fn describe_problem(
     reading: Option<&EtcdReading>,
-    known: &Known<'_>,
+    facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     will_be_recreated: bool,
 ) -> Option<String> {
-    if known.is_ready_without_client_port() {
+    if facts.is_ready_without_client_port() {
         return Some("is Ready, but does not answer".to_owned());
     }
-    if known.is_unresponsive_but_voting() {
-        let node = known.silent_node().unwrap_or("its former node");
+    if facts.is_unresponsive_but_voting() {
+        let node = facts.silent_node().unwrap_or("its former node");
         return Some(format!(
             "still votes, but its status cannot be read: the kubelet of {node} is not responding"
         ));
     }
-    if known.answer().is_none()
-        && known.not_ready_node_if_unresponsive().is_none()
-        && let Some(cause) = known.describe_finalizer_or_rejection()
+    if facts.answer().is_none()
+        && facts.not_ready_node_if_unresponsive().is_none()
+        && let Some(cause) = facts.describe_finalizer_or_rejection()
     {
         return Some(format!("is down: {cause}"));
     }
-    let stopped = describe_stopped_pod(known, will_be_recreated);
+    let stopped = describe_stopped_pod(facts, will_be_recreated);
     let Some(reading) = reading else {
-        let is_unready = known.pod.is_some_and(|pod| pod.unready_since.is_some())
-            && known.not_ready_node_if_unresponsive().is_none();
+        let is_unready = facts.pod.is_some_and(|pod| pod.unready_since.is_some())
+            && facts.not_ready_node_if_unresponsive().is_none();
         return stopped
             .or_else(|| is_unready.then(|| "is running, but does not answer and is not Ready".to_owned()));
     };
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
     };
-    let complaint = complaint(reading, member, &known.name)?;
-    if let Some(reason) = known.query_error_if_otherwise_healthy() {
+    let complaint = complaint(reading, member, &facts.name)?;
+    if let Some(reason) = facts.query_error_if_otherwise_healthy() {
         return Some(format!("does not answer this tool, although its pod is Ready: {reason}"));
     }
-    Some(match known.pod {
+    Some(match facts.pod {
         None if will_be_recreated => "has no pod; the StatefulSet has not created one yet".to_owned(),
-        Some(_) if known.answer().is_none() => stopped.unwrap_or(complaint),
+        Some(_) if facts.answer().is_none() => stopped.unwrap_or(complaint),
         _ => complaint,
     })
 }
 
 /// Uses a pod's status to explain why it is down. Returns `None` if the pod does not exist or might be running.
-fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<String> {
-    let pod = known.pod?;
+fn describe_stopped_pod(facts: &MemberFacts<'_>, will_be_recreated: bool) -> Option<String> {
+    let pod = facts.pod?;
     if pod.terminating
-        && let Some(node) = known.silent_node()
+        && let Some(node) = facts.silent_node()
     {
         return Some(format!(
             "is on {node}, which is not Ready: the pod will be recreated when the node recovers or you \
@@ -153,7 +153,7 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
             Some("has exited and is being restarted".to_owned())
         }
         Some(trouble)
-            if pod.mounts_no_pvc && trouble.shows_data_loss() && known.has_logged_empty_volume() =>
+            if pod.mounts_no_pvc && trouble.shows_data_loss() && facts.has_logged_empty_volume() =>
         {
             Some(
                 "is not running: its data was lost when its previous pod was deleted, and the member cannot \
@@ -162,7 +162,7 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
             )
         }
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
-        None if pod.phase == "Pending" && known.clues().is_empty() => Some("is starting".to_owned()),
+        None if pod.phase == "Pending" && facts.clues().is_empty() => Some("is starting".to_owned()),
         None if pod.phase == "Pending" => Some("has not started".to_owned()),
         None => None,
     }

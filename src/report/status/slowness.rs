@@ -156,10 +156,10 @@ fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String>
 
 fn memory_pressure_warning(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
     let shares = measured.iter().filter_map(|(member, figures)| {
-        let known = roster.members().find(|known| known.name == member.name)?;
-        let limit = *known.pod?.counted.get("limits.memory")?;
-        let log = roster.vitals(known)?.log_bytes;
-        let files = known.answer()?.db_size.unsigned_abs() + log;
+        let facts = roster.members().find(|facts| facts.name == member.name)?;
+        let limit = *facts.pod?.counted.get("limits.memory")?;
+        let log = roster.vitals(facts)?.log_bytes;
+        let files = facts.answer()?.db_size.unsigned_abs() + log;
         let held = figures.memory_bytes + if stack.storage.kind == StorageKind::Memory { files } else { 0 };
         Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))
     });

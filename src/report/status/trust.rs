@@ -10,7 +10,7 @@ use crate::{
     value::certificate::Side,
     world::{
         observed::{Live, Observed},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -26,15 +26,15 @@ pub fn add_handshakes(
 ) {
     for member in members {
         member.tls = observed.handshakes.get(&member.name).cloned().unwrap_or_default();
-        let Some(known) =
-            members_refusing_certificate(roster, outlived).find(|known| known.name == member.name)
+        let Some(facts) =
+            members_refusing_certificate(roster, outlived).find(|facts| facts.name == member.name)
         else {
             continue;
         };
         member.healthy = Some(false);
         if member.problem.is_none() {
             member.problem = Some(INVALID_CA_PROBLEM.to_owned());
-        } else if known.certain_cause().is_none() {
+        } else if facts.certain_cause().is_none() {
             member.cause = Some(format!("it {INVALID_CA_PROBLEM}"));
         }
     }
@@ -42,8 +42,8 @@ pub fn add_handshakes(
 
 /// Lists any members that must restart soon to load a new CA.
 pub fn restart_note(roster: &Roster<'_>, outlived: &Outlived) -> Option<String> {
-    let soon = roster.members().filter(|known| outlived.soon.contains(&known.ordinal));
-    let names = Vec::from_iter(soon.map(|known| known.name.as_str())).join(", ");
+    let soon = roster.members().filter(|member| outlived.soon.contains(&member.ordinal));
+    let names = Vec::from_iter(soon.map(|member| member.name.as_str())).join(", ");
     (!names.is_empty())
         .then(|| format!("{names} must restart soon: the loaded CA is expiring or being replaced"))
 }
@@ -63,8 +63,8 @@ pub fn failures(
 fn members_refusing_certificate<'a, 'r>(
     roster: &'a Roster<'r>,
     outlived: &'a Outlived,
-) -> impl Iterator<Item = &'a Known<'r>> {
-    roster.members().filter(|known| outlived.refusing.contains(&known.ordinal))
+) -> impl Iterator<Item = &'a MemberFacts<'r>> {
+    roster.members().filter(|member| outlived.refusing.contains(&member.ordinal))
 }
 
 /// Reports members that rejected a valid admin certificate.
@@ -74,9 +74,9 @@ fn rejected_certificate_failure(
     outlived: &Outlived,
     now: Timestamp,
 ) -> Option<Failure> {
-    let refusals = members_refusing_certificate(roster, outlived).filter_map(|known| {
-        let handshake = observed.handshakes.get(&known.name)?.get(&Side::Client)?;
-        handshake.refused.map(|_| (known.name.as_str(), handshake))
+    let refusals = members_refusing_certificate(roster, outlived).filter_map(|member| {
+        let handshake = observed.handshakes.get(&member.name)?.get(&Side::Client)?;
+        handshake.refused.map(|_| (member.name.as_str(), handshake))
     });
     let (names, handshakes): (Vec<&str>, Vec<_>) = refusals.unzip();
     let accepted = handshakes.first()?.accepts.as_deref().unwrap_or_default().join(", ");

@@ -66,11 +66,11 @@ pub fn check_cluster_stages(
 /// Reports a loss of quorum based on the recorded members' metrics. The members that report no leader are set aside.
 /// Quorum is lost if the remaining members cannot form a majority.
 pub fn no_leader_failure(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
-    let recorded: Vec<_> = roster.members().filter(|known| known.record.is_some()).collect();
+    let recorded: Vec<_> = roster.members().filter(|member| member.record.is_some()).collect();
     let leaderless: Vec<&str> = recorded
         .iter()
-        .filter(|known| known.evidence().is_some_and(|evidence| evidence.has_leader == Some(false)))
-        .map(|known| known.name.as_str())
+        .filter(|member| member.evidence().is_some_and(|evidence| evidence.has_leader == Some(false)))
+        .map(|member| member.name.as_str())
         .collect();
     if leaderless.is_empty() || recorded.len() - leaderless.len() >= quorum(recorded.len()) {
         return None;
@@ -116,11 +116,13 @@ fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Fail
             .or_default()
             .push(Failure::new(cut.to_string(), seen));
     }
-    for known in roster.members() {
-        if let Some(cause @ Cause::Link(link, line)) = known.cause_from_evidence() {
+    for member in roster.members() {
+        if let Some(cause @ Cause::Link(link, line)) = member.cause_from_evidence() {
             let seen = Seen::new("a member's log", line.at, &line.text);
-            let failure =
-                Failure::new(format!("a request between {} and another member has failed", known.name), seen);
+            let failure = Failure::new(
+                format!("a request between {} and another member has failed", member.name),
+                seen,
+            );
             failures.entry(*link).or_default().push(failure.with_likely_cause(Some(cause.to_string())));
         }
     }

@@ -12,9 +12,9 @@ const MIN_ZONES: usize = 3;
 pub fn note(live: &Live, roster: &Roster<'_>) -> Option<String> {
     let zones = live.nodes.found()?.iter().filter_map(|node| node.zone.as_deref());
     let mut members: BTreeMap<&str, Vec<&str>> = zones.map(|zone| (zone, Vec::new())).collect();
-    for known in roster.members() {
-        if let Some(zone) = known.node.and_then(|node| node.zone.as_deref()) {
-            members.entry(zone).or_default().push(&known.name);
+    for member in roster.members() {
+        if let Some(zone) = member.node.and_then(|node| node.zone.as_deref()) {
+            members.entry(zone).or_default().push(&member.name);
         }
     }
     let (crowded, sharing) = members.iter().max_by_key(|(_, names)| names.len())?;

@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use super::Texts;
 use crate::{
     stack::{finding::Finder, places::join_key_path, syntax, walk::most_similar_name},
-    value::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates},
+    value::version::{
+        Feature, FlagSupport, Version, flag_of_variable, flag_support, flags, gate_of_flag, gates,
+    },
 };
 
 const HELP_FIXED: &str = "remove it; the tool manages this option, and no other value would work";
@@ -144,7 +146,7 @@ pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, a
                 &format!("the variable `{name}`"),
                 "use `etcd.extra_args.feature-gates`",
             );
-        } else if arguments.contains_key(&flag) && flag_known(version, &flag) == Known::Yes {
+        } else if arguments.contains_key(&flag) && flag_support(version, &flag) == FlagSupport::Yes {
             f.key_error(
                 "stack::duplicate",
                 &key,
@@ -186,21 +188,21 @@ fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, 
         Some(_) => format!("ETCD_{}", flag.to_uppercase().replace('-', "_")),
         None => flag.to_owned(),
     };
-    let (label, help) = match flag_known(version, flag) {
-        Known::Yes => return,
-        Known::Renamed(other) => (
+    let (label, help) = match flag_support(version, flag) {
+        FlagSupport::Yes => return,
+        FlagSupport::Renamed(other) => (
             "has another name in this version".to_owned(),
             Some(format!("write `{}`", in_written_style(&other))),
         ),
-        Known::Gate(gate) => (
+        FlagSupport::Gate(gate) => (
             "replaced by a feature gate in this version".to_owned(),
             Some(format!("write `extra_args.feature-gates = \"{gate}=true\"`")),
         ),
-        Known::OnlyIn(minors) => {
+        FlagSupport::OnlyIn(minors) => {
             let minors: Vec<String> = minors.iter().map(|minor| format!("3.{minor}")).collect();
             (format!("only in {}", minors.join(" and ")), Some("remove it".to_owned()))
         }
-        Known::No => match most_similar_name(flag, &flags(version)) {
+        FlagSupport::No => match most_similar_name(flag, &flags(version)) {
             Some(near) => (format!("did you mean `{}`?", in_written_style(near)), None),
             None => ("no supported version has this flag".to_owned(), None),
         },

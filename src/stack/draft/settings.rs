@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Row, quoted};
 use crate::value::{
     quantity::Quantity,
-    version::{Known, Version, flag_known},
+    version::{FlagSupport, Version, flag_support},
 };
 
 /// etcd options by name, without the leading dashes. Each entry is (value, setting that the value came from).
@@ -62,15 +62,15 @@ pub fn convert_remaining_options(options: Options, version: Version) -> (Vec<Row
     let mut rows = Vec::new();
     let mut omitted = Vec::new();
     for (name, (value, from)) in options {
-        let key = match flag_known(version, &name) {
+        let key = match flag_support(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
             // `take_etcd_rows` has already removed both compaction options, unless the mode is unknown.
             _ if name.starts_with("auto-compaction-") => {
                 Err("the compaction mode must be `periodic` or `revision`".to_owned())
             }
-            Known::Renamed(other) => Ok(other),
-            Known::Yes => Ok(name),
-            Known::Gate(_) | Known::OnlyIn(_) | Known::No => {
+            FlagSupport::Renamed(other) => Ok(other),
+            FlagSupport::Yes => Ok(name),
+            FlagSupport::Gate(_) | FlagSupport::OnlyIn(_) | FlagSupport::No => {
                 Err(format!("etcd {version} has no such option"))
             }
         };

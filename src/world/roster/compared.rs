@@ -6,18 +6,18 @@
 
 use std::collections::BTreeMap;
 
-use super::{Known, Roster};
+use super::{MemberFacts, Roster};
 use crate::value::vitals::Vitals;
 
 impl Roster<'_> {
     /// Returns the member's metrics, if they were read.
-    pub(crate) fn vitals(&self, known: &Known<'_>) -> Option<&Vitals> {
-        self.reading?.vitals.get(&known.name)?.as_ref().ok()
+    pub(crate) fn vitals(&self, member: &MemberFacts<'_>) -> Option<&Vitals> {
+        self.reading?.vitals.get(&member.name)?.as_ref().ok()
     }
 
     /// Whether the member is sending a snapshot to a client right now.
-    pub(crate) fn is_sending_snapshot(&self, known: &Known<'_>) -> bool {
-        self.vitals(known).is_some_and(|vitals| vitals.snapshots > 0)
+    pub(crate) fn is_sending_snapshot(&self, member: &MemberFacts<'_>) -> bool {
+        self.vitals(member).is_some_and(|vitals| vitals.snapshots > 0)
     }
 
     /// Returns the members whose measurement exceeds the baseline by more than 50% and by more than `margin`. The
@@ -25,18 +25,18 @@ impl Roster<'_> {
     pub(crate) fn outliers(
         &self,
         margin: u64,
-        measure: impl Fn(&Known<'_>) -> Option<u64>,
+        measure: impl Fn(&MemberFacts<'_>) -> Option<u64>,
     ) -> BTreeMap<&str, (u64, u64)> {
-        let healthy = self.members().filter(|known| known.is_voter() && self.ailment(known).is_none());
+        let healthy = self.members().filter(|member| member.is_voter() && self.ailment(member).is_none());
         let baseline = healthy.filter_map(&measure).min();
         let measurements =
-            self.members().filter_map(|known| Some((known.name.as_str(), (measure(known)?, baseline?))));
+            self.members().filter_map(|member| Some((member.name.as_str(), (measure(member)?, baseline?))));
         measurements.filter(|(_, (value, baseline))| *value > baseline + margin.max(baseline / 2)).collect()
     }
 
     /// Returns the members whose database is over 50% and over 16 MiB larger than the smallest among healthy
     /// voters. Each name maps to `(size, smallest size)` in bytes.
     pub(crate) fn oversized_databases(&self) -> BTreeMap<&str, (u64, u64)> {
-        self.outliers(16 << 20, |known| Some(known.answer()?.db_size.unsigned_abs()))
+        self.outliers(16 << 20, |member| Some(member.answer()?.db_size.unsigned_abs()))
     }
 }

@@ -16,7 +16,7 @@
 //! other members no longer hear from it, `should_be_replaced` advises the user to replace it. But the node may come
 //! back, so `proof_of_data_loss` does not let the guard act until the volume's only node has been deleted.
 
-use super::Known;
+use super::MemberFacts;
 use crate::{
     desired::{Names, bootstrap_data_dir},
     value::crash_log::{self, Hindrance, Loss},
@@ -67,41 +67,41 @@ pub struct Diagnosis<'a> {
 }
 
 impl<'a> Diagnosis<'a> {
-    /// Gathers the facts about one member. `known` has no diagnosis yet.
+    /// Gathers the facts about one member. `member` has no diagnosis yet.
     pub(super) fn of(
-        known: &Known<'_>,
+        member: &MemberFacts<'_>,
         names: &Names,
         live: &'a Live,
         reading: Option<&EtcdReading>,
     ) -> Self {
-        let Known { pod, pvc, record, .. } = *known;
+        let MemberFacts { pod, pvc, record, .. } = *member;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
-        let volume = volume_on_deleted_node(live, &names.pvc(known.ordinal));
-        let evidence = current_evidence(known, live);
+        let volume = volume_on_deleted_node(live, &names.pvc(member.ordinal));
+        let evidence = current_evidence(member, live);
         let cause = evidence.as_ref().and_then(|evidence| {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
-            causes::find_in_evidence(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
+            causes::find_in_evidence(&member.name, evidence, &pods, &names.peer_url(member.ordinal))
         });
         let cut = reading
             .into_iter()
             .flat_map(links::confirmed_failures)
-            .find(|cut| cut.involves_member(&known.name));
+            .find(|cut| cut.involves_member(&member.name));
         // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let has_os_error = log.any(|line| crash_log::find_os_error_message(&line.text).is_some());
-        let loss = if has_os_error { None } else { known.crash_output().and_then(crash_log::loss) };
+        let loss = if has_os_error { None } else { member.crash_output().and_then(crash_log::loss) };
         // If the data directory has a unique path, someone else's volume looks empty to etcd. So missing data counts
         // as a mixup whenever the volume could belong to someone else.
         let data_dir =
             live.object(&names.bootstrap()).and_then(bootstrap_data_dir).unwrap_or(names.default_data_dir());
         let is_suspected_mixup = names.has_unique_data_path(data_dir)
             && loss == Some(Loss::VolumeEmpty)
-            && known.may_have_wrong_volume(reading);
-        let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.mixup_that_caused_stop());
+            && member.may_have_wrong_volume(reading);
+        let mixup = live.mixups.get(&member.name).cloned().or_else(|| member.mixup_that_caused_stop());
         Diagnosis {
             evidence,
             is_heard: reading
-                .zip(known.id())
+                .zip(member.id())
                 .is_some_and(|(reading, id)| links::is_heard_by_peers(reading, id)),
             mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
             cause,
@@ -117,16 +117,16 @@ impl<'a> Diagnosis<'a> {
             is_new_pod: names.data_in_pods
                 && pod.zip(record).is_some_and(|(pod, record)| record.pvc_uid != pod.uid),
             loss,
-            is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
+            is_corrupt: reading.zip(member.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
             cut,
         }
     }
 }
 
 /// Returns the Events and logs about a member, leaving out Events whose problem has since been resolved.
-fn current_evidence(known: &Known<'_>, live: &Live) -> Option<Evidence> {
-    let mut evidence = live.evidence.get(&known.name)?.clone();
-    if let Some(pod) = known.pod {
+fn current_evidence(member: &MemberFacts<'_>, live: &Live) -> Option<Evidence> {
+    let mut evidence = live.evidence.get(&member.name)?.clone();
+    if let Some(pod) = member.pod {
         let existing: Vec<_> =
             live.objects.values().filter_map(Lookup::found).map(|object| &object.key).collect();
         evidence.events.retain(|event| !event.is_obsolete(pod, &existing));
@@ -160,7 +160,7 @@ pub enum Proof<'a> {
 }
 
 /// Detecting a member that has the wrong volume.
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// If the member appears to have the wrong volume, returns whose data is on it.
     pub(crate) fn mixup(&self) -> Option<&Mixup> {
         self.diagnosis.mixup.as_ref()
@@ -226,7 +226,7 @@ impl Known<'_> {
 }
 
 /// Deciding whether the member's data is lost. The methods that require the strongest evidence come first.
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// Returns proof that the member's data is lost, which lets the guard replace the member without asking.
     ///
     /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
@@ -311,7 +311,7 @@ impl Known<'_> {
 }
 
 /// Checking that the member could restart from its PVC. A PVC problem does not always stop a running member.
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// Returns what is wrong with the PVC that the journal records for this member. `apply` does not restart a
     /// member with such a problem, because it might not start again.
     ///
@@ -347,7 +347,7 @@ impl Known<'_> {
 }
 
 /// Deciding whether the member is really down, and why.
-impl Known<'_> {
+impl MemberFacts<'_> {
     fn sign_of_life(&self) -> SignOfLife {
         let has_lost_contact = self.silent_node().is_some() || self.is_volume_unreachable();
         if self.answer().is_some() {
@@ -480,7 +480,7 @@ impl Known<'_> {
 }
 
 /// Events and logs about a member that is not serving.
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// Returns the member's Events and logs. `None` if it is serving or they were not read, as in a recording.
     pub(crate) fn evidence(&self) -> Option<&Evidence> {
         self.diagnosis.evidence.as_ref()

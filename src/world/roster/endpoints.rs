@@ -13,7 +13,7 @@ use std::net::IpAddr;
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{Known, Roster};
+use super::{MemberFacts, Roster};
 use crate::{
     desired::Names,
     value::{certificate::Side, object::items},
@@ -91,14 +91,14 @@ impl<'a> Roster<'a> {
             None
         };
         let belongs_to_member = |endpoint: &Endpoint<'_>| {
-            self.members().any(|known| {
-                let may_lag = known.pod.is_none_or(|pod| !pod.has_stable_readiness(now));
-                known.pod.is_some_and(|pod| endpoint.points_to_client_port(pod))
-                    || may_lag && endpoint.pod == Some(&known.name)
+            self.members().any(|member| {
+                let may_lag = member.pod.is_none_or(|pod| !pod.has_stable_readiness(now));
+                member.pod.is_some_and(|pod| endpoint.points_to_client_port(pod))
+                    || may_lag && endpoint.pod == Some(&member.name)
             })
         };
-        let member_mismatch = |known: &Known<'a>| {
-            let pod = known.pod.filter(|pod| !pod.terminating)?;
+        let member_mismatch = |member: &MemberFacts<'a>| {
+            let pod = member.pod.filter(|pod| !pod.terminating)?;
             if !pod.missing_labels.is_empty() {
                 return Some(Mismatch::Unlabelled(pod));
             }
@@ -111,7 +111,7 @@ impl<'a> Roster<'a> {
             if !pod.has_stable_readiness(now) || !pod.is_running() {
                 return None;
             }
-            let is_healthy = known.is_voter() && self.ailment(known).is_none() && known.mixup().is_none();
+            let is_healthy = member.is_voter() && self.ailment(member).is_none() && member.mixup().is_none();
             if is_healthy && !client_endpoints.iter().any(|endpoint| endpoint.points_to_client_port(pod)) {
                 return Some(if pod.ready {
                     Mismatch::LeftOut(pod, Side::Client)

@@ -9,7 +9,7 @@
 
 use jiff::Timestamp;
 
-use super::{Known, Roster};
+use super::{MemberFacts, Roster};
 use crate::{
     value::member::quorum,
     world::{
@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-impl Known<'_> {
+impl MemberFacts<'_> {
     /// Returns the error from querying the member, provided that it otherwise looks healthy: its pod is Ready, its
     /// node is not reported as NotReady, and its log shows no fault.
     pub(crate) fn query_error_if_otherwise_healthy(&self) -> Option<&str> {
@@ -37,22 +37,22 @@ impl Roster<'_> {
     /// timeout.
     pub(crate) fn seems_healthy_but_unreachable(&self) -> bool {
         let Some(reading) = self.reading else { return false };
-        let mut unresponsive = self.members().filter(|known| known.is_voter() && known.answer().is_none());
+        let mut unresponsive = self.members().filter(|member| member.is_voter() && member.answer().is_none());
         links::responding_voters(reading).count() < quorum(self.voters())
             && links::responding_voters(reading).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
-            && unresponsive.all(|known| known.query_error_if_otherwise_healthy().is_some())
+            && unresponsive.all(|member| member.query_error_if_otherwise_healthy().is_some())
     }
 
     /// Returns the members that this tool can reach but the guard cannot. Skips pods that changed recently, because
     /// the guard's report may predate the change.
     pub(crate) fn unreached_by_guard<'l>(&self, live: &'l Live, now: Timestamp) -> Vec<&'l Unreached> {
         let is_up = |unreached: &&Unreached| {
-            self.members().filter(|known| known.name == unreached.member).any(|known| {
-                let is_same_pod = known.pod.is_some_and(|pod| pod.ip == Some(unreached.address.ip()));
-                known.answer().is_some()
+            self.members().filter(|member| member.name == unreached.member).any(|member| {
+                let is_same_pod = member.pod.is_some_and(|pod| pod.ip == Some(unreached.address.ip()));
+                member.answer().is_some()
                     && is_same_pod
-                    && known.pod.is_some_and(|pod| pod.ready && pod.has_stable_readiness(now))
+                    && member.pod.is_some_and(|pod| pod.ready && pod.has_stable_readiness(now))
             })
         };
         let obstacles = live.guard_obstacles.found().into_iter().flatten();

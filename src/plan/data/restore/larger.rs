@@ -15,7 +15,7 @@ use crate::{
     value::quantity::Quantity,
     world::{
         observed::{Pvc, journal::Restored},
-        roster::Known,
+        roster::MemberFacts,
         rules::pvcs::expansion::may_allow_expansion,
     },
 };
@@ -54,14 +54,14 @@ pub fn ordinals_to_enlarge(given: Given<'_>, recreates_stateful_set: bool) -> BT
 pub fn may_recreate_stateful_set(given: Given<'_>) -> bool {
     let size = given.desired.stack.storage.size;
     let small = ordinals_with_undersized_pvcs(given);
-    let fits = |member: &Known<'_>| {
+    let fits = |member: &MemberFacts<'_>| {
         small.contains(&member.ordinal) && !member.is_volume_unreachable()
             || member.pvc.is_none_or(|pvc| pvc.requested == Some(size))
     };
     // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
     let is_due = run.is_some_and(|run| run.intended.restore.is_some())
-        || given.roster.members().any(Known::is_full_and_unexpandable);
+        || given.roster.members().any(MemberFacts::is_full_and_unexpandable);
     given.restore.is_some_and(Restored::is_recovery) && is_due && given.roster.members().all(fits)
 }
 

@@ -12,14 +12,14 @@ use crate::{
     value::member::{Role, quorum},
     world::{
         observed::{Live, Pvc, journal::Source},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
 /// Returns the voters recorded in the journal. If the journal was deleted, uses etcd's member list. If no member
 /// responds either, estimates the number of voters with `estimate_cluster_size`.
-pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a Known<'a>> {
-    let recorded: Vec<&Known<'_>> = roster.members().filter(|member| member.record.is_some()).collect();
+pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a MemberFacts<'a>> {
+    let recorded: Vec<&MemberFacts<'_>> = roster.members().filter(|member| member.record.is_some()).collect();
     // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
     let has_recorded_bootstrap = live.journal.found().is_some_and(|journal| {
         let bootstrap = journal.bootstrap.as_ref();
@@ -34,7 +34,7 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     if !recorded.is_empty() || has_recorded_bootstrap || !has_cluster_annotation || is_half_adopted {
         return recorded;
     }
-    let is_voter = |member: &&Known<'_>| match roster.reading {
+    let is_voter = |member: &&MemberFacts<'_>| match roster.reading {
         Some(_) => member.is_voter(),
         None => member.pod.is_some() || member.ordinal < estimate_cluster_size(desired, live, roster),
     };
@@ -101,12 +101,12 @@ fn has_too_few_voters(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
-    is_lost: fn(&Known<'_>) -> bool,
+    is_lost: fn(&MemberFacts<'_>) -> bool,
 ) -> bool {
     let all_voters = voters(desired, live, roster);
     // Without a quorum, the member list may be stale and omit a recently added member. So an unlisted member only
     // counts as removed if its process also keeps exiting, which is what removed members do.
-    let is_removed = |member: &Known<'_>| {
+    let is_removed = |member: &MemberFacts<'_>| {
         let exits = member.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
         roster.reading.is_some() && member.listed.is_none() && exits
     };
@@ -118,7 +118,7 @@ fn has_too_few_voters(
 
 /// Counts the voters that etcd lists, but that have never started and have no pod. They raise the quorum. Skips
 /// those that are already `counted`.
-fn count_unstarted_voters(roster: &Roster<'_>, counted: &[&Known<'_>]) -> usize {
+fn count_unstarted_voters(roster: &Roster<'_>, counted: &[&MemberFacts<'_>]) -> usize {
     roster
         .members()
         .filter(|member| member.pod.is_none() && counted.iter().all(|voter| voter.ordinal != member.ordinal))

@@ -31,7 +31,7 @@ use crate::{
             Journal, Observed,
             journal::{Restored, Source},
         },
-        roster::{Known, Roster, pvc_names_of},
+        roster::{MemberFacts, Roster, pvc_names_of},
     },
 };
 
@@ -81,16 +81,17 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
-    let answers = |member: &Known<'_>| member.answer().is_some() && !lost_ca::locks_us_out(intended);
-    let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|member| answers(member)).collect();
+    let answers = |member: &MemberFacts<'_>| member.answer().is_some() && !lost_ca::locks_us_out(intended);
+    let answering: Vec<&MemberFacts<'_>> =
+        all_voters.iter().copied().filter(|member| answers(member)).collect();
     let to_read = all_voters.iter().copied().filter(|member| stops_first || !answers(member));
-    let may_have_data = |member: &&Known<'_>| {
+    let may_have_data = |member: &&MemberFacts<'_>| {
         // A new pod cannot mount a PVC that is being deleted.
         member.may_hold_data()
             && !member.is_pvc_terminating()
             && intended.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
     };
-    let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
+    let (stranded, volumes): (Vec<&MemberFacts<'_>>, Vec<&MemberFacts<'_>>) =
         to_read.filter(may_have_data).partition(|member| member.is_volume_unreachable());
     // The first member's volume is always needed, because the recovered data is restored onto it.
     let is_needed =
@@ -107,7 +108,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
     {
         return Err(reason);
     }
-    let ordinals = |members: &[&Known<'_>]| members.iter().map(|member| member.ordinal).collect();
+    let ordinals = |members: &[&MemberFacts<'_>]| members.iter().map(|member| member.ordinal).collect();
     let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
     if volumes.iter().any(|member| !intended.read.contains_key(&member.name)) {
         return Ok(remains);
@@ -128,7 +129,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
 /// may still be running on a NotReady node, or enough members have their volumes to regain quorum.
 fn check_recovery_is_needed(
     given: Given<'_>,
-    all_voters: &[&Known<'_>],
+    all_voters: &[&MemberFacts<'_>],
     when: RecoverWhen,
 ) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
@@ -175,7 +176,7 @@ fn check_recovery_is_needed(
     {
         return None;
     }
-    let left: Vec<&Known<'_>> =
+    let left: Vec<&MemberFacts<'_>> =
         all_voters.iter().copied().filter(|member| !member.cannot_start_again()).collect();
     if unreachable_volume_help(&left).is_none()
         && let Some(reason) = stalled::explain_premature_recovery(given)
@@ -204,15 +205,15 @@ fn not_yet(reason: impl Into<Message>, help: impl Into<Help>) -> Option<Blocked>
 /// as soon as the member's pod stops. If there are `other_volumes`, the help offers to recover from those instead.
 fn check_terminating_pvcs(
     given: Given<'_>,
-    all_voters: &[&Known<'_>],
-    other_volumes: &[&Known<'_>],
+    all_voters: &[&MemberFacts<'_>],
+    other_volumes: &[&MemberFacts<'_>],
 ) -> Option<Blocked> {
-    let is_kept_by_its_pod = |member: &&Known<'_>| {
+    let is_kept_by_its_pod = |member: &&MemberFacts<'_>| {
         member.pod.is_some_and(|pod| !pod.terminating)
             && member.may_hold_data()
             && member.is_pvc_terminating()
     };
-    let kept: Vec<&Known<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
+    let kept: Vec<&MemberFacts<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
     if kept.is_empty() {
         return None;
     }
@@ -236,7 +237,7 @@ fn check_terminating_pvcs(
 
 /// Builds the error for a cluster that has no data left to recover. The help points to the best alternative: a pod
 /// that still mounts its volume, an interrupted run's snapshot, or a backup.
-fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
+fn data_gone_error(given: Given<'_>, all_voters: &[&MemberFacts<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     if let Some(reason) = check_terminating_pvcs(given, all_voters, &[]) {
         return reason;
@@ -263,12 +264,12 @@ fn saved_snapshot_revision(given: Given<'_>) -> Option<i64> {
     Some(run.snapshot.as_ref()?.revision)
 }
 
-fn join_names(members: &[&Known<'_>]) -> String {
+fn join_names(members: &[&MemberFacts<'_>]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
-fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
+fn unreachable_volume_help(members: &[&MemberFacts<'_>]) -> Option<String> {
     let pvcs = pvc_names_of(members.iter().copied().filter(|member| member.is_volume_unreachable()));
     (!pvcs.is_empty()).then(|| {
         format!(
@@ -301,7 +302,7 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
 /// a sentence.
 pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
-    let revision = |member: &Known<'_>| {
+    let revision = |member: &MemberFacts<'_>| {
         let revision = member
             .answer()
             .map(|status| status.revision)
@@ -311,7 +312,7 @@ pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
     };
     let snapshot = way_back::newest_backup_of_cluster(desired, live)
         .map(|backup| format!("; {} has {backup}", backup.describe_as_newest()));
-    let stranded: Vec<&Known<'_>> =
+    let stranded: Vec<&MemberFacts<'_>> =
         roster.members().filter(|member| member.is_volume_unreachable()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", join_names(&stranded))
@@ -328,7 +329,7 @@ pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
 /// Reports how many Raft entries exist only in the write-ahead logs. A recovery loses these entries, because it does
 /// not replay the logs. Returns `None` if a member responds, or if no member has logged that its database is behind.
 pub fn describe_writes_only_in_wal(roster: &Roster<'_>) -> Option<String> {
-    let behind = |member: &Known<'_>| member.evidence()?.database_behind;
+    let behind = |member: &MemberFacts<'_>| member.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
     let database = databases.into_iter().max()?;
     let log = logs.into_iter().max()?;
@@ -356,7 +357,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         Err(reason) => return Some(reason).filter(|reason| !reason.is(Code::CannotRecover)),
         Ok(remains) => remains,
     };
-    let lost: Vec<&Known<'_>> =
+    let lost: Vec<&MemberFacts<'_>> =
         voters(desired, live, roster).into_iter().filter(|member| member.cannot_start_again()).collect();
     let what = match lost.len() {
         // No member is lost: a recovery has only stopped the members, and is now being abandoned.

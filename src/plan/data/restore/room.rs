@@ -16,7 +16,7 @@ use crate::{
     value::quantity::Quantity,
     world::{
         observed::{DormantCluster, Live, Pvc},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::room::NEW_LOG,
     },
 };
@@ -84,7 +84,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
         return None;
     }
     let free = &given.observed.live.free_bytes;
-    let unmeasured = |member: &Known<'_>| match free.get(&member.name) {
+    let unmeasured = |member: &MemberFacts<'_>| match free.get(&member.name) {
         Some(Ok(_)) => None,
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
@@ -139,13 +139,13 @@ fn count_dormant_databases(live: &Live, pvc: &Pvc) -> usize {
 /// Returns the members that have a PVC and are not being removed by a scale-down.
 fn remaining_members_with_pvcs<'a>(
     Given { desired, roster, .. }: Given<'a>,
-) -> impl Iterator<Item = &'a Known<'a>> {
+) -> impl Iterator<Item = &'a MemberFacts<'a>> {
     roster.members().take(desired.stack.members.into()).filter(|member| member.pvc.is_some())
 }
 
 /// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores
 /// members that are being removed. Returns `None` if the restore writes no new data directory.
-fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
+fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a MemberFacts<'a>, Quantity)> {
     if !needs_etcdutl(given) {
         return None;
     }

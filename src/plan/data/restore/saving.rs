@@ -26,7 +26,7 @@ use crate::{
             Live,
             journal::{Restored, Snapshot, Source},
         },
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -38,7 +38,8 @@ use crate::{
 pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
     let Given { roster, intended, .. } = given;
     // A learner refuses to send a snapshot.
-    let can_send = |member: &&Known<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
+    let can_send =
+        |member: &&MemberFacts<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
     match source {
         Source::Survivors => unsaved_recovery_data(given),
         // A rebuild reads the volumes in the step that restores their data.
@@ -97,7 +98,7 @@ fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
         result => result?,
     };
     if is_stopped
-        || roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)
+        || roster.members().filter_map(MemberFacts::answer).all(|status| status.revision <= saved.revision)
     {
         answering.clear();
     }

@@ -25,7 +25,7 @@ use crate::{
     },
     world::{
         observed::{Live, Observed, Proposal, Pvc, journal::Source},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
@@ -185,7 +185,7 @@ pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -
 
 /// Returns the largest database size that any member reports, in bytes.
 pub fn largest_database_bytes(roster: &Roster<'_>) -> Option<u64> {
-    u64::try_from(roster.members().filter_map(Known::answer).map(|status| status.db_size).max()?).ok()
+    u64::try_from(roster.members().filter_map(MemberFacts::answer).map(|status| status.db_size).max()?).ok()
 }
 
 /// The size of the snapshot to restore; 0 if it is not known.

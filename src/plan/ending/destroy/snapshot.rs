@@ -90,7 +90,7 @@ fn obstacle_to_disconnecting(
     let has_clients = !is_disconnected(desired, &observed.live);
     let restartable =
         deletions.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
-    let lost = roster.members().find_map(|known| Some((&known.name, known.pvc_problem_before_destroy()?)));
+    let lost = roster.members().find_map(|member| Some((&member.name, member.pvc_problem_before_destroy()?)));
     let cannot_restart = |problem: &str, first_step: Message| {
         let reason = format!("members have to restart to disconnect clients, but {problem}");
         Some(Obstacle { reason, first_step: Some(first_step) })
@@ -125,9 +125,9 @@ fn obstacle_to_disconnecting(
 
 /// Warns about a pod on a NotReady node, because no kubelet would confirm its deletion.
 fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
-    roster.members().find_map(|known| {
-        let pod = &known.name;
-        let node = known.silent_node()?;
+    roster.members().find_map(|member| {
+        let pod = &member.name;
+        let node = member.silent_node()?;
         Some(WarningCode::PodOnUnresponsiveNode.warning(format!(
             "{pod} cannot be stopped while {node} does not answer, so the run will stall before the \
              snapshot: first bring {node} back, or delete the node if it is gone for good"

@@ -21,13 +21,13 @@ use crate::{
     },
     world::{
         observed::{Lookup, Members, Mixup, guard::Unreached},
-        roster::{Known, Proof},
+        roster::{MemberFacts, Proof},
     },
 };
 
 /// Returns a need for every member that is proven to have lost its data.
 pub fn lost_member_needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
-    context.roster.members().filter_map(|known| lost_member_need(context, waits, known)).collect()
+    context.roster.members().filter_map(|member| lost_member_need(context, waits, member)).collect()
 }
 
 /// Returns a member's need, or `None` if nothing proves that its data is lost.
@@ -35,9 +35,9 @@ pub fn lost_member_needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Ne
 /// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
 /// delete a PVC, so they require the other voters to be healthy. A volume must also appear lost in more than one pod,
 /// because a failed mount looks empty too.
-fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
-    let (repair, proof) = repair_and_proof(context, known)?;
-    let subject = known.name.clone();
+fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, member: &MemberFacts<'_>) -> Option<Need> {
+    let (repair, proof) = repair_and_proof(context, member)?;
+    let subject = member.name.clone();
     if repair == Repair::LostPod {
         let need = Need::new(context, repair, proof);
         return Some(Need {
@@ -47,30 +47,30 @@ fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<
             ..need
         });
     }
-    let pvc = known.pvc.filter(|pvc| !pvc.terminating && !context.desired.names.data_in_pods);
-    let id = known.id()?;
+    let pvc = member.pvc.filter(|pvc| !pvc.terminating && !context.desired.names.data_in_pods);
+    let id = member.id()?;
     let command = Command::replace(&subject).with_data_loss_allowance(pvc.map(|pvc| pvc.name.clone()));
-    let obstacle = health_obstacle(context, Some(known));
+    let obstacle = health_obstacle(context, Some(member));
     let need =
         Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
     if repair == Repair::LostNode {
         return Some(need);
     }
-    let pod = &known.pod?.uid;
+    let pod = &member.pod?.uid;
     let need = Need { pod: Some(pod.clone()), ..need };
     let is_second_pod = waits.was_lost_in_earlier_pod(id, pod);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
-    if known.has_new_unannotated_pvc() {
+    if member.has_new_unannotated_pvc() {
         return Some(need);
     }
     if !is_second_pod {
-        return Some(need.with_pod_recreation_only(known.ordinal, "only its pod is recreated for now"));
+        return Some(need.with_pod_recreation_only(member.ordinal, "only its pod is recreated for now"));
     }
     let need = Need { proof: format!("{}, even after its pod was recreated", need.proof), ..need };
     if waits.is_proof_fresh(id, pod, context.now) {
         return Some(Need { wait: Default::default(), ..need });
     }
-    Some(Need { stale_proof: Some((known.ordinal, id)), ..need })
+    Some(Need { stale_proof: Some((member.ordinal, id)), ..need })
 }
 
 /// Returns the unhealthy members whose data is not proven to be lost, each with a message for the user. Proving
@@ -78,32 +78,32 @@ fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<
 /// unreachable, the message mentions the failure.
 pub fn unhealthy_without_proof<'a>(
     context: GuardContext<'a>,
-) -> impl Iterator<Item = (&'a Known<'a>, String)> {
-    context.roster.members().filter(move |known| repair_and_proof(context, known).is_none()).filter_map(
-        move |known| {
+) -> impl Iterator<Item = (&'a MemberFacts<'a>, String)> {
+    context.roster.members().filter(move |member| repair_and_proof(context, member).is_none()).filter_map(
+        move |member| {
             let live = &context.observed.live;
-            let what = match (known.listed, known.trouble()) {
-                (None, _) => known.record.map(|_| "is not in etcd's member list".to_owned())?,
-                (_, Some(trouble)) if known.answer().is_none() => {
+            let what = match (member.listed, member.trouble()) {
+                (None, _) => member.record.map(|_| "is not in etcd's member list".to_owned())?,
+                (_, Some(trouble)) if member.answer().is_none() => {
                     format!("does not run ({})", trouble.describe())
                 }
-                _ => match unreached(context, known) {
+                _ => match unreached(context, member) {
                     Some(Unreached { address, error, .. }) => {
                         format!("does not answer the guard at {address}: {error}")
                     }
-                    None => context.roster.complaint(known)?,
+                    None => context.roster.complaint(member)?,
                 },
             };
             let explanation = match (&live.nodes, &live.volumes) {
-                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_volume_unreachable() => {
+                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if member.is_volume_unreachable() => {
                     format!(" ({why})")
                 }
-                _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
+                _ if member.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
                 _ => String::new(),
             };
             Some((
-                known,
-                format!("{} {what}, but there is no proof that its data is lost{explanation}", known.name),
+                member,
+                format!("{} {what}, but there is no proof that its data is lost{explanation}", member.name),
             ))
         },
     )
@@ -111,18 +111,18 @@ pub fn unhealthy_without_proof<'a>(
 
 /// Describes the guard's failure to connect to a member whose pod is running. Returns `None` if there was no
 /// failure, or if the error is unrelated to the network, such as a rejected certificate.
-pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreached> {
-    let pod = known.pod.filter(|pod| pod.is_running() && known.mixup().is_none())?;
+pub fn unreached(context: GuardContext<'_>, member: &MemberFacts<'_>) -> Option<Unreached> {
+    let pod = member.pod.filter(|pod| pod.is_running() && member.mixup().is_none())?;
     let error = match &context.observed.members {
         Members::Failed(why) => why,
-        _ => known.status?.as_ref().err()?,
+        _ => member.status?.as_ref().err()?,
     };
     // The observed state holds a member's error only as text, because recordings store it that way.
     if !stored_error_may_be_filtered(error) {
         return None;
     }
     Some(Unreached {
-        member: known.name.clone(),
+        member: member.name.clone(),
         address: (pod.ip?, pod.client_port?).into(),
         error: error.clone(),
     })
@@ -132,19 +132,19 @@ pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreach
 /// proven, if the member is leaving in a scale-down anyway, or if it has never started.
 fn repair_and_proof(
     GuardContext { desired, roster, .. }: GuardContext<'_>,
-    known: &Known<'_>,
+    member: &MemberFacts<'_>,
 ) -> Option<(Repair, String)> {
-    let name = &known.name;
+    let name = &member.name;
     let wanted = desired.stack.members.into();
     let in_pods = desired.names.data_in_pods;
     let can_be_replaced = if in_pods {
-        lost_in_pods::members_to_replace(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
+        lost_in_pods::members_to_replace(roster, wanted).any(|(lost, _)| lost.ordinal == member.ordinal)
     } else {
         // If a member has never started, its exit proves nothing: the pod could have read an outdated bootstrap
         // ConfigMap.
-        known.ordinal < wanted && known.has_started()
+        member.ordinal < wanted && member.has_started()
     };
-    Some(match known.proof_of_data_loss()? {
+    Some(match member.proof_of_data_loss()? {
         _ if !can_be_replaced => return None,
         Proof::NewPod => (
             Repair::LostPod,

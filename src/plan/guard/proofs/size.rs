@@ -18,7 +18,7 @@ use crate::{
         model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
     value::{command::Command, field::Owned, object::Object, repair::Repair},
-    world::roster::Known,
+    world::roster::MemberFacts,
 };
 
 /// Returns the needs caused by an external scale: reset the replica count or resize the cluster, and delete the old
@@ -58,28 +58,32 @@ pub fn scaling_needs(context: GuardContext<'_>) -> Vec<Need> {
         return vec![Need { obstacle: quorum_obstacle(context), is_exempt_from_limits: true, ..need }];
     }
     // A learner that never starts would keep every other member from being replaced.
-    let not_ready = members_yet_to_join(context).find(|known| !can_join(context, known));
-    let obstacle = not_ready.map(|known| format!("the pod of {} has not started yet", known.name));
+    let not_ready = members_yet_to_join(context).find(|member| !can_join(context, member));
+    let obstacle = not_ready.map(|member| format!("the pod of {} has not started yet", member.name));
     let growth = Need { obstacle: health_obstacle(context, None).or(obstacle), ..need.clone() };
     [growth].into_iter().chain(old_pvc_needs(context, &need)).collect()
 }
 
 /// Returns the members within the desired size that are not in etcd's member list.
-fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>> {
-    context.roster.members().take(context.desired.stack.members.into()).filter(|known| known.listed.is_none())
+fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a MemberFacts<'a>> {
+    context
+        .roster
+        .members()
+        .take(context.desired.stack.members.into())
+        .filter(|member| member.listed.is_none())
 }
 
 /// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
 /// The wait and the command are copied from `base`.
 fn old_pvc_needs(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
-    let need_for_pvc = |known: &Known<'_>| {
-        let subject = known.name.clone();
-        let pvc = known.pvc?;
+    let need_for_pvc = |member: &MemberFacts<'_>| {
+        let subject = member.name.clone();
+        let pvc = member.pvc?;
         let proof = format!("PVC `{}` has the data of a former member", pvc.name);
         Some(Need { repair: Repair::Sizes, subject, identity: pvc.uid.clone(), proof, ..base.clone() })
     };
     members_yet_to_join(context)
-        .filter(|known| has_former_member_pvc(context, known))
+        .filter(|member| has_former_member_pvc(context, member))
         .filter_map(need_for_pvc)
         .collect()
 }
@@ -108,16 +112,17 @@ fn generation(set: &Object) -> u64 {
 }
 
 /// Returns true if a new member's pod is running and we know what its volume contains.
-fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
+fn can_join(context: GuardContext<'_>, member: &MemberFacts<'_>) -> bool {
     let is_known =
-        context.desired.names.data_in_pods || is_unused(known) || has_former_member_pvc(context, known);
-    is_known && known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
+        context.desired.names.data_in_pods || is_unused(member) || has_former_member_pvc(context, member);
+    is_known && member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
 }
 
-/// Returns true if the PVC of `known` has the data of a member that was removed from this cluster: the PVC is
+/// Returns true if the PVC of `member` has the data of a member that was removed from this cluster: the PVC is
 /// annotated with the cluster's ID, but etcd lists no member at that ordinal.
-pub fn has_former_member_pvc(context: GuardContext<'_>, known: &Known<'_>) -> bool {
-    let is_ours =
-        known.pvc.is_some_and(|pvc| pvc.cluster_id.is_some() && pvc.cluster_id == context.journal.cluster_id);
-    is_ours && known.listed.is_none()
+pub fn has_former_member_pvc(context: GuardContext<'_>, member: &MemberFacts<'_>) -> bool {
+    let is_ours = member
+        .pvc
+        .is_some_and(|pvc| pvc.cluster_id.is_some() && pvc.cluster_id == context.journal.cluster_id);
+    is_ours && member.listed.is_none()
 }

@@ -18,7 +18,7 @@ use crate::{
     },
     world::{
         observed::{EtcdReading, Journal, Lookup, Pvc},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::{links, pvcs::Doubt},
     },
 };
@@ -109,10 +109,10 @@ pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
             let urls = member.peer_urls.join(", ");
-            if let Some(known) =
-                roster.members().find(|known| roster.entry_with_changed_peer_url(known) == Some(member))
+            if let Some(facts) =
+                roster.members().find(|facts| roster.entry_with_changed_peer_url(facts) == Some(member))
             {
-                let url = desired.names.peer_url(known.ordinal);
+                let url = desired.names.peer_url(facts.ordinal);
                 let update = Command::tool("connect")
                     .syntax("-- etcdctl member update")
                     .arg(member.id)
@@ -120,7 +120,7 @@ pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
                 let help = message!("{update} restores the URL", update);
                 return Blocked::because(
                     Code::ForeignMember,
-                    format!("the peer URL of {} was changed to {urls}", known.name),
+                    format!("the peer URL of {} was changed to {urls}", facts.name),
                     help,
                 );
             }
@@ -158,15 +158,15 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
     let listed = super::listed_members(given);
     let is_returning = given.intended.restore.is_some()
         && given.observed.live.journal.found().is_some_and(Journal::is_restoring_previous);
-    let lost = given.ordinals_where(|known| match listed.get(&known.ordinal) {
+    let lost = given.ordinals_where(|member| match listed.get(&member.ordinal) {
         None => false,
-        Some(_) if known.pod.is_some() => known.cannot_start_again(),
-        Some((super::UNKNOWN_ID, _)) => known.pvc.is_none(),
+        Some(_) if member.pod.is_some() => member.cannot_start_again(),
+        Some((super::UNKNOWN_ID, _)) => member.pvc.is_none(),
         // A resumed `--restore previous` accepts replaced volumes, because its original plan already named those
         // members.
-        Some(_) if is_returning && known.recorded_pvc_problem() == Some(Doubt::Another) => true,
+        Some(_) if is_returning && member.recorded_pvc_problem() == Some(Doubt::Another) => true,
         // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
-        Some(_) => known.recorded_pvc_problem() == Some(Doubt::Absent),
+        Some(_) => member.recorded_pvc_problem() == Some(Doubt::Absent),
     });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
     // A missing bootstrap ConfigMap is recreated as sealed before any pod starts.
@@ -205,28 +205,28 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     };
     let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
     // Skip members whose logs show the data loss, because the check of the crash logs reports them.
-    let has_logged_loss = |known: &Known<'_>| {
-        state.silent.contains(&known.ordinal) && known.describe_logged_data_loss().is_some()
+    let has_logged_loss = |member: &MemberFacts<'_>| {
+        state.silent.contains(&member.ordinal) && member.describe_logged_data_loss().is_some()
     };
     // A PVC that has never had a volume holds no data, and the plan recreates it.
-    let has_no_data_yet = |known: &Known<'_>| {
-        state.members.get(&known.ordinal) == Some(&Listed::Invited)
-            && state.rollout.unbound.contains(&known.ordinal)
+    let has_no_data_yet = |member: &MemberFacts<'_>| {
+        state.members.get(&member.ordinal) == Some(&Listed::Invited)
+            && state.rollout.unbound.contains(&member.ordinal)
     };
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated = state.quorum
         && !state.in_pods
-        && listed().all(|known| known.recorded_pvc_problem() == Some(Doubt::Recreated));
+        && listed().all(|member| member.recorded_pvc_problem() == Some(Doubt::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
     let lost = listed()
-        .filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known) && !has_no_data_yet(known))
-        .filter_map(|known| {
-            let what = known.recorded_pvc_problem()?;
-            let member = &known.name;
+        .filter(|facts| !is_leaving(&facts.ordinal) && !has_logged_loss(facts) && !has_no_data_yet(facts))
+        .filter_map(|facts| {
+            let what = facts.recorded_pvc_problem()?;
+            let member = &facts.name;
             Some(Blocked::because(
                 Code::PvcLost,
-                format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
+                format!("{} {what}, so {member} {effect}", names.holder(facts.ordinal)),
                 match what {
                     Doubt::Recreated if are_all_recreated => {
                         let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
@@ -251,13 +251,14 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// Returns the advice for a member that has lost its data.
 fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message {
-    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::describe_logged_data_loss).is_none();
+    let has_data =
+        |ordinal: &usize| roster.at(*ordinal).and_then(MemberFacts::describe_logged_data_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     let is_mostly_lost =
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
     // A member on a NotReady node may have newer data.
-    let are_all_seen = roster.members().all(|known| known.not_ready_node_if_unresponsive().is_none());
-    let survivor = roster.most_up_to_date_voter().filter(|known| known.mixup().is_none());
+    let are_all_seen = roster.members().all(|member| member.not_ready_node_if_unresponsive().is_none());
+    let survivor = roster.most_up_to_date_voter().filter(|member| member.mixup().is_none());
     if let Some(survivor) = survivor
         && !state.quorum
         && is_mostly_lost
@@ -301,7 +302,7 @@ pub fn block_if_restart_loses_data(
     state: &State,
 ) -> Option<Blocked> {
     let loses_data =
-        |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(Known::is_pvc_terminating);
+        |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(MemberFacts::is_pvc_terminating);
     let names = state.refusing.iter().filter(loses_data).map(|ordinal| desired.names.member(*ordinal));
     let names: Vec<String> = names.collect();
     let first = names.first()?;
@@ -344,9 +345,9 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
     let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
     let lost = all.filter(should_run).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
-        let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
-        let why = format!("{} is lost: {}", known.name, known.describe_logged_data_loss()?);
-        Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &known.name)))
+        let member = roster.at(*ordinal).filter(|member| member.answer().is_none())?;
+        let why = format!("{} is lost: {}", member.name, member.describe_logged_data_loss()?);
+        Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &member.name)))
     });
     lost.collect()
 }
@@ -376,7 +377,7 @@ fn ordinal_gap_blockers(desired: &Desired, roster: &Roster<'_>, state: &State) -
         )
     };
     let is_removed = |ordinal: &usize| {
-        roster.at(*ordinal).is_none_or(|known| roster.entry_with_changed_peer_url(known).is_none())
+        roster.at(*ordinal).is_none_or(|member| roster.entry_with_changed_peer_url(member).is_none())
     };
     (0..state.wanted.min(*highest)).filter(missing).filter(is_removed).map(gap).collect()
 }
@@ -525,11 +526,11 @@ pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &Etcd
     let mut silent = Vec::new();
     for member in voters {
         match roster.with_id(member.id) {
-            Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
-            Some(known) => {
+            Some(member) if member.answer().is_some() => answer.push(member.name.as_str()),
+            Some(member) => {
                 let why =
-                    known.describe_why_down().or_else(|| known.pod.is_none().then(|| "no pod".to_owned()));
-                silent.push(why.map_or(known.name.clone(), |why| format!("{} ({why})", known.name)));
+                    member.describe_why_down().or_else(|| member.pod.is_none().then(|| "no pod".to_owned()));
+                silent.push(why.map_or(member.name.clone(), |why| format!("{} ({why})", member.name)));
             }
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }

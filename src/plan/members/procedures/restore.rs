@@ -151,7 +151,7 @@ fn volume_readers(
     let Inputs { desired, live, roster, .. } = inputs;
     let data_dir = current_data_dir(desired, live);
     let pod = |ordinal: &usize| {
-        let pod = roster.at(*ordinal).and_then(|known| known.pod);
+        let pod = roster.at(*ordinal).and_then(|member| member.pod);
         let is_mounted = has_pods && pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating);
         (
             desired.names.member(*ordinal),
@@ -186,7 +186,7 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
 fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let keys = || remaining.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.pvc(*ordinal)));
     let all = keys().map(|(_, key)| key.to_string()).collect::<Vec<_>>().join(", ");
-    let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|known| known.volume_is_gone());
+    let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|member| member.volume_is_gone());
     let title = match remaining.to_delete.iter().all(is_gone) {
         true => format!("delete {all} and its data, because its volume was deleted"),
         false => format!("delete {all} with the old data, because the volumes cannot grow"),

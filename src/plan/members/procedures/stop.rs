@@ -40,12 +40,12 @@ impl Move for StopAll {
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let names = &inputs.desired.names;
         let to_stop =
-            inputs.roster.members().filter(|known| known.pod.is_some() || known.ordinal < before.replicas);
-        let ordinals: Vec<usize> = to_stop.map(|known| known.ordinal).collect();
+            inputs.roster.members().filter(|member| member.pod.is_some() || member.ordinal < before.replicas);
+        let ordinals: Vec<usize> = to_stop.map(|member| member.ordinal).collect();
         let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
         let has_quorum = inputs.roster.has_quorum()
             || inputs.roster.serves_unseen()
-            || inputs.roster.members().any(|known| known.is_ready_without_client_port());
+            || inputs.roster.members().any(|member| member.is_ready_without_client_port());
         let cost = |member| if has_quorum { Cost::Downtime { member } } else { Cost::Restart { member } };
         let how_long =
             self.downtime.as_ref().map_or("until they start again".to_owned(), |time| format!("for {time}"));

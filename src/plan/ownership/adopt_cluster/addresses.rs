@@ -21,21 +21,24 @@ use crate::{
     },
     world::{
         observed::{Live, Lookup, Members, Observed},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
     },
 };
 
 /// Returns the members whose peer URL needs correcting, each paired with the roster entry of its pod.
-fn misaddressed_members<'a>(desired: &Desired, roster: &'a Roster<'a>) -> Vec<(&'a Known<'a>, &'a Member)> {
+fn misaddressed_members<'a>(
+    desired: &Desired,
+    roster: &'a Roster<'a>,
+) -> Vec<(&'a MemberFacts<'a>, &'a Member)> {
     let cluster = roster.reading.map(|reading| reading.membership.cluster_id);
     let in_pod = |member: &'a Member| {
-        let reports_member_id = |known: &&Known<'_>| {
-            known
+        let reports_member_id = |facts: &&MemberFacts<'_>| {
+            facts
                 .answer()
                 .is_some_and(|status| status.member_id == member.id && Some(status.cluster_id) == cluster)
         };
-        let known = roster.members().filter(|known| known.listed.is_none()).find(reports_member_id)?;
-        (port_of(member.peer_urls.first()?)? == desired.names.ports.peer).then_some((known, member))
+        let facts = roster.members().filter(|facts| facts.listed.is_none()).find(reports_member_id)?;
+        (port_of(member.peer_urls.first()?)? == desired.names.ports.peer).then_some((facts, member))
     };
     roster.unknown().filter_map(in_pod).collect()
 }
@@ -56,11 +59,11 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
         return None;
     }
     let misaddressed = misaddressed_members(desired, roster);
-    let (known, member) = misaddressed.first()?;
+    let (facts, member) = misaddressed.first()?;
     let names = &desired.names;
     let why = format!(
         "etcd lists {} at {}, which is not its pod's DNS name",
-        known.name,
+        facts.name,
         member.peer_urls.join(", ")
     );
     let service = names.peer_service();
@@ -89,8 +92,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
             help: message!("run {commands}. That restarts nothing", commands),
         });
     }
-    let update = |(known, member): &(&Known<'_>, &Member)| {
-        let url = pod_peer_url(desired, known.ordinal, member);
+    let update = |(facts, member): &(&MemberFacts<'_>, &Member)| {
+        let url = pod_peer_url(desired, facts.ordinal, member);
         Command::fixed("etcdctl member update").arg(member.id).args(["--peer-urls", &url])
     };
     misaddressed.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
@@ -116,10 +119,10 @@ pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observe
     let mut changed = Observed::clone(&observed);
     if let (Members::Read(reading), Lookup::Found(former)) = (&mut changed.members, &mut changed.live.former)
     {
-        for (known, member) in misaddressed {
-            former.listed_elsewhere.insert(known.name.clone(), member.peer_urls.join(", "));
+        for (facts, member) in misaddressed {
+            former.listed_elsewhere.insert(facts.name.clone(), member.peer_urls.join(", "));
             for listed in reading.membership.members.iter_mut().filter(|listed| listed.id == member.id) {
-                listed.peer_urls = vec![pod_peer_url(desired, known.ordinal, member)];
+                listed.peer_urls = vec![pod_peer_url(desired, facts.ordinal, member)];
             }
         }
     }
@@ -128,10 +131,10 @@ pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observe
 
 /// Returns the steps that give etcd the peer URLs chosen by `with_corrected_peer_urls`.
 pub fn update_peer_url_steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
-    let step = |known: &Known<'_>| {
-        let before = live.former.found()?.listed_elsewhere.get(&known.name)?;
-        let name = known.name.clone();
-        let peer_urls = known.listed?.peer_urls.clone();
+    let step = |facts: &MemberFacts<'_>| {
+        let before = live.former.found()?.listed_elsewhere.get(&facts.name)?;
+        let name = facts.name.clone();
+        let peer_urls = facts.listed?.peer_urls.clone();
         let title = format!("change the peer URL of {name} from {before} to its pod's DNS name");
         Some(Step::new(title, vec![Action::SetPeerUrls { name, peer_urls }]))
     };

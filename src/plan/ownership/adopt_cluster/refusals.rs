@@ -23,7 +23,7 @@ use crate::{
     },
     world::{
         observed::{Former, HelmRelease, Live, Lookup, Members, Observed, Pod},
-        roster::{Known, Roster},
+        roster::{MemberFacts, Roster},
         rules::stop_hooks::{Armed, how_to_disarm},
     },
 };
@@ -210,16 +210,18 @@ fn member_refusals(
         )
     }));
     why.extend(member_problems(roster, replicas).into_iter().map(|why| refusal(why, RETRY_HELP)));
-    why.extend(roster.members().filter_map(|known| stop_hook_refusal(&desired.names.namespace, known.pod?)));
+    why.extend(
+        roster.members().filter_map(|member| stop_hook_refusal(&desired.names.namespace, member.pod?)),
+    );
     why
 }
 
 /// Describes alarms, learners, and members that are unlisted, unknown or unhealthy.
 fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
-    let complaint = |known: &Known<'_>| match (&known.name, known.listed) {
+    let complaint = |member: &MemberFacts<'_>| match (&member.name, member.listed) {
         (name, None) => Some(format!("etcd does not list {name}")),
         (name, Some(member)) if member.role == Role::Learner => Some(format!("{name} is a learner")),
-        (name, Some(_)) => Some(format!("{name} {}", roster.complaint(known)?)),
+        (name, Some(_)) => Some(format!("{name} {}", roster.complaint(member)?)),
     };
     let unknown = roster.unknown().map(|member| {
         format!(
@@ -338,7 +340,7 @@ fn move_to_pvcs_refusal(
         ));
     }
     // Adding a learner to etcd 3.3 silently adds a voter.
-    let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
+    let mut versions = roster.members().filter_map(|member| member.answer()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some(refusal(
             format!(
@@ -351,7 +353,7 @@ fn move_to_pvcs_refusal(
             ),
         ));
     }
-    let pvc = roster.members().find_map(|known| live.pvc(&desired.names.pvc(known.ordinal).name))?;
+    let pvc = roster.members().find_map(|member| live.pvc(&desired.names.pvc(member.ordinal).name))?;
     Some(refusal(
         format!(
             "{location}. The adoption moves each member to a new, empty PVC, but PVC `{}` already exists",
@@ -364,14 +366,14 @@ fn move_to_pvcs_refusal(
 /// Checks that peer TLS would let the first restarted member reach the others.
 fn peer_tls_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Refusal> {
     let names = &desired.names;
-    let known =
-        roster.members().find(|known| known.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
-    if known.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
+    let member =
+        roster.members().find(|member| member.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
+    if member.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
         return Some(refusal(
             format!(
                 "cannot tell whether {} uses peer TLS. Its peer URL starts with `http://`, but its pod \
                  spec does not show that it listens without TLS",
-                known.name
+                member.name
             ),
             "use the tool that deployed the cluster to set `--listen-peer-urls` in the container's \
              arguments",
