@@ -11,7 +11,7 @@ use super::{
     Action, Change, Expects, Fill, IssueReason, Precondition, RestartReason, Verb,
     compare::Comparison,
     data::snapshot::Snapshot,
-    model::{given::Given, removal::Removal},
+    model::{context::PlanContext, removal::Removal},
     objects::{
         between_moves::{
             with_cluster_id, with_data_directory, with_live_cluster_token, with_live_membership,
@@ -62,16 +62,16 @@ pub struct Inputs<'a> {
     pub intended: &'a Intended,
     /// The snapshot to take before members or data are deleted.
     pub snapshot: Snapshot,
-    /// See [`Given::planned_data_dir`].
+    /// See [`PlanContext::planned_data_dir`].
     pub data_dir: Option<String>,
-    /// See [`Given::starts_empty`].
+    /// See [`PlanContext::starts_empty`].
     pub starts_empty: bool,
 }
 
 impl<'a> Inputs<'a> {
     /// Collects the inputs from the comparison of desired and live objects.
-    pub fn of(given: Given<'a>, comparison: &Comparison, snapshot: Snapshot) -> Self {
-        let Given { desired, observed, roster, intended, removals, recorded, .. } = given;
+    pub fn of(context: PlanContext<'a>, comparison: &Comparison, snapshot: Snapshot) -> Self {
+        let PlanContext { desired, observed, roster, intended, removals, recorded, .. } = context;
         // Foreign fields are removed in a separate step, so an object with no other changes needs no apply.
         let only_removes_fields = |change: &Change| {
             let is_removed = |path: &str| {
@@ -94,8 +94,8 @@ impl<'a> Inputs<'a> {
             roster,
             intended,
             snapshot,
-            data_dir: given.planned_data_dir(),
-            starts_empty: given.starts_empty(),
+            data_dir: context.planned_data_dir(),
+            starts_empty: context.starts_empty(),
         }
     }
 }

@@ -12,7 +12,7 @@ use super::{
         membership::Moves,
         procedures::{Listed, Moved},
     },
-    model::{admission_help, blocked::NOBODY_ASKED, facts::is_namespace_terminating, given::Given},
+    model::{admission_help, blocked::NOBODY_ASKED, context::PlanContext, facts::is_namespace_terminating},
     objects::{
         dry_runs::{next_pod, next_pvc},
         recreate::Recreated,
@@ -68,14 +68,14 @@ fn unchecked(name: &str, detail: impl Into<Message>) -> Checked {
 /// Runs the checks, and returns their results and the reasons that block the plan. If a growing stack lacks nodes or
 /// volumes, we only warn, because an autoscaler may add more.
 pub fn run_preflight_checks(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     members: &Moves,
     recreated: &BTreeMap<ObjectKey, Recreated>,
     template: &Template,
     foreign: &[Foreign],
     warnings: &mut Vec<Warning>,
 ) -> (Vec<Check>, Vec<Blocked>) {
-    let Given { desired, observed, .. } = given;
+    let PlanContext { desired, observed, .. } = context;
     let moves = &members.moves;
     let stateful_set = desired.names.stateful_set();
     let creating = observed.live.objects.get(&stateful_set).is_some_and(Lookup::is_absent);
@@ -83,12 +83,13 @@ pub fn run_preflight_checks(
         creating || moves.iter().any(|moved| moved.after.members.len() > moved.before.members.len());
     let mut results = vec![check_permissions(&observed.live.rights)];
     if desired.pvc.is_some() && (growing || recreated.contains_key(&stateful_set)) {
-        results.push(storage_class::check(given, warnings));
+        results.push(storage_class::check(context, warnings));
     }
     // A recreated StatefulSet loses its foreign fields.
     let template = if recreated.contains_key(&stateful_set) { &Template::Changes } else { template };
-    results.extend(check_placement_with_foreign_fields(given, members, growing, template, foreign, warnings));
-    let quotas = quota::check_quotas(given, moves);
+    results
+        .extend(check_placement_with_foreign_fields(context, members, growing, template, foreign, warnings));
+    let quotas = quota::check_quotas(context, moves);
     let is_blocked_by_quota = quotas.as_ref().is_some_and(|(_, exceeded)| !exceeded.is_empty());
     if !is_namespace_terminating(desired, &observed.live) {
         let pod = next_pod(desired, &observed.live);
@@ -111,26 +112,27 @@ pub fn run_preflight_checks(
         checks.push(check);
         blocked.extend(exceeded);
     }
-    blocked.extend(cron_jobs::check(given, warnings));
+    blocked.extend(cron_jobs::check(context, warnings));
     (checks, blocked)
 }
 
 /// Runs `check_placement` with the constraints that others have added to the pod template. If the checks only fail
 /// because of those constraints, adds the flags that remove them.
 fn check_placement_with_foreign_fields(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     members: &Moves,
     growing: bool,
     template: &Template,
     foreign: &[Foreign],
     warnings: &mut Vec<Warning>,
 ) -> Vec<Checked> {
-    let merged = scheduling::with_foreign_constraints(given.desired, &given.observed.live, template);
-    let merged = Given { desired: &merged, ..given };
+    let merged = scheduling::with_foreign_constraints(context.desired, &context.observed.live, template);
+    let merged = PlanContext { desired: &merged, ..context };
     let results = check_placement(merged, members, growing, Constraints::StackFile, warnings);
     let is_blocked = |results: &[Checked]| results.iter().any(|(_, blocker)| blocker.is_some());
-    let recheck = |given, constraints| check_placement(given, members, growing, constraints, &mut Vec::new());
-    if !is_blocked(&results) || is_blocked(&recheck(given, Constraints::StackFile)) {
+    let recheck =
+        |context, constraints| check_placement(context, members, growing, constraints, &mut Vec::new());
+    if !is_blocked(&results) || is_blocked(&recheck(context, Constraints::StackFile)) {
         return results;
     }
     // The failures have a single cause, so the first one is enough.
@@ -147,7 +149,7 @@ fn check_placement_with_foreign_fields(
 
 /// Checks that there are nodes and volumes for new, restarted and replaced members.
 fn check_placement(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     Moves { moves, to_return, .. }: &Moves,
     growing: bool,
     constraints: Constraints,
@@ -155,10 +157,10 @@ fn check_placement(
 ) -> Vec<Checked> {
     let replaced: Vec<usize> = moves.iter().filter_map(replaced_ordinal).collect();
     let restarted: Vec<usize> = moves.iter().filter_map(restarted_ordinal).chain(to_return.clone()).collect();
-    warnings.extend(shared_nodes::warning(given, &replaced, &restarted, growing));
+    warnings.extend(shared_nodes::warning(context, &replaced, &restarted, growing));
     let mut results = Vec::new();
     if growing {
-        let check = check_node_count(given);
+        let check = check_node_count(context);
         if check.outcome == Outcome::Fail {
             let warning = message!("{detail}: {SHARE_NODES_HELP}", detail = check.detail, SHARE_NODES_HELP);
             warnings.push(WarningCode::TooFewNodes.warning(warning));
@@ -166,7 +168,7 @@ fn check_placement(
         results.push((check, None));
     }
     if (growing || !replaced.is_empty())
-        && let Some(check) = check_volume_count(given)
+        && let Some(check) = check_volume_count(context)
     {
         if check.outcome == Outcome::Fail {
             warnings.push(WarningCode::TooFewVolumes.warning(check.detail.clone()));
@@ -174,12 +176,12 @@ fn check_placement(
         results.push((check, None));
     }
     if !restarted.is_empty() {
-        results.extend(room::check_any_node_accepts_pods(given, constraints, warnings));
+        results.extend(room::check_any_node_accepts_pods(context, constraints, warnings));
     }
     for ordinal in restarted {
-        results.extend(room::check_stranded_volume(given, ordinal, constraints));
+        results.extend(room::check_stranded_volume(context, ordinal, constraints));
     }
-    if let Some(failed) = room::check_any_volume_is_free(given, &replaced) {
+    if let Some(failed) = room::check_any_volume_is_free(context, &replaced) {
         // The node checks would fail too, but no change to the nodes can help.
         results.push(failed);
         return results;
@@ -187,7 +189,7 @@ fn check_placement(
     let mut promised = placement::Promised::new();
     for ordinal in replaced {
         results.push(room::check_node_for_replacement(
-            given,
+            context,
             ordinal,
             replicas_at_join(moves, ordinal),
             &mut promised,
@@ -196,7 +198,13 @@ fn check_placement(
         ));
     }
     for ordinal in moves.iter().filter_map(restarted_ordinal) {
-        results.extend(room::check_room_beside_members(given, ordinal, &mut promised, constraints, warnings));
+        results.extend(room::check_room_beside_members(
+            context,
+            ordinal,
+            &mut promised,
+            constraints,
+            warnings,
+        ));
     }
     results
 }
@@ -221,8 +229,8 @@ fn restarted_ordinal(Moved { before, step, .. }: &Moved) -> Option<usize> {
 }
 
 /// Builds the result of the node check when the nodes could not be listed.
-fn skipped_node_check(given: Given<'_>) -> Check {
-    let detail = match &given.observed.live.nodes {
+fn skipped_node_check(context: PlanContext<'_>) -> Check {
+    let detail = match &context.observed.live.nodes {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
     };
@@ -230,10 +238,10 @@ fn skipped_node_check(given: Given<'_>) -> Check {
 }
 
 /// Checks that enough nodes accept the members' pods.
-fn check_node_count(given: Given<'_>) -> Check {
-    let Given { desired, observed, .. } = given;
+fn check_node_count(context: PlanContext<'_>) -> Check {
+    let PlanContext { desired, observed, .. } = context;
     let Lookup::Found(nodes) = &observed.live.nodes else {
-        return skipped_node_check(given);
+        return skipped_node_check(context);
     };
     let usable = nodes.iter().filter(|node| placement::rejection_reason(desired, node).is_none()).count();
     let members = usize::from(desired.stack.members);
@@ -259,9 +267,9 @@ fn check_node_count(given: Given<'_>) -> Check {
 
 /// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning, or if
 /// no member is added and no volume is free. The checks of replacements then decide whether that matters.
-fn check_volume_count(given: Given<'_>) -> Option<Check> {
+fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     const NAME: &str = Check::VOLUMES;
-    let Given { desired, observed, .. } = given;
+    let PlanContext { desired, observed, .. } = context;
     let volumes = match &observed.live.volumes {
         Lookup::Found(volumes) if placement::are_statically_provisioned(volumes) => volumes,
         Lookup::Found(_) | Lookup::Absent => return None,

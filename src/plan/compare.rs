@@ -8,9 +8,9 @@ use super::{
     Blocked, Change, Code, Confidence, Help, IssueReason, Source, Verb, Warning, WarningCode,
     compare::template::Template,
     model::{
+        context::PlanContext,
         defaults::Defaults,
         facts::{self, is_namespace_terminating},
-        given::Given,
         object_owner::others,
         removal::Removal,
         source::{self, Sides},
@@ -82,51 +82,51 @@ pub struct Comparison {
 }
 
 /// Compares all of the stack's objects, and checks that the changes are safe for the members and their clients.
-pub fn compare(given: Given<'_>) -> Comparison {
-    let Given { desired, observed, .. } = given;
+pub fn compare(context: PlanContext<'_>) -> Comparison {
+    let PlanContext { desired, observed, .. } = context;
     let mut result = Comparison::default();
-    result.compare_namespace(given);
+    result.compare_namespace(context);
     if is_namespace_terminating(desired, &observed.live) {
         // A terminating namespace would reject every object, so report the problem only once.
         return result;
     }
     for object in desired.objects().into_iter().filter(|object| object.key != desired.namespace.key) {
-        result.compare_object(given, object);
+        result.compare_object(context, object);
     }
     // A bad certificate only makes a member unreachable if the member has already loaded it. New pods start after the
     // certificates are issued, and members that await adoption do not use our certificates.
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.intended.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     let has_bad_certificate = result
         .issues
         .iter()
-        .any(|(key, reason)| breaks_connections(desired, key, reason) || lacks_member_hostname(given, key));
+        .any(|(key, reason)| breaks_connections(desired, key, reason) || lacks_member_hostname(context, key));
     result.cut_off = runs && (has_bad_certificate || revocation::is_list_broken(desired, &observed.live));
     result.unread.extend(unread(observed));
-    result.unread.extend(failed_dry_runs(given));
-    result.prune_leftovers(given);
+    result.unread.extend(failed_dry_runs(context));
+    result.prune_leftovers(context);
     result.check_ownership_entries(desired);
-    result.check_version(given);
-    result.check_client_access(given);
-    result.warn_of_unlisted_clients(given);
-    result.check_existing_certificates(given);
-    result.check_peer_address(given);
-    result.check_run_as_user(given);
-    result.check_service_mesh(given);
-    result.check_disk_limit(given);
-    result.check_memory_limit(given);
-    result.check_cluster_token(given);
-    result.check_data_directories(given);
+    result.check_version(context);
+    result.check_client_access(context);
+    result.warn_of_unlisted_clients(context);
+    result.check_existing_certificates(context);
+    result.check_peer_address(context);
+    result.check_run_as_user(context);
+    result.check_service_mesh(context);
+    result.check_disk_limit(context);
+    result.check_memory_limit(context);
+    result.check_cluster_token(context);
+    result.check_data_directories(context);
     result
 }
 
 /// Compares only the objects in `keys`.
-pub fn compare_selected(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
+pub fn compare_selected(context: PlanContext<'_>, keys: &[ObjectKey]) -> Comparison {
     let mut result = Comparison::default();
-    for object in given.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
-        result.compare_object(given, object);
+    for object in context.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
+        result.compare_object(context, object);
     }
-    result.unread.extend(unread(given.observed));
+    result.unread.extend(unread(context.observed));
     result
 }
 
@@ -150,7 +150,10 @@ fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) 
 
 /// Returns true if `key` holds the server or peer certificate, and that certificate lacks the host name of a
 /// member with a pod. Connections to that member fail TLS verification.
-fn lacks_member_hostname(Given { desired, observed, roster, .. }: Given<'_>, key: &ObjectKey) -> bool {
+fn lacks_member_hostname(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+    key: &ObjectKey,
+) -> bool {
     let names = &desired.names;
     let side = Side::BOTH.into_iter().find(|side| names.mounted(*side) == *key);
     side.zip(facts::certificate_in(&observed.live, key)).is_some_and(|(side, certificate)| {
@@ -176,8 +179,8 @@ pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<
 }
 
 /// Returns an error for each dry run of the next pod or PVC that could not be performed.
-fn failed_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
-    let Given { desired, observed, .. } = given;
+fn failed_dry_runs(context: PlanContext<'_>) -> impl Iterator<Item = Unread> {
+    let PlanContext { desired, observed, .. } = context;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_pvc(desired, &observed.live));
     next.map(|object| object.key).filter_map(|key| match observed.proposals.get(&key)? {
         Proposal::Failed(reason) => Some(Unread::check(format!("`{key}`"), reason)),
@@ -186,8 +189,8 @@ fn failed_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
 }
 
 impl Comparison {
-    fn compare_namespace(&mut self, given: Given<'_>) {
-        let Given { desired, observed, .. } = given;
+    fn compare_namespace(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed, .. } = context;
         let key = &desired.namespace.key;
         match observed.live.objects.get(key) {
             Some(Lookup::Found(_)) if is_namespace_terminating(desired, &observed.live) => self.block(
@@ -213,8 +216,8 @@ impl Comparison {
         }
     }
 
-    fn compare_object(&mut self, given: Given<'_>, object: &Object) {
-        let Given { desired, observed, .. } = given;
+    fn compare_object(&mut self, context: PlanContext<'_>, object: &Object) {
+        let PlanContext { desired, observed, .. } = context;
         let found = match observed.live.objects.get(&object.key) {
             Some(Lookup::Failed(reason)) => {
                 return self.unread.push(Unread::read(format!("`{}`", object.key), reason));
@@ -223,37 +226,37 @@ impl Comparison {
             Some(Lookup::Absent) | None => None,
         };
         let adopts = |found: &&Object| {
-            adopt::is_pending(&given.intended.adopt, desired, &observed.live, object, found)
+            adopt::is_pending(&context.intended.adopt, desired, &observed.live, object, found)
         };
         let adopted = found.filter(adopts);
         if let (Some(found), None) = (found, adopted)
             && let Some(whose) = others(found, &desired.stack.name)
         {
-            let reason = adopt::foreign_object_reason(given, object, found, &whose);
+            let reason = adopt::foreign_object_reason(context, object, found, &whose);
             if !self.blocked.contains(&reason) {
                 self.blocked.push(reason);
             }
             return;
         }
-        self.compare_owned_object(given, object, found, adopted);
+        self.compare_owned_object(context, object, found, adopted);
     }
 
     /// Compares an object that the stack owns, or is about to create or adopt.
     fn compare_owned_object(
         &mut self,
-        given: Given<'_>,
+        context: PlanContext<'_>,
         object: &Object,
         found: Option<&Object>,
         adopted: Option<&Object>,
     ) {
-        let Given { desired, observed, .. } = given;
+        let PlanContext { desired, observed, .. } = context;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
         let mut unchangeable =
             found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
         if let Some(blocked) = immutable::block_refused_change(&object.key, &unchangeable) {
             return self.blocked.push(blocked);
         }
-        let issue = match secret.map(|secret| self.check_certificate(given, secret, found, &unchangeable)) {
+        let issue = match secret.map(|secret| self.check_certificate(context, secret, found, &unchangeable)) {
             None | Some(Verdict::Good) => None,
             Some(Verdict::Issue(reason)) => Some(reason),
             Some(Verdict::Stop(blocked)) => return self.blocked.push(blocked),
@@ -266,13 +269,13 @@ impl Comparison {
                 recreate::recreation_blockers(desired, &observed.live, found, &unchangeable)
             }
             // Field ownership only matters if the Secret is kept. Recreating it removes other field managers.
-            Some(found) if issue.is_some() => field_owner::certificate_key_conflicts(given, object, found),
+            Some(found) if issue.is_some() => field_owner::certificate_key_conflicts(context, object, found),
             _ => Vec::new(),
         };
         if !refused.is_empty() {
             return self.blocked.extend(refused);
         }
-        let Some((confidence, after)) = self.dry_run_result(given, object) else { return };
+        let Some((confidence, after)) = self.dry_run_result(context, object) else { return };
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
         let mut change = match found {
             None => {
@@ -287,7 +290,7 @@ impl Comparison {
             }
             Some(found) => update_change(object, found, confidence, &after, defaults),
         };
-        let removals = given.removals.iter().filter(|removal| removal.key == object.key);
+        let removals = context.removals.iter().filter(|removal| removal.key == object.key);
         change.fields.extend(removals.map(Removal::change));
         if let (Some(secret), Some(reason)) = (secret, &issue) {
             change.notes = vec![certificates::describe_issuance(secret, reason)];
@@ -300,7 +303,7 @@ impl Comparison {
             return self.unchanged.push(object.key.clone());
         }
         if object.key == desired.names.stateful_set() {
-            self.note_template_change(given, &mut change, found, after);
+            self.note_template_change(context, &mut change, found, after);
         }
         self.changes.push(change);
     }
@@ -308,17 +311,17 @@ impl Comparison {
     /// Works out how a change to the StatefulSet affects its pod template.
     fn note_template_change(
         &mut self,
-        given: Given<'_>,
+        context: PlanContext<'_>,
         change: &mut Change,
         found: Option<&Object>,
         after: Value,
     ) {
         match found {
-            Some(found) if immutable::is_recreated_on_adoption(&given.desired.stateful_set, found) => {
+            Some(found) if immutable::is_recreated_on_adoption(&context.desired.stateful_set, found) => {
                 self.template = Template::Changes
             }
-            Some(found) => self.template = Template::after(change, found, after, given.removals),
-            None if given.bootstrapped => {
+            Some(found) => self.template = Template::after(change, found, after, context.removals),
+            None if context.bootstrapped => {
                 change.notes = vec![
                     "recreated for the existing members; their data and any running pods are kept".to_owned(),
                 ];
@@ -329,26 +332,26 @@ impl Comparison {
 
     fn check_certificate(
         &mut self,
-        given: Given<'_>,
+        context: PlanContext<'_>,
         secret: &SecretRequest,
         found: Option<&Object>,
         unchangeable: &[Unchangeable],
     ) -> Verdict {
-        let Given { desired, observed, now, .. } = given;
+        let PlanContext { desired, observed, now, .. } = context;
         // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
         let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
         // Members that await adoption do not use our CAs.
-        let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
-        let is_ca_in_use = given.has_had_running_cluster()
+        let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.intended.adopt);
+        let is_ca_in_use = context.has_had_running_cluster()
             && theirs.is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
             || bootstrap.is_some_and(|bootstrap| bootstrap.pvc_uid.is_some());
-        let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(given, secret);
+        let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(context, secret);
         let frozen = found.and_then(immutable::immutable_secret_change);
         let judge = Judge {
             desired,
             live: &observed.live,
-            rotate: &given.intended.rotate,
+            rotate: &context.intended.rotate,
             bootstrapped: is_ca_in_use,
             now,
         };
@@ -361,7 +364,7 @@ impl Comparison {
             verdict => verdict,
         };
         match &verdict {
-            Verdict::Good => self.warn_of_ca_expiry(given, secret),
+            Verdict::Good => self.warn_of_ca_expiry(context, secret),
             Verdict::Issue(reason) => {
                 self.issues.insert(secret.object.key.clone(), reason.clone());
             }
@@ -371,8 +374,8 @@ impl Comparison {
     }
 
     /// Warns about an expiring CA that this tool cannot renew, such as an intermediate CA.
-    fn warn_of_ca_expiry(&mut self, given: Given<'_>, secret: &SecretRequest) {
-        let Given { desired, observed, now, .. } = given;
+    fn warn_of_ca_expiry(&mut self, context: PlanContext<'_>, secret: &SecretRequest) {
+        let PlanContext { desired, observed, now, .. } = context;
         let before = desired.stack.tls.renew_before_days;
         let key = &secret.object.key;
         let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
@@ -385,8 +388,8 @@ impl Comparison {
     }
 
     /// Plans the deletion of objects that earlier runs created but that are no longer in the stack file.
-    fn prune_leftovers(&mut self, given: Given<'_>) {
-        for LeftOver { object, goes } in find_leftover_objects(given.desired, &given.observed.live) {
+    fn prune_leftovers(&mut self, context: PlanContext<'_>) {
+        for LeftOver { object, goes } in find_leftover_objects(context.desired, &context.observed.live) {
             match goes {
                 Ok(uid) => {
                     self.pruned.push((object.key.clone(), uid));
@@ -415,14 +418,14 @@ impl Comparison {
     }
 
     /// Blocks a change to the peer port or the headless Service, because both are part of every member's peer URL.
-    fn check_peer_address(&mut self, given: Given<'_>) {
-        let names = &given.desired.names;
-        let live = &given.observed.live;
+    fn check_peer_address(&mut self, context: PlanContext<'_>) {
+        let names = &context.desired.names;
+        let live = &context.observed.live;
         // If the StatefulSet exists, a change to its `serviceName` is already reported as an immutable field.
         let is_gone = live.object(&names.stateful_set()).is_none();
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
-        let wanted = given.desired.stack.ports.peer;
-        if let Some(port) = given.mismatched_peer_port() {
+        let wanted = context.desired.stack.ports.peer;
+        if let Some(port) = context.mismatched_peer_port() {
             self.block(
                 Code::NotSupportedYet,
                 format!(
@@ -431,7 +434,7 @@ impl Comparison {
                 ),
                 format!("set `ports.peer` to {port}"),
             );
-        } else if let Some(url) = given.recorded_peer_urls().find(moves) {
+        } else if let Some(url) = context.recorded_peer_urls().find(moves) {
             self.block(
                 Code::Immutable,
                 format!(
@@ -444,8 +447,8 @@ impl Comparison {
     }
 
     /// Blocks a change to the data or WAL directory, because restarted members would not find their data.
-    fn check_data_directories(&mut self, given: Given<'_>) {
-        let Given { desired, observed, bootstrapped, .. } = given;
+    fn check_data_directories(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed, bootstrapped, .. } = context;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(bootstrap_data_dir);
         let wanted = facts::current_data_dir(desired, &observed.live);
         if let Some(live) = live.filter(|live| bootstrapped && **live != wanted) {
@@ -475,8 +478,8 @@ impl Comparison {
     }
 
     /// Warns that changing `cluster.token` has no effect after bootstrap.
-    fn check_cluster_token(&mut self, given: Given<'_>) {
-        let Given { desired, observed, bootstrapped, .. } = given;
+    fn check_cluster_token(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed, bootstrapped, .. } = context;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(token);
         if let (Some(wanted), Some(live)) = (&desired.stack.token, live)
             && bootstrapped

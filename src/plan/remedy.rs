@@ -24,7 +24,7 @@ use serde::Serialize;
 use super::{
     Blocked, Code, Help, Intent, Plan, PlanInputs, Restore, Wait,
     data::restore,
-    model::{facts::foreign_data_dir_field_owners, given::Given},
+    model::{context::PlanContext, facts::foreign_data_dir_field_owners},
     needed,
     ownership::restored,
     plan,
@@ -186,32 +186,32 @@ pub(crate) fn advice(
     }
     let recorded = plain_plan.recorded;
     let intended = &plain_plan.intended;
-    let given = Given {
+    let context = PlanContext {
         bootstrapped: recorded.is_some(),
         recorded,
-        ..Given::new(desired, observed, roster, intended, now)
+        ..PlanContext::new(desired, observed, roster, intended, now)
     };
-    order::first_matching_advice(given, plain_plan)
+    order::first_matching_advice(context, plain_plan)
 }
 
 /// Advises `--adopt-restored` if a backup tool such as Velero has restored the stack's objects or PVCs, and the cluster
 /// has a quorum.
 ///
 /// Restored PVCs have new UIDs but still hold the members' data. So a voter is only replaced if it cannot start again.
-fn advise_adopting_restored_stack(given: Given<'_>) -> Option<Advice> {
-    let desired = given.desired;
-    let live = &given.observed.live;
+fn advise_adopting_restored_stack(context: PlanContext<'_>) -> Option<Advice> {
+    let desired = context.desired;
+    let live = &context.observed.live;
     let is_due =
         restored::is_stateful_set_restored(desired, live) || restored::are_all_pvcs_restored(desired, live);
     let purpose = "adopts the objects that a backup tool has restored, and keeps the cluster's current data";
-    (is_due && given.roster.has_quorum()).then(|| {
+    (is_due && context.roster.has_quorum()).then(|| {
         let replace =
-            given.roster.members().filter(|member| member.is_voter() && member.cannot_start_again());
+            context.roster.members().filter(|member| member.is_voter() && member.cannot_start_again());
         let replace = replace.map(|member| member.name.clone()).collect();
         choices::advise_with_backup_choices(
-            given,
+            context,
             PlannedAdvice::plan_with_needed_flags(
-                given,
+                context,
                 Intent { adopt_restored: true, replace, ..Intent::default() },
             ),
             purpose,
@@ -226,25 +226,25 @@ fn advise_adopting_restored_stack(given: Given<'_>) -> Option<Advice> {
 /// Returns `None` if the cluster has a quorum, appears to be serving, was never bootstrapped, or keeps its data in
 /// pods (see `last_copy`). Also returns `None` if it is too early to give up on the cluster, or if a plain `apply`
 /// can resume a restore or restart the members.
-fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
-    if roster.has_quorum() || roster.serves_unseen() || !given.bootstrapped || desired.names.data_in_pods {
+    if roster.has_quorum() || roster.serves_unseen() || !context.bootstrapped || desired.names.data_in_pods {
         return None;
     }
     if is_restoring && plain_plan.is_applicable() {
-        return causes::delete_pods_blocking_restore(given, plain_plan).map(Advice::from);
+        return causes::delete_pods_blocking_restore(context, plain_plan).map(Advice::from);
     }
-    let remains = restore::recoverable_data(given);
+    let remains = restore::recoverable_data(context);
     let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
     if is_blocked_by(Code::CannotRecover) {
         let remedy =
-            causes::delete_stranded_pvcs(given).or_else(|| causes::delete_unidentified_pvcs(given))?;
-        return (!PlannedAdvice::plan_with_needed_flags(given, Intent::default()).restarts_members())
+            causes::delete_stranded_pvcs(context).or_else(|| causes::delete_unidentified_pvcs(context))?;
+        return (!PlannedAdvice::plan_with_needed_flags(context, Intent::default()).restarts_members())
             .then_some(remedy);
     }
     // A member with a stranded volume would not get a node after a restore either.
-    if let Some(remedy) = causes::delete_stranded_pvcs(given) {
+    if let Some(remedy) = causes::delete_stranded_pvcs(context) {
         return Some(remedy);
     }
     if is_blocked_by(Code::DataGone) || is_blocked_by(Code::SnapshotIsNewer) {
@@ -253,10 +253,10 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
             message!(
                 "no data was found on any member or PVC, and {none}{caveats}",
                 none,
-                caveats = caveats::unread_volumes(given)
+                caveats = caveats::unread_volumes(context)
             )
         };
-        let advice = match choices::restore_backup(given) {
+        let advice = match choices::restore_backup(context) {
             Some(advice) => advice,
             None if live.snapshots.unread.is_some() => {
                 let newest =
@@ -266,7 +266,7 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
                     ..Intent::default()
                 };
                 let look = Command::plan(intent.clone());
-                let caveats = caveats::unread_volumes(given);
+                let caveats = caveats::unread_volumes(context);
                 let what = match desired.stack.backup {
                     Some(_) => {
                         message!(
@@ -284,14 +284,14 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
         return Some(advice);
     }
     let planned = PlannedAdvice::plan_with_needed_flags(
-        given,
+        context,
         Intent { restore: Some(Restore::Survivors), ..Intent::default() },
     );
     let lost = restore::describe_writes_only_in_wal(roster)
         .map(|lost| message!(". {lost}", lost))
         .unwrap_or_default();
     Some(choices::advise_with_backup_choices(
-        given,
+        context,
         planned,
         message!("recovers the cluster from the newest database left on any member or volume{lost}", lost),
     ))
@@ -303,11 +303,11 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
 ///
 /// Returns `None` if no repair is needed. Also returns `None` if the cluster has no quorum and no flag would bring the
 /// members back.
-fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let replace = causes::members_to_replace(given);
-    let maintain = causes::maintenance_frees_space(given);
+fn advise_repair(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let replace = causes::members_to_replace(context);
+    let maintain = causes::maintenance_frees_space(context);
     // A pending restore gives every member new data, and cannot be combined with `--replace` or `--maintain`.
-    let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
+    let is_restoring = restore::pending(context.desired, &context.observed.live, context.intended).is_some();
     if is_restoring && (maintain || !replace.is_empty()) {
         return None;
     }
@@ -326,36 +326,36 @@ fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         (false, false) => format!("rebuilds {names} from the other members"),
         (false, true) => format!("rebuilds {names}, and frees space by deleting the old values of keys"),
     };
-    let stranded: Vec<&MemberFacts<'_>> = given
+    let stranded: Vec<&MemberFacts<'_>> = context
         .roster
         .members()
         .filter(|member| member.is_volume_unreachable() && replace.contains(&member.name))
         .collect();
     let planned =
-        PlannedAdvice::plan_with_needed_flags(given, Intent { replace, maintain, ..Intent::default() });
+        PlannedAdvice::plan_with_needed_flags(context, Intent { replace, maintain, ..Intent::default() });
     if planned.plan.is_applicable() {
         return Some(causes::only_if_volumes_stay_unreachable(&stranded, planned.into_advice(purpose)));
     }
-    if given.roster.has_quorum() {
+    if context.roster.has_quorum() {
         // Another fault may be what blocks this repair.
         let other_fault = || {
-            path::fix_peer_connection(given)
+            path::fix_peer_connection(context)
                 .map(Advice::from)
-                .or_else(|| unexplained::generic_advice(given, plain_plan))
+                .or_else(|| unexplained::generic_advice(context, plain_plan))
         };
         let is_unhealthy = planned
             .plan
             .blocked
             .iter()
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
-        return causes::advise_on_terminating_pvcs(given)
+        return causes::advise_on_terminating_pvcs(context)
             .or_else(|| if is_unhealthy { other_fault() } else { None })
             .or_else(|| Some(planned.into_advice(purpose)));
     }
     // A replacement needs a quorum, so check whether a plan without the repair brings the members back first.
-    let without_repair = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
+    let without_repair = PlannedAdvice::plan_with_needed_flags(context, Intent::default());
     if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::PvcLost)) {
-        return Some(unexplained::offer_recovery_without_quorum(given, blocker_help(reason)));
+        return Some(unexplained::offer_recovery_without_quorum(context, blocker_help(reason)));
     }
     (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())
         .then(|| without_repair.into_advice("brings the members back"))
@@ -395,16 +395,16 @@ impl PlannedAdvice {
     ///
     /// A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet. If someone has edited
     /// `data-folder`, the restore gets a `--take` too, because it must change that field.
-    fn plan_with_needed_flags(given: Given<'_>, mut intent: Intent) -> Self {
+    fn plan_with_needed_flags(context: PlanContext<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |= intent.restore.is_some()
-            && restored::is_stateful_set_restored(given.desired, &given.observed.live);
+            && restored::is_stateful_set_restored(context.desired, &context.observed.live);
         if intent.restore.is_some() {
-            let bootstrap = given.observed.live.object(&given.desired.names.bootstrap());
+            let bootstrap = context.observed.live.object(&context.desired.names.bootstrap());
             intent.take.extend(bootstrap.into_iter().flat_map(foreign_data_dir_field_owners));
         }
         loop {
             let before = intent.clone();
-            let plan = plan(PlanInputs::new(given.desired, given.observed, &intent, given.now));
+            let plan = plan(PlanInputs::new(context.desired, context.observed, &intent, context.now));
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::CaLost));
@@ -415,10 +415,11 @@ impl PlannedAdvice {
                 let loses_data = |member: &&MemberFacts<'_>| {
                     intent.restore.is_some() || intent.replace.contains(&member.name)
                 };
-                let full = given.roster.members().filter(|member| member.is_out_of_disk()).filter(loses_data);
+                let full =
+                    context.roster.members().filter(|member| member.is_out_of_disk()).filter(loses_data);
                 return PlannedAdvice {
                     full_members: full.map(|member| member.name.clone()).collect(),
-                    rollback: caveats::rollback(&plan, given.desired, &given.observed.live),
+                    rollback: caveats::rollback(&plan, context.desired, &context.observed.live),
                     intent,
                     plan,
                 };

@@ -4,7 +4,7 @@ use crate::{
     desired::{DISK, disk_request_and_limit, limit_range, pod_from_cron_job},
     plan::{
         Blocked, Code, Warning, WarningCode,
-        model::{admission_help, given::Given},
+        model::{admission_help, context::PlanContext},
         objects::dry_runs::changed_cron_jobs,
     },
     value::object::Object,
@@ -13,7 +13,10 @@ use crate::{
 
 /// Blocks the plan if it changes the backup pods' ephemeral storage and the API server rejects the new amount. Any
 /// other rejection is only a warning, because a CronJob must not delay a repair of the members.
-pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Warning>) -> Vec<Blocked> {
+pub fn check(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    warnings: &mut Vec<Warning>,
+) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {
         let message = match observed.proposals.get(&pod_from_cron_job(job).key) {

@@ -12,7 +12,7 @@ use crate::{
         Action, Blocked, Check, Code, Outcome,
         compare::memory_limit_advice,
         members::procedures::Moved,
-        model::given::Given,
+        model::context::PlanContext,
         objects::dry_runs::{admitted_object, next_pod, next_pvc},
     },
     value::{
@@ -26,13 +26,13 @@ use crate::{
 };
 
 /// Checks the quotas. Returns `None` if there are none, or if the members need no additional resources.
-pub fn check_quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
-    let mut demand = Demand { growth: expansion_storage(given, moves), ..Demand::of(given) };
-    demand.growth.extend(replacement_storage(given));
+pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
+    let mut demand = Demand { growth: expansion_storage(context, moves), ..Demand::of(context) };
+    demand.growth.extend(replacement_storage(context));
     if !demand.needs_more_resources() {
         return None;
     }
-    let quotas = match &given.observed.live.quotas {
+    let quotas = match &context.observed.live.quotas {
         Lookup::Failed(reason) => return Some((Check::new("quota", Outcome::Unchecked, reason), Vec::new())),
         Lookup::Absent => return None,
         Lookup::Found(quotas) if quotas.is_empty() => return None,
@@ -47,12 +47,13 @@ pub fn check_quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blo
 
 /// Returns how storage use changes in each StorageClass when members are replaced. Only includes members whose new
 /// PVC has a different class or size. The old PVC counts as a negative amount.
-fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
-    if given.desired.pvc.is_none() {
+fn replacement_storage(context: PlanContext<'_>) -> Vec<(Option<String>, Quantity)> {
+    if context.desired.pvc.is_none() {
         return Vec::new();
     }
-    let storage = &given.desired.stack.storage;
-    let members = given.roster.members().filter(|member| given.intended.replace.contains_key(&member.name));
+    let storage = &context.desired.stack.storage;
+    let members =
+        context.roster.members().filter(|member| context.intended.replace.contains_key(&member.name));
     let changes = members.filter_map(|member| {
         let old = member.pvc?;
         let class = storage.class.clone().or_else(|| old.class.clone());
@@ -82,8 +83,8 @@ struct Demand<'a> {
 }
 
 impl<'a> Demand<'a> {
-    fn of(given: Given<'a>) -> Self {
-        let Given { desired, observed, roster, .. } = given;
+    fn of(context: PlanContext<'a>) -> Self {
+        let PlanContext { desired, observed, roster, .. } = context;
         let members = usize::from(desired.stack.members);
         let has_pod = |member: &&MemberFacts<'_>| member.pod.is_some_and(|pod| !pod.terminating);
         // The dry run used the next pod or PVC to be created. If nothing will be created, it used the first member's
@@ -238,8 +239,8 @@ impl<'a> Demand<'a> {
 }
 
 /// Returns the StorageClass and additional size of each PVC that the plan expands.
-fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
-    let size = given.desired.stack.storage.size;
+fn expansion_storage(context: PlanContext<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
+    let size = context.desired.stack.storage.size;
     let actions = || moves.iter().flat_map(|moved| &moved.step.actions);
     let is_grown = |ordinal: usize| {
         actions().any(|action| matches!(action, Action::Grow { ordinal: grown, .. } if *grown == ordinal))
@@ -248,7 +249,7 @@ fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, 
         let requested = pvc.requested.filter(|requested| *requested < size)?;
         Some((pvc.class.clone(), size - requested))
     };
-    given
+    context
         .roster
         .members()
         .filter(|member| is_grown(member.ordinal))

@@ -9,7 +9,7 @@ use super::{
     skipped_node_check, unchecked,
 };
 use crate::{
-    plan::{Blocked, Check, Code, Command, Outcome, Warning, WarningCode, model::given::Given},
+    plan::{Blocked, Check, Code, Command, Outcome, Warning, WarningCode, model::context::PlanContext},
     value::message::{Message, message},
     world::{
         observed::{Lookup, Observed},
@@ -26,8 +26,8 @@ const RELAX_FIRST_HELP: &str = "the running pods keep their anti-affinity until 
     change that relaxes it, and then move the members";
 
 /// Reports if no PersistentVolume could take the new PVC of one of the `replaced` members, whatever node it gets.
-pub fn check_any_volume_is_free(given: Given<'_>, replaced: &[usize]) -> Option<Checked> {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
+pub fn check_any_volume_is_free(context: PlanContext<'_>, replaced: &[usize]) -> Option<Checked> {
+    let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
     let ordinal = replaced.iter().find(|ordinal| placement::lacks_free_volume(desired, live, **ordinal))?;
     let storage = &desired.stack.storage;
     let class = match storage.class.as_deref() {
@@ -51,17 +51,17 @@ pub fn check_any_volume_is_free(given: Given<'_>, replaced: &[usize]) -> Option<
 /// Checks that a node can run a member's replacement, because removing the member cannot be undone. Adds that node
 /// to `promised`, so that a later replacement cannot count on it too.
 pub fn check_node_for_replacement<'a>(
-    given: Given<'a>,
+    context: PlanContext<'a>,
     ordinal: usize,
     replicas: usize,
     promised: &mut placement::Promised<'a>,
     constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Checked {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
+    let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
     let member = desired.names.member(ordinal);
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
-        return (skipped_node_check(given), None);
+        return (skipped_node_check(context), None);
     };
     let [with_free_volume, with_any_volume] = [OldVolume::Occupied, OldVolume::Reusable].map(|old_volume| {
         placement::find_node_after_replacements(desired, live, ordinal, replicas, old_volume, promised)
@@ -101,38 +101,50 @@ pub fn check_node_for_replacement<'a>(
     };
     let new_node =
         if placement::new_node_has_a_volume(desired, live) { NewNode::Helps } else { NewNode::LacksVolume };
-    block_or_warn_unschedulable(given, &member, &reasons, constraints, help.into(), new_node, warnings)
+    block_or_warn_unschedulable(context, &member, &reasons, constraints, help.into(), new_node, warnings)
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
 pub fn check_any_node_accepts_pods(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Option<Checked> {
-    let Some(nodes) = given.observed.live.nodes.found() else {
-        return Some((skipped_node_check(given), None));
+    let Some(nodes) = context.observed.live.nodes.found() else {
+        return Some((skipped_node_check(context), None));
     };
-    let spec = &given.desired.pod.body["spec"];
+    let spec = &context.desired.pod.body["spec"];
     let selects_nodes = !spec["nodeSelector"].is_null() || !spec["affinity"]["nodeAffinity"].is_null();
     if selects_nodes && nodes.iter().any(|node| node.traits.is_none()) {
         return Some(unchecked(Check::NODES, NOT_RECORDED));
     }
     let mut reasons = placement::Reasons::new();
     for node in nodes {
-        *reasons.entry(placement::rejection_reason(given.desired, node)?).or_default() += 1;
+        *reasons.entry(placement::rejection_reason(context.desired, node)?).or_default() += 1;
     }
     let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
         or bring a node back";
     (!reasons.is_empty()).then(|| {
         let help = help.into();
-        block_or_warn_unschedulable(given, "a member", &reasons, constraints, help, NewNode::Helps, warnings)
+        block_or_warn_unschedulable(
+            context,
+            "a member",
+            &reasons,
+            constraints,
+            help,
+            NewNode::Helps,
+            warnings,
+        )
     })
 }
 
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
-pub fn check_stranded_volume(given: Given<'_>, ordinal: usize, constraints: Constraints) -> Option<Checked> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+pub fn check_stranded_volume(
+    context: PlanContext<'_>,
+    ordinal: usize,
+    constraints: Constraints,
+) -> Option<Checked> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let MemberFacts { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = constraints.describe(placement::rejection_reason(desired, node)?);
     let volume = match &live.volumes {
@@ -146,20 +158,20 @@ pub fn check_stranded_volume(given: Given<'_>, ordinal: usize, constraints: Cons
     }
     let node_name = &node.name;
     let reason = format!("{member} would not start again: its volume is on {node_name}, which is {why}");
-    let help = super::stranded::help(given, member, node_name);
+    let help = super::stranded::help(context, member, node_name);
     Some(failed_node_check(member, reason, help, new_node))
 }
 
 /// Checks that the other members leave room for a restarted member on a node that can reach its volume. Adds that node
 /// to `promised`.
 pub fn check_room_beside_members<'a>(
-    given: Given<'a>,
+    context: PlanContext<'a>,
     ordinal: usize,
     promised: &mut placement::Promised<'a>,
     constraints: Constraints,
     warnings: &mut Vec<Warning>,
 ) -> Option<Checked> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let MemberFacts { name: member, node: Some(current), .. } = roster.at(ordinal)? else { return None };
     let found = placement::find_node_for_restart(desired, live, ordinal, promised);
     promised.insert(ordinal, found.as_ref().copied().unwrap_or(current));
@@ -192,7 +204,7 @@ pub fn check_room_beside_members<'a>(
             .into()
     };
     let new_node = if is_tied { NewNode::LacksVolume } else { NewNode::Helps };
-    Some(block_or_warn_unschedulable(given, member, &reasons, constraints, help, new_node, warnings))
+    Some(block_or_warn_unschedulable(context, member, &reasons, constraints, help, new_node, warnings))
 }
 
 /// Whether adding a node would let the member run.
@@ -204,7 +216,7 @@ enum NewNode {
 
 /// Blocks the plan, unless an autoscaler is expected and a new node would help.
 fn block_or_warn_unschedulable(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     subject: &str,
     reasons: &placement::Reasons,
     constraints: Constraints,
@@ -215,7 +227,7 @@ fn block_or_warn_unschedulable(
     let why: Vec<String> =
         reasons.iter().map(|(why, nodes)| format!("{nodes} {}", constraints.describe(why))).collect();
     let why = why.join("; ");
-    if new_node == NewNode::Helps && given.desired.stack.placement.autoscaler {
+    if new_node == NewNode::Helps && context.desired.stack.placement.autoscaler {
         warnings.push(WarningCode::WaitsForAutoscaler.warning(format!(
             "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
              autoscaler to add a node"

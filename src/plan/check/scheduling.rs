@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::placement;
 use crate::{
     desired::Desired,
-    plan::{Foreign, compare::template::Template, model::given::Given},
+    plan::{Foreign, compare::template::Template, model::context::PlanContext},
     value::{field::Owned, object::Kind},
     world::observed::Live,
 };
@@ -45,7 +45,10 @@ pub fn removable_fields(foreign: &[Foreign]) -> Vec<Owned> {
 }
 
 /// Whether a node could run this member with the stack file's constraints, but not with those of the live template.
-pub fn is_excluded_by_foreign_fields(Given { desired, observed, .. }: Given<'_>, ordinal: usize) -> bool {
+pub fn is_excluded_by_foreign_fields(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    ordinal: usize,
+) -> bool {
     let live = &observed.live;
     let has_node =
         |desired: &Desired| placement::find_node_for_restart(desired, live, ordinal, &[].into()).is_ok();

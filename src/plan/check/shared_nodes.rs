@@ -5,15 +5,20 @@
 
 use super::placement::{self, OldVolume, Promised};
 use crate::{
-    plan::{Warning, WarningCode, model::given::Given},
+    plan::{Warning, WarningCode, model::context::PlanContext},
     value::{member::quorum, quantity::join_with_and},
     world::observed::Node,
 };
 
 /// Returns the warning for a plan that replaces and restarts the members with these ordinals, and that may add members.
 /// Members that stay on a shared node are left to `status`.
-pub fn warning(given: Given<'_>, replaced: &[usize], restarted: &[usize], growing: bool) -> Option<Warning> {
-    let Given { desired, observed, .. } = given;
+pub fn warning(
+    context: PlanContext<'_>,
+    replaced: &[usize],
+    restarted: &[usize],
+    growing: bool,
+) -> Option<Warning> {
+    let PlanContext { desired, observed, .. } = context;
     let live = &observed.live;
     // Nodes from a recording have no labels or taints.
     let are_nodes_known = live.nodes.found()?.iter().all(|node| node.traits.is_some());
@@ -21,27 +26,27 @@ pub fn warning(given: Given<'_>, replaced: &[usize], restarted: &[usize], growin
         return None;
     }
     let members = usize::from(desired.stack.members);
-    let added = (0..members).filter(|ordinal| growing && current_node(given, *ordinal).is_none());
+    let added = (0..members).filter(|ordinal| growing && current_node(context, *ordinal).is_none());
     let mut moved = Promised::new();
     for ordinal in replaced.iter().chain(restarted).copied().chain(added) {
         if !moved.contains_key(&ordinal)
-            && let Some(node) = new_node(given, ordinal, replaced.contains(&ordinal), &moved)
+            && let Some(node) = new_node(context, ordinal, replaced.contains(&ordinal), &moved)
         {
             moved.insert(ordinal, node);
         }
     }
-    describe_sharing(given, &moved).map(|message| WarningCode::MembersShareNode.warning(message))
+    describe_sharing(context, &moved).map(|message| WarningCode::MembersShareNode.warning(message))
 }
 
 /// Describes the outcome, if any of the members that have `moved` shares its new node.
-fn describe_sharing(given: Given<'_>, moved: &Promised<'_>) -> Option<String> {
-    let Given { desired, observed, .. } = given;
+fn describe_sharing(context: PlanContext<'_>, moved: &Promised<'_>) -> Option<String> {
+    let PlanContext { desired, observed, .. } = context;
     let members = usize::from(desired.stack.members);
     let mut crowding = Vec::new();
     let mut most_on_a_node = 0;
     for (ordinal, node) in moved {
         let is_there = |other: &usize| {
-            let there = moved.get(other).copied().or_else(|| current_node(given, *other));
+            let there = moved.get(other).copied().or_else(|| current_node(context, *other));
             there.is_some_and(|there| there.name == node.name)
         };
         let sharing = Vec::from_iter((0..members).filter(is_there));
@@ -71,14 +76,14 @@ fn describe_sharing(given: Given<'_>, moved: &Promised<'_>) -> Option<String> {
 /// Returns the emptiest node for a member's next pod. `None` if the member keeps its volume and its node, or if no node
 /// could run it, which the other checks report.
 fn new_node<'a>(
-    given: Given<'a>,
+    context: PlanContext<'a>,
     ordinal: usize,
     is_replaced: bool,
     moved: &Promised<'a>,
 ) -> Option<&'a Node> {
-    let Given { desired, observed, roster, .. } = given;
+    let PlanContext { desired, observed, roster, .. } = context;
     let live = &observed.live;
-    let current = current_node(given, ordinal);
+    let current = current_node(context, ordinal);
     let member = roster.at(ordinal)?;
     let keeps_volume = !is_replaced && (current.is_some() || member.pvc.is_some() && member.record.is_some());
     if keeps_volume {
@@ -89,6 +94,6 @@ fn new_node<'a>(
     placement::find_node_after_replacements(desired, live, ordinal, members, OldVolume::Reusable, moved).ok()
 }
 
-fn current_node<'a>(given: Given<'a>, ordinal: usize) -> Option<&'a Node> {
-    given.roster.at(ordinal)?.node
+fn current_node<'a>(context: PlanContext<'a>, ordinal: usize) -> Option<&'a Node> {
+    context.roster.at(ordinal)?.node
 }

@@ -2,7 +2,7 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, Code, Outcome, Warning, WarningCode, model::given::Given},
+    plan::{Blocked, Check, Code, Outcome, Warning, WarningCode, model::context::PlanContext},
     value::{command::Command, message::message},
     world::observed::{Lookup, StorageClass},
 };
@@ -12,15 +12,15 @@ const NAME: &str = "storage_class";
 const NO_DEFAULT_CLASS: &str =
     "the cluster has no default StorageClass, and the stack file does not specify a class";
 
-pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>) -> Checked {
-    let classes = match &given.observed.live.storage_classes {
+pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>) -> Checked {
+    let classes = match &context.observed.live.storage_classes {
         Lookup::Found(classes) => classes,
         Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
         Lookup::Failed(reason) => return unchecked(NAME, reason),
     };
     let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
-    let wanted = given.desired.stack.storage.class.as_deref();
+    let wanted = context.desired.stack.storage.class.as_deref();
     if wanted == Some("") {
         return passed(NAME, "no StorageClass, as the stack file says");
     }
@@ -31,20 +31,20 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>) -> Checked {
         let help = format!("set `storage.class` to one of: {names}");
         return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
     };
-    if let Some(warning) = waiting_pvc_warning(given, found) {
+    if let Some(warning) = waiting_pvc_warning(context, found) {
         warnings.push(warning);
         let detail = format!("StorageClass {} has not provided a volume", found.name);
         return (Check::new(NAME, Outcome::Fail, detail), None);
     }
-    warnings.extend(provisioner_warning(given, found));
+    warnings.extend(provisioner_warning(context, found));
     let grows = if found.expandable { "expandable" } else { "not expandable" };
     passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
 
 /// Warns if a member's PVC is waiting for the provisioner of this class. That does not block the plan, because the
 /// provisioner may be installed while the run waits.
-fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
-    given.roster.members().find_map(|member| {
+fn waiting_pvc_warning(context: PlanContext<'_>, class: &StorageClass) -> Option<Warning> {
+    context.roster.members().find_map(|member| {
         let pvc = member.pvc.filter(|pvc| pvc.class.as_ref() == Some(&class.name))?;
         let cause = member.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
         Some(WarningCode::PvcPending.warning(format!(
@@ -57,8 +57,8 @@ fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning
 }
 
 /// Warns about a provisioner that often fails a first `apply`.
-fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
-    let live = &given.observed.live;
+fn provisioner_warning(context: PlanContext<'_>, class: &StorageClass) -> Option<Warning> {
+    let live = &context.observed.live;
     let name = &class.name;
     let has_several_nodes = live.nodes.found().is_some_and(|nodes| nodes.len() > 1);
     let mut pvcs = live.pvcs.found().into_iter().flatten();

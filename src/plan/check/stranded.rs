@@ -2,15 +2,15 @@
 
 use super::placement;
 use crate::{
-    plan::{Command, Intent, model::given::Given},
+    plan::{Command, Intent, model::context::PlanContext},
     value::message::{Message, message},
 };
 
 /// Explains how to get `member` off the node `node_name`.
 ///
 /// The command replaces every stranded member, because the plan stays blocked if one of them is left out.
-pub fn help(given: Given<'_>, member: &str, node_name: &str) -> Message {
-    let is_only_member = given.roster.reading.is_some_and(|reading| reading.membership.members.len() == 1);
+pub fn help(context: PlanContext<'_>, member: &str, node_name: &str) -> Message {
+    let is_only_member = context.roster.reading.is_some_and(|reading| reading.membership.members.len() == 1);
     if is_only_member {
         return message!(
             "make {node_name} accept pods again. The only member cannot be replaced, so to move it, first raise \
@@ -19,7 +19,7 @@ pub fn help(given: Given<'_>, member: &str, node_name: &str) -> Message {
         );
     }
     let mut intent = Intent { replace: [member.to_owned()].into(), ..Intent::default() };
-    intent.replace.extend(stranded_members(given));
+    intent.replace.extend(stranded_members(context));
     let effect = if intent.replace.len() == 1 {
         "deletes the member's data and lets it rejoin on another node"
     } else {
@@ -34,7 +34,7 @@ pub fn help(given: Given<'_>, member: &str, node_name: &str) -> Message {
 }
 
 /// Returns the members whose volumes are stranded, except those that are leaving in a scale-down.
-fn stranded_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<String> {
+fn stranded_members(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> Vec<String> {
     let Some(volumes) = observed.live.volumes.found() else { return Vec::new() };
     (0..desired.stack.members.into())
         .filter_map(|ordinal| roster.at(ordinal))

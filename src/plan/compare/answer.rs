@@ -7,7 +7,7 @@ use crate::{
     desired::keys,
     plan::{
         Blocked, Code, Confidence, WarningCode,
-        model::{admission_help, given::Given},
+        model::{admission_help, context::PlanContext},
         ownership::{adopt, field_owner},
     },
     value::object::Object,
@@ -19,10 +19,10 @@ impl Comparison {
     /// did not succeed, adds any problem to the comparison and returns `None`.
     pub(super) fn dry_run_result(
         &mut self,
-        given: Given<'_>,
+        context: PlanContext<'_>,
         object: &Object,
     ) -> Option<(Confidence, Value)> {
-        let Given { desired, observed, intended, .. } = given;
+        let PlanContext { desired, observed, intended, .. } = context;
         let key = &object.key;
         // `status` plans an adoption from ordinary dry runs, which conflict with the managers that give up their fields.
         let is_adopted =

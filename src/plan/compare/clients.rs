@@ -16,8 +16,8 @@ use crate::{
     plan::{
         Blocked, Code, WarningCode,
         model::{
+            context::PlanContext,
             facts::{can_log_in, live_port},
-            given::Given,
         },
         ownership::adopt_cluster,
     },
@@ -29,29 +29,33 @@ use crate::{
 };
 
 impl Comparison {
-    pub(super) fn check_client_access(&mut self, given: Given<'_>) {
-        let wanted = &given.desired.stateful_set;
-        let running = given.observed.live.object(&wanted.key).map(|set| given.observed.live.as_started(set));
+    pub(super) fn check_client_access(&mut self, context: PlanContext<'_>) {
+        let wanted = &context.desired.stateful_set;
+        let running =
+            context.observed.live.object(&wanted.key).map(|set| context.observed.live.as_started(set));
         let mut before = running.as_deref().and_then(accepted_clients).unwrap_or_default();
         let after = accepted_clients(wanted).unwrap_or_default();
         // During an adoption, the TLS options may not be visible in the pod template, so rely on the members'
         // handshakes.
-        let theirs =
-            adopt_cluster::stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt);
-        if let Some(loaded) = theirs.and(given.observed.client_cas()) {
+        let theirs = adopt_cluster::stateful_set_to_adopt(
+            context.desired,
+            &context.observed.live,
+            &context.intended.adopt,
+        );
+        if let Some(loaded) = theirs.and(context.observed.client_cas()) {
             before.remove(&Shows::Tls);
             before.insert(Shows::Certificate);
-            self.blocked.extend(dropped_ca_reason(given, loaded));
+            self.blocked.extend(dropped_ca_reason(context, loaded));
         }
-        self.blocked.extend(tool_lockout_reason(given));
+        self.blocked.extend(tool_lockout_reason(context));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
             self.warnings.push(WarningCode::ClientCertificatesOptional.warning(
                 "client certificates will no longer be required: anyone who can reach the members can \
                  connect",
             ));
         }
-        if let Some(port) = live_port(given.desired, &given.observed.live, "client")
-            .filter(|port| *port != u64::from(given.desired.stack.ports.client))
+        if let Some(port) = live_port(context.desired, &context.observed.live, "client")
+            .filter(|port| *port != u64::from(context.desired.stack.ports.client))
         {
             self.warnings.push(
                 WarningCode::ClientPortChanged
@@ -65,7 +69,7 @@ impl Comparison {
         if before.is_disjoint(&after) {
             // etcd 3.4 and older cannot reliably serve TLS and plaintext on one port.
             let upgrade =
-                if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
+                if context.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
             return self.blocked.push(
                 Blocked::because(
                     Code::ClientsCutOff,
@@ -88,8 +92,8 @@ impl Comparison {
     }
 
     /// Warns that a new or changed NetworkPolicy blocks clients that are missing from `network.allow_clients`.
-    pub(super) fn warn_of_unlisted_clients(&mut self, given: Given<'_>) {
-        let Given { desired, observed: Observed { live, .. }, .. } = given;
+    pub(super) fn warn_of_unlisted_clients(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
         let network = desired.stack.network.as_ref().and_then(|network| network.clients.as_ref());
         let (Some(policy), Some(_)) = (&desired.network_policy, network) else { return };
         let serves = live.object(&desired.names.client_service()).is_some();
@@ -104,7 +108,10 @@ impl Comparison {
 }
 
 /// Blocks an adoption if the members would stop trusting a client CA after restarting with our pod template.
-fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
+fn dropped_ca_reason(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    loaded: &[String],
+) -> Option<Blocked> {
     let trusts = &observed.live.secrets.get(&desired.names.mounted(Side::Client))?.trusts;
     let lost = loaded.iter().find(|name| trusts.iter().all(|ca| ca.name != **name))?;
     desired.checks_certificates().then(|| {
@@ -122,14 +129,14 @@ fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
 }
 
 /// Blocks the plan if auth stays enabled but the new TLS mode would prevent this tool from logging in.
-fn tool_lockout_reason(given: Given<'_>) -> Option<Blocked> {
-    let is_ours = given.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
-    let (stays_on, help) = match given.roster.reading.and_then(|reading| reading.auth.found()) {
+fn tool_lockout_reason(context: PlanContext<'_>) -> Option<Blocked> {
+    let is_ours = context.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
+    let (stays_on, help) = match context.roster.reading.and_then(|reading| reading.auth.found()) {
         Some(auth) => (auth.enabled && !is_ours, "and give clients certificates with `[[tls.users]]`"),
         // Auth cannot be disabled while the members are down.
         None => (is_ours, "at least until the members are running and auth can be disabled"),
     };
-    (stays_on && !can_log_in(given.desired)).then(|| {
+    (stays_on && !can_log_in(context.desired)).then(|| {
         Blocked::because(
             Code::ClientsCutOff,
             "this tool would be locked out: members would not check client certificates, and the tool \

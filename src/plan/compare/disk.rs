@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::{Comparison, template::Template};
 use crate::{
     desired::{DISK, Desired, data_volume_size_limit},
-    plan::{Blocked, Code, WarningCode, model::given::Given},
+    plan::{Blocked, Code, WarningCode, model::context::PlanContext},
     value::{
         object::{Kind, items},
         quantity::Quantity,
@@ -20,7 +20,10 @@ use crate::{
 impl Comparison {
     /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and its
     /// pod template is unchanged, the low limit is only a warning, so that repairs can proceed.
-    pub(super) fn check_disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
+    pub(super) fn check_disk_limit(
+        &mut self,
+        PlanContext { desired, observed, bootstrapped, .. }: PlanContext<'_>,
+    ) {
         if !desired.stack.storage.is_on_node_disk() {
             return;
         }

@@ -5,13 +5,13 @@
 
 use super::Comparison;
 use crate::{
-    desired::Desired, plan::WarningCode, plan::model::given::Given, value::object::Kind,
+    desired::Desired, plan::WarningCode, plan::model::context::PlanContext, value::object::Kind,
     world::observed::Proposal,
 };
 
 impl Comparison {
     /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
-    pub(super) fn check_memory_limit(&mut self, Given { desired, observed, .. }: Given<'_>) {
+    pub(super) fn check_memory_limit(&mut self, PlanContext { desired, observed, .. }: PlanContext<'_>) {
         let is_too_high = |response: &Proposal| {
             matches!(response, Proposal::Rejected { message, .. }
                 if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))

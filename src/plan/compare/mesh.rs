@@ -9,7 +9,7 @@ use crate::{
     desired::mesh::{Mesh, SIDECAR_ADDRESSES},
     plan::{
         Blocked, Change, Code, WarningCode,
-        model::{facts::certificate_in, given::Given},
+        model::{context::PlanContext, facts::certificate_in},
         objects::dry_runs::admitted_pod,
     },
     value::{certificate::Side, object::Kind},
@@ -18,15 +18,15 @@ use crate::{
 impl Comparison {
     /// Checks whether a sidecar would break peer connections. This blocks the plan if the pod's dry run shows
     /// the sidecar, and only warns if labels merely request its injection.
-    pub(super) fn check_service_mesh(&mut self, given: Given<'_>) {
-        let Given { desired, observed, .. } = given;
+    pub(super) fn check_service_mesh(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed, .. } = context;
         let injected = admitted_pod(desired, observed).and_then(Mesh::of);
         let namespace = observed.live.object(&desired.namespace.key).unwrap_or(&desired.namespace);
         let Some(mesh) = injected.or_else(|| Mesh::requested_by_labels(namespace, &desired.pod)) else {
             return;
         };
-        self.warn_of_jobs_outside_mesh(given, mesh);
-        if peers_can_connect(given, mesh) {
+        self.warn_of_jobs_outside_mesh(context, mesh);
+        if peers_can_connect(context, mesh) {
             return;
         }
         let reason = format!(
@@ -36,17 +36,18 @@ impl Comparison {
         );
         match injected {
             Some(_) => self.blocked.push(
-                Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).with_stack_key("tls.peer"),
+                Blocked::because(Code::Sidecar, reason, sidecar_help(context, mesh))
+                    .with_stack_key("tls.peer"),
             ),
             None => self.warnings.push(WarningCode::SidecarInjection.warning(format!(
                 "namespace or pod labels enable sidecar injection. If a sidecar is injected, {reason}. \
                  To prevent that, {}",
-                sidecar_help(given, mesh)
+                sidecar_help(context, mesh)
             ))),
         }
     }
 
-    fn warn_of_jobs_outside_mesh(&mut self, Given { desired, .. }: Given<'_>, mesh: &Mesh) {
+    fn warn_of_jobs_outside_mesh(&mut self, PlanContext { desired, .. }: PlanContext<'_>, mesh: &Mesh) {
         let is_job = |change: &Change| change.key.kind == Kind::CronJob && desired.has(&change.key);
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(WarningCode::JobsOutsideMesh.warning(format!(
@@ -59,7 +60,7 @@ impl Comparison {
     }
 }
 
-fn peers_can_connect(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) -> bool {
+fn peers_can_connect(PlanContext { desired, observed, .. }: PlanContext<'_>, mesh: &Mesh) -> bool {
     let is_alone =
         desired.stack.members == 1 && observed.live.pods.found().is_none_or(|pods| pods.len() <= 1);
     let addresses = match desired.stack.tls.existing.peer {
@@ -73,7 +74,7 @@ fn peers_can_connect(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) ->
         || addresses.is_some_and(|all| SIDECAR_ADDRESSES.iter().any(|address| all.contains(address)))
 }
 
-fn sidecar_help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
+fn sidecar_help(PlanContext { desired, .. }: PlanContext<'_>, mesh: &Mesh) -> String {
     let [v4, v6] = SIDECAR_ADDRESSES;
     let add = match &desired.stack.tls.existing.peer {
         None => format!("set `extra_ip_addresses = [\"{v4}\", \"{v6}\"]` under `[tls.peer]`"),

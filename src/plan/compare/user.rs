@@ -2,7 +2,7 @@
 
 use super::Comparison;
 use crate::{
-    plan::{Blocked, Code, WarningCode, model::given::Given, objects::dry_runs::admitted_pod},
+    plan::{Blocked, Code, WarningCode, model::context::PlanContext, objects::dry_runs::admitted_pod},
     value::object::{Object, STACK_LABEL, etcd_container},
 };
 
@@ -13,7 +13,7 @@ const SCC_ANNOTATION: &str = "openshift.io/scc";
 const OPENSHIFT_MIN_UID: i64 = 1_000_000_000;
 
 impl Comparison {
-    pub(super) fn check_run_as_user(&mut self, Given { desired, observed, .. }: Given<'_>) {
+    pub(super) fn check_run_as_user(&mut self, PlanContext { desired, observed, .. }: PlanContext<'_>) {
         let wanted = &desired.stack.pod;
         let running = observed.live.object(&desired.stateful_set.key);
         let before = running

@@ -16,8 +16,8 @@ use crate::{
         Code, Warning, WarningCode,
         data::restore::{changes_version, old_version},
         model::{
+            context::PlanContext,
             facts::{configured_version, reported_version},
-            given::Given,
         },
     },
     value::{object::Object, version::Version},
@@ -25,9 +25,9 @@ use crate::{
 };
 
 impl Comparison {
-    pub(super) fn check_version(&mut self, given: Given<'_>) {
-        let Given { desired, observed, .. } = given;
-        let runs = reported_version(observed).or_else(|| old_version(given));
+    pub(super) fn check_version(&mut self, context: PlanContext<'_>) {
+        let PlanContext { desired, observed, .. } = context;
+        let runs = reported_version(observed).or_else(|| old_version(context));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
         let usable = runs.usable();
         let wanted = desired.stack.version;
@@ -47,16 +47,16 @@ impl Comparison {
                 format!("set `cluster.version` to \"{usable}\""),
             ),
             Some(_) => {}
-            None if changes_version(given) => {
+            None if changes_version(context) => {
                 let message = format!("the restored cluster will run etcd {wanted}, not {runs}");
                 self.warnings.push(WarningCode::RestoreChangesVersion.warning(message));
             }
-            None if let Some((when, help)) = minor_change_obstacle(given, runs) => {
+            None if let Some((when, help)) = minor_change_obstacle(context, runs) => {
                 self.block(Code::Upgrade, format!("etcd cannot change from {runs} to {wanted} {when}"), &help);
             }
             None => {
                 self.check_version_step(runs, wanted);
-                self.warnings.extend(unfinished_upgrade_warning(given));
+                self.warnings.extend(unfinished_upgrade_warning(context));
             }
         }
     }
@@ -95,17 +95,17 @@ impl Comparison {
 
 /// Checks whether the cluster's current state prevents a change of minor version. If so, returns a phrase that
 /// describes the state, and the help text.
-fn minor_change_obstacle(given: Given<'_>, runs: Version) -> Option<(&'static str, String)> {
+fn minor_change_obstacle(context: PlanContext<'_>, runs: Version) -> Option<(&'static str, String)> {
     let usable = runs.usable();
-    if runs.minor == given.desired.stack.version.minor {
+    if runs.minor == context.desired.stack.version.minor {
         None
-    } else if is_newly_restored(given) {
+    } else if is_newly_restored(context) {
         let help = format!(
             "first finish the restore: set `cluster.version` to \"{usable}\", undo any change to `[image]` since the restore began, and apply"
         );
         Some(("now: the members have already switched to the restored data", help))
-    } else if given.bootstrapped && given.observed.members == Members::NotRunning {
-        let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
+    } else if context.bootstrapped && context.observed.members == Members::NotRunning {
+        let flag = if old_version(context).is_some() { " with `--abandon`" } else { "" };
         let help = format!(
             "first set `cluster.version` to \"{usable}\" and apply{flag}, so that the members start with their data"
         );
@@ -115,19 +115,21 @@ fn minor_change_obstacle(given: Given<'_>, runs: Version) -> Option<(&'static st
             "first fix what `status` reports. If you need to run `apply` for that, leave `cluster.version` \
              at \"{usable}\" until the members respond"
         );
-        would_skip_upgrade_checks(given).then_some(("while no member answers", help))
+        would_skip_upgrade_checks(context).then_some(("while no member answers", help))
     }
 }
 
 /// Returns true if a restore has switched data directories but has not recorded the new cluster yet.
-fn is_newly_restored(given: Given<'_>) -> bool {
-    let journal = given.observed.live.journal.found();
-    !given.bootstrapped
+fn is_newly_restored(context: PlanContext<'_>) -> bool {
+    let journal = context.observed.live.journal.found();
+    !context.bootstrapped
         && journal.is_some_and(|journal| journal.cluster_id.is_none() && journal.previous().is_some())
 }
 
 /// Warns that removing `cluster.version` from the stack file does not roll back an unfinished version change.
-fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_>) -> Option<Warning> {
+fn unfinished_upgrade_warning(
+    PlanContext { desired, observed, restore, .. }: PlanContext<'_>,
+) -> Option<Warning> {
     let before = observed.live.version_before()?;
     let kept = desired.stack.version;
     let is_half_done = match &observed.members {
@@ -145,7 +147,9 @@ fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_
 
 /// Returns true if a version change would skip its checks and snapshot because no member responds. Returns false if
 /// the plan rolls back the version change that brought every member down.
-fn would_skip_upgrade_checks(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
+fn would_skip_upgrade_checks(
+    PlanContext { desired, observed, roster, bootstrapped, .. }: PlanContext<'_>,
+) -> bool {
     let fails_since = |start| {
         let mut pods = roster.members().filter_map(|member| member.pod);
         pods.any(|pod| pod.trouble.is_some() || pod.created > Some(start))

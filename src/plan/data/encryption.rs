@@ -7,7 +7,7 @@ use crate::{
         Cost, Draft, Intent, Step, Warning, WarningCode,
         data::backup_test,
         model::{
-            given::Given,
+            context::PlanContext,
             safeguards::{GivenUp, last_applied_settings},
         },
     },
@@ -108,7 +108,7 @@ fn step_that_relies_on_keys(plan: &Draft, desired: &Desired, live: &Live, intent
 
 /// Warns if `backup.encrypt_to` has new keys since the last run, because a backup cannot be restored without its
 /// private key. Returns `None` if there are no keys, or if the last run's stack file is unknown.
-pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<Warning> {
+pub fn warning(PlanContext { desired, observed, .. }: PlanContext<'_>) -> Option<Warning> {
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
     let before = public_keys_of_last_run(&observed.live)?;
     if wanted.is_empty() || before == *wanted {

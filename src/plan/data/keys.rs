@@ -15,8 +15,8 @@ use crate::{
     plan::{
         Action, Blocked, Code, Command, Cost, Draft, Help, Intent, Restore, Step, Warning, WarningCode,
         model::{
+            context::PlanContext,
             facts::{recorded_cluster, running_quota},
-            given::Given,
         },
     },
     value::{
@@ -160,8 +160,8 @@ pub struct Planned {
 /// outdated backup.
 ///
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
-pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
-    let Given { observed, intended, .. } = given;
+pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
+    let PlanContext { observed, intended, .. } = context;
     if intended.keys_are_back {
         return Planned::default();
     }
@@ -169,7 +169,9 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
         return Planned::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
-    if let Some(reason) = check_preconditions(given, request).or_else(|| check_size_limits(given, changes?)) {
+    if let Some(reason) =
+        check_preconditions(context, request).or_else(|| check_size_limits(context, changes?))
+    {
         return Planned { blocked: vec![reason], ..Planned::default() };
     }
     let mut warnings = changes.map(skipped_key_warnings).unwrap_or_default();
@@ -177,9 +179,9 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
-    let is_rollback = resets || request.cluster_id.is_none() && way_back::leaves_out_later_writes(given);
+    let is_rollback = resets || request.cluster_id.is_none() && way_back::leaves_out_later_writes(context);
     let action =
-        Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(given).max_request };
+        Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(context).max_request };
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(is_rollback.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
@@ -244,7 +246,10 @@ fn skipped_key_warnings(changes: &KeyChanges) -> Vec<Warning> {
 
 /// With `--keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
 /// compared. A failed comparison does not block the plan.
-pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<Warning> {
+pub fn describe_full_restore_changes(
+    PlanContext { observed, .. }: PlanContext<'_>,
+    intent: &Intent,
+) -> Option<Warning> {
     if !intent.show_keys {
         return None;
     }
@@ -269,13 +274,13 @@ fn cannot_restore(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked 
 
 /// Checks the preconditions for restoring keys, such as a quorum and a recent enough etcd, and returns the first that
 /// fails. `check_size_limits` checks the size limits.
-fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
-    let Given { desired, observed, roster, .. } = given;
+fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Blocked> {
+    let PlanContext { desired, observed, roster, .. } = context;
     let oldest = roster
         .reading
         .and_then(|reading| reading.versions().into_iter().min())
         .unwrap_or(desired.stack.version);
-    let is_stopped = given.bootstrapped && observed.members == Members::NotRunning;
+    let is_stopped = context.bootstrapped && observed.members == Members::NotRunning;
     if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
         let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
@@ -290,8 +295,8 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
         return Some(cannot_restore("keys cannot be restored until the cluster has a quorum", help));
     }
     if request.cluster_id.is_none()
-        && given.bootstrapped
-        && given.observed.live.journal.found().is_none_or(|journal| journal.bootstrap.is_none())
+        && context.bootstrapped
+        && context.observed.live.journal.found().is_none_or(|journal| journal.bootstrap.is_none())
     {
         return Some(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",
@@ -306,7 +311,8 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
         ));
     }
     // A plan restores keys as soon as the client Service exists. But a move creates that Service before the cluster.
-    if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
+    if !context.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some())
+    {
         let help = message!("first create the cluster with {apply}", apply = Command::plain_apply());
         return Some(cannot_restore(
             "keys cannot be restored yet: an earlier `--move-in` stopped before it created this stack's \
@@ -334,7 +340,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     }
     match &observed.live.keys {
         Some(Ok(_)) => None,
-        Some(Err(why)) => Some(comparison_error(given, request, why)),
+        Some(Err(why)) => Some(comparison_error(context, request, why)),
         None => request.cluster_id.map(|_| {
             cannot_restore(
                 "the keys cannot be compared, because a recording does not contain them",
@@ -346,9 +352,9 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
 
 /// Explains why the keys could not be compared. If etcd has compacted a required revision, the help gives a new
 /// `plan` command, which uses the unfinished run's snapshot where possible.
-fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> Blocked {
+fn comparison_error(context: PlanContext<'_>, request: &PutBack, why: &NotCompared) -> Blocked {
     let PutBack { prefix, overwrite, origin, planned_at, .. } = request;
-    let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
+    let run = context.observed.live.journal.found().and_then(|journal| journal.unfinished());
     let run = run.filter(|run| run.intended.put_back.as_ref() == Some(request));
     let plan_again = |from: &str| {
         let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
@@ -417,7 +423,7 @@ struct SizeLimits {
 ///
 /// Each is the smaller of the running value and the stack file's value, because the keys are written before any
 /// member restarts with higher limits.
-fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> SizeLimits {
+fn effective_limits(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> SizeLimits {
     let etcd = &desired.stack.etcd;
     let set = observed.live.object(&desired.names.stateful_set());
     let quotas =
@@ -431,9 +437,9 @@ fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> SizeL
 
 /// Blocks the plan if the keys exceed this tool's size limit, etcd's request size limit or the database quota.
 /// Hitting either of etcd's limits would leave the keys partly restored.
-fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
-    let roster = given.roster;
-    let SizeLimits { quota, max_request } = effective_limits(given);
+fn check_size_limits(context: PlanContext<'_>, changes: &KeyChanges) -> Option<Blocked> {
+    let roster = context.roster;
+    let SizeLimits { quota, max_request } = effective_limits(context);
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(

@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Blocked, Code, Command, Ending, Help, Intent, Warning, WarningCode,
         data::way_back,
-        model::{facts::recorded_cluster, given::Given},
+        model::{context::PlanContext, facts::recorded_cluster},
     },
     value::{
         member::{Role, quorum},
@@ -45,12 +45,12 @@ pub fn members_to_replace<'a>(
 
 /// If the plan creates a cluster without volumes, returns a warning that says how many pods must be lost for all data
 /// to be lost.
-pub fn warning(given: Given<'_>) -> Option<Warning> {
-    let members = usize::from(given.desired.stack.members);
+pub fn warning(context: PlanContext<'_>) -> Option<Warning> {
+    let members = usize::from(context.desired.stack.members);
     let fatal_losses = members - quorum(members) + 1;
-    let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
+    let is_guarded = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
     let when = if is_guarded { "when the guard repairs it" } else { "with the next `apply`" };
-    (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
+    (context.desired.names.data_in_pods && !context.bootstrapped).then(|| {
         WarningCode::DataInPods.warning(format!(
             "members keep their data in their pods. Deleting a pod deletes that member's data. The \
              member resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before \
@@ -61,7 +61,7 @@ pub fn warning(given: Given<'_>) -> Option<Warning> {
 
 /// Blocks the deletion of the pods if an unresponsive member might have the newest data. Returns `None` if a quorum
 /// of voters responds, because one of them has every acknowledged write.
-pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn check_unsaved_data(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Option<Blocked> {
     let responding_voters =
         roster.members().filter_map(MemberFacts::answer).filter(|status| status.role == Role::Voter).count();
     let may_have_unsaved_data = |member: &&MemberFacts<'_>| {
@@ -90,8 +90,8 @@ pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Bl
 
 /// Returns advice for a cluster without volumes in which no member responds. In order of preference: repair a member
 /// whose pod may still have data, restore a backup, or start an empty cluster.
-pub fn total_outage_advice(given @ Given { desired, observed, .. }: Given<'_>) -> Help {
-    if let Some(help) = check_unsaved_data(given).and_then(|reason| reason.help) {
+pub fn total_outage_advice(context @ PlanContext { desired, observed, .. }: PlanContext<'_>) -> Help {
+    if let Some(help) = check_unsaved_data(context).and_then(|reason| reason.help) {
         return help;
     }
     let advice = way_back::help(desired, &observed.live).unwrap_or_else(|| {
@@ -109,11 +109,11 @@ pub fn total_outage_advice(given @ Given { desired, observed, .. }: Given<'_>) -
 
 /// Blocks the plan if a cluster without volumes has too few voters with data to ever regain quorum. The help points
 /// to the newest remaining data, which is on a surviving member or in a backup.
-pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
-    let roster = given.roster;
+pub fn check_quorum_recoverable(context: PlanContext<'_>) -> Option<Blocked> {
+    let roster = context.roster;
     // If the journal was deleted, only the pods show who the members are.
     let are_unrecorded = roster.members().all(|member| member.record.is_none())
-        && matches!(recorded_cluster(given.desired, &given.observed.live), Ok(Some(_)));
+        && matches!(recorded_cluster(context.desired, &context.observed.live), Ok(Some(_)));
     // Learners and removed members may have all the data, but they cannot vote.
     let votes = |member: &&MemberFacts<'_>| match roster.reading {
         Some(_) => member.is_voter(),
@@ -124,14 +124,15 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
         roster.members().filter(votes).partition(|member| member.has_data_in_pod());
     let voters = with_data.len() + lost.len();
     let needed = quorum(voters);
-    if !given.desired.names.data_in_pods || roster.has_quorum() || voters == 0 || with_data.len() >= needed {
+    if !context.desired.names.data_in_pods || roster.has_quorum() || voters == 0 || with_data.len() >= needed
+    {
         return None;
     }
     let names: Vec<&str> = lost.iter().map(|member| member.name.as_str()).collect();
     let help = match roster.most_up_to_date_voter() {
         Some(member)
             if let Some(newer_backup) =
-                way_back::block_if_backup_is_newer(given, member.answer()?.revision) =>
+                way_back::block_if_backup_is_newer(context, member.answer()?.revision) =>
         {
             newer_backup.help?
         }
@@ -141,7 +142,7 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
             name = member.name,
             recover = Command::recover(),
         )),
-        None => total_outage_advice(given),
+        None => total_outage_advice(context),
     };
     Some(Blocked::because(
         Code::DataGone,

@@ -22,7 +22,7 @@ use crate::{
     desired::{Desired, move_in_restore_pod},
     plan::{
         Action, Blocked, Code, Command, Cost, Help, Intent, MovePart, Restore, Step, Warning, WarningCode,
-        model::given::Given,
+        model::context::PlanContext,
     },
     value::{
         message::{Message, message},
@@ -254,7 +254,7 @@ pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Int
 /// Returns the parts of the move that must still run before any member starts. The list is empty if the plan is not a
 /// move. A resumed move fences and copies the source again, unless the user has already been asked to stop the
 /// source.
-pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
+pub fn parts(PlanContext { observed, intended, .. }: PlanContext<'_>) -> Vec<MovePart> {
     match intended.move_source_id().map(|_| recorded_phase(&observed.live)) {
         Some(Phase::Fenced) if has_unfinished_move_run(&observed.live) => {
             vec![MovePart::Fence, MovePart::Copy, MovePart::Stop]
@@ -293,7 +293,7 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 /// Returns the warnings for a move: which cluster is the source, what its clients need, and how the stack differs
 /// from the source. A source that is stopping or stopped might not respond. The only warning is then that the source
 /// cannot be compared with the copied data.
-pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
+pub fn warnings(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Vec<Warning> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
         (recorded_phase(&observed.live), &observed.live.source)
     {

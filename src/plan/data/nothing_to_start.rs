@@ -12,7 +12,7 @@ use super::{
 use crate::{
     plan::{
         Blocked, Code, Command,
-        model::{facts::current_data_dir, given::Given},
+        model::{context::PlanContext, facts::current_data_dir},
     },
     value::message::{Message, message},
     world::observed::Journal,
@@ -20,8 +20,8 @@ use crate::{
 
 /// Blocks the plan if the volume with the restored data is lost, or if the journal records no cluster in the active
 /// data directory.
-pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, observed, roster, .. } = given;
+pub fn check_startable_data(context: PlanContext<'_>) -> Option<Blocked> {
+    let PlanContext { desired, observed, roster, .. } = context;
     let live = &observed.live;
     let journal = live.journal.found()?;
     let data_dir = current_data_dir(desired, live);
@@ -47,10 +47,10 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
     } else {
         return None;
     };
-    Some(Blocked::because(code, reason, recovery_help(given, journal)))
+    Some(Blocked::because(code, reason, recovery_help(context, journal)))
 }
 
-fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> Message {
+fn recovery_help(PlanContext { desired, observed, .. }: PlanContext<'_>, journal: &Journal) -> Message {
     if let Some(intent) = previous::switch_back_intent(desired, &observed.live) {
         return message!(
             "keep the PVCs and the journal, and run {undo} to switch the members back to their previous data",

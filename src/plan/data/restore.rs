@@ -24,8 +24,8 @@ use crate::{
         Blocked, Code, Command, Help, Intent, OPERATIONS, Restore, Warning, WarningCode,
         data::data_dirs,
         model::{
+            context::PlanContext,
             facts::{can_log_in, current_data_dir, recorded_cluster},
-            given::Given,
         },
         ownership::adopt_cluster,
         trust::lost_ca,
@@ -282,13 +282,13 @@ pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> 
 /// for a move, or if there is no such data.
 ///
 /// `saves_snapshot` is true if the plan saves a snapshot. `deletes_pvcs` is true if it deletes undersized PVCs.
-pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Option<Warning> {
-    let live = &given.observed.live;
-    let roster = given.roster;
-    let restored = given.restore?;
+pub fn warning(context: PlanContext<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Option<Warning> {
+    let live = &context.observed.live;
+    let roster = context.roster;
+    let restored = context.restore?;
     let data_dir = restored.instead_of.as_ref()?;
     let journal = live.journal.found()?;
-    if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
+    if context.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
     if let Some(member) = roster.members().find(|member| member.is_pvc_terminating())
@@ -320,7 +320,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
         }
         Source::DataDir(_) | Source::Cluster(_) => return None,
         Source::Survivors => {
-            let lost = match may_revive(given.desired, live, roster) {
+            let lost = match may_revive(context.desired, live, roster) {
                 true => "writes will be lost unless at least one member has saved them to its database",
                 false => "any writes that were not replicated to a surviving member will be lost",
             };
@@ -335,14 +335,14 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
             WarningCode::RecoveryLosesWrites.warning(format!(
                 "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a \
                  billion. {old}",
-                describe_recoverable_data(given)
+                describe_recoverable_data(context)
             ))
         }
-        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => {
+        Source::Snapshot { .. } if recoverable_data_on_request(context).is_ok() => {
             WarningCode::RestoreDiscardsNewerData.warning(message!(
                 "members or their volumes may still have newer data{details}. To keep that data instead of \
                  restoring the snapshot, use {recover}. `--restore previous` cannot undo this restore",
-                details = describe_recoverable_data(given),
+                details = describe_recoverable_data(context),
                 recover = Command::recover(),
             ))
         }
@@ -355,7 +355,7 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_pvcs: bool) -> Op
                  The remaining data stays on the volumes, in the directory `{data_dir}`"
             ))
         }
-        Source::Snapshot { .. } if changes_version(given) => {
+        Source::Snapshot { .. } if changes_version(context) => {
             WarningCode::RestoreUndoImpossible.warning(format!(
                 "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
                  The current data stays on the members' volumes, in the directory `{data_dir}`"
@@ -388,8 +388,8 @@ fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
 /// had stopped.
 ///
 /// `recreate` is true if the StatefulSet has to be recreated, which is only allowed in a recovery.
-pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+pub fn check_restore_preconditions(context: PlanContext<'_>, recreate: bool) -> Vec<Blocked> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
         let reason =
             "the members keep their data in their pods, so there are no volumes with earlier data to restore";
@@ -397,8 +397,8 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
     } else {
         adopt_cluster::missing_volume_blocker(desired, live)
     });
-    blocked.extend(check_restore_version(given));
-    blocked.extend(rebuild::check_preconditions(given).or_else(|| check_rebuild_size(given)));
+    blocked.extend(check_restore_version(context));
+    blocked.extend(rebuild::check_preconditions(context).or_else(|| check_rebuild_size(context)));
     let set = desired.names.stateful_set();
     let has_pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
@@ -409,23 +409,23 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
         let help = "first remove `cluster.hibernate` from the stack file";
         blocked.push(cannot_restore("the cluster is set to hibernate", help));
     }
-    if adopt_cluster::starts_adoption(given) {
+    if adopt_cluster::starts_adoption(context) {
         blocked.push(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
-    } else if recreate && !larger::may_recreate_stateful_set(given) {
+    } else if recreate && !larger::may_recreate_stateful_set(context) {
         let help = "change `[storage]` before or after the restore, in a separate apply. If the old \
             storage is gone, delete the StatefulSet and plan again";
         blocked.push(cannot_restore("a restore cannot also recreate the StatefulSet", help));
     }
-    blocked.extend(larger::check_full_volumes(given, recreate));
+    blocked.extend(larger::check_full_volumes(context, recreate));
     // For a recovery without a quorum, the `recover` module checks the nodes.
-    let recovers = given.restore.is_some_and(Restored::is_recovery);
+    let recovers = context.restore.is_some_and(Restored::is_recovery);
     if roster.has_quorum() || !recovers && roster.has_answers() {
-        blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(given)));
+        blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(context)));
     }
-    if roster.has_quorum() && lost_ca::is_pending(given) {
+    if roster.has_quorum() && lost_ca::is_pending(context) {
         let reason = "cannot take a snapshot before the restore, because the running members would reject \
             this tool's new certificates";
         blocked
@@ -447,8 +447,8 @@ fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
 ///
 /// If the cluster has a quorum, checks all members except the last, and always the first. Without a quorum, checks
 /// only the first member, because even one running member is an improvement.
-fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, roster, .. } = given;
+fn check_pods_scheduled(context: PlanContext<'_>) -> Option<Blocked> {
+    let PlanContext { desired, roster, .. } = context;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
     let keeps_volume = |member: &&MemberFacts<'_>| {
         !member.volume_is_gone() && (roster.has_quorum() || !member.cannot_start_again())

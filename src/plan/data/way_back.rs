@@ -11,7 +11,7 @@ use crate::{
     desired::{Desired, Names, restore_pod_past_seen_revisions},
     plan::{
         Action, Blocked, Code, Command, Draft, Expects, Warning, WarningCode,
-        model::{facts::recorded_cluster, given::Given},
+        model::{context::PlanContext, facts::recorded_cluster},
     },
     value::{
         member::Id,
@@ -51,7 +51,10 @@ pub fn newest_backup_of_cluster(desired: &Desired, live: &Live) -> Option<KnownS
 
 /// Blocks a recovery if a backup of the same cluster is newer than `best`, the members' highest revision. The
 /// recovery would lose writes that can still be restored.
-pub fn block_if_backup_is_newer(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
+pub fn block_if_backup_is_newer(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    best: i64,
+) -> Option<Blocked> {
     let newest = newest_backup_of_cluster(desired, &observed.live).filter(|backup| backup.revision > best)?;
     let what = if newest.is_change_log_end() { "the change log" } else { "a snapshot" };
     Some(Blocked::because(
@@ -90,7 +93,9 @@ pub fn help_for_choices(judge: &Judge<'_>) -> Option<Message> {
 ///
 /// Without a quorum, a backup of the members' own history is not included just for having a higher revision. A volume
 /// could have newer data than any responding member, so revisions are compared once a run has read the volumes.
-pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
+pub fn backups_ahead_of_members(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(MemberFacts::answer).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
@@ -117,7 +122,7 @@ pub fn backups_of_lost_data(live: &Live) -> Snapshots {
 /// rollback even if the stack has no data left.
 ///
 /// Returns false for a file that is not among the stack's backups, because nothing shows that it is the older one.
-pub fn leaves_out_later_writes(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+pub fn leaves_out_later_writes(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> bool {
     let Some(path) = intended.restored_backup() else { return false };
     let judge = judge(desired, &observed.live);
     let Some((_, restored)) = judge.locate(path) else { return false };
@@ -131,12 +136,14 @@ pub fn leaves_out_later_writes(Given { desired, observed, intended, .. }: Given<
 
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
-pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
+pub fn newer_backup_warnings(
+    context @ PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+) -> Vec<Warning> {
     if !intended.chooses_data_to_keep() {
         return Vec::new();
     }
     let judge = judge(desired, &observed.live);
-    let beyond = backups_ahead_of_members(given);
+    let beyond = backups_ahead_of_members(context);
     let left_out = match (intended.restored_backup(), &intended.restore) {
         (Some(path), _) => judge.candidates_not_contained_in(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),

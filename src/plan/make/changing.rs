@@ -15,7 +15,7 @@ use crate::plan::{
         procedures::State,
         upgrade,
     },
-    model::given::Given,
+    model::context::PlanContext,
     order::StepsAround,
     ownership::adopt_cluster,
     recorded_cluster,
@@ -39,44 +39,44 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     if access.restarts {
         request.intended.restart = resolve::pod_uids_by_name(live);
     }
-    let given = request.given(Cluster { bootstrapped, recorded: recorded.ok().flatten(), restore: None });
-    let mut comparison = request.compare(given);
+    let context = request.context(Cluster { bootstrapped, recorded: recorded.ok().flatten(), restore: None });
+    let mut comparison = request.compare(context);
     comparison.blocked.extend(access.blocked.iter().cloned());
     comparison.unread.extend(access.unread.iter().cloned());
     comparison.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut comparison);
-    let inputs = Inputs::of(given, &comparison, snapshot);
+    let inputs = Inputs::of(context, &comparison, snapshot);
     let requested_snapshot = snapshot;
     // Only the first of these stages saves a snapshot: adoption, upgrade, key restore, destructive membership
     // change.
-    let snapshot = snapshot.after(adopt_cluster::starts_adoption(given));
+    let snapshot = snapshot.after(adopt_cluster::starts_adoption(context));
     // Keys are restored just before access is granted: before any member changes, and before clients can reach a
     // new cluster.
-    let keys = keys::plan(given, snapshot.after(upgrade::needs_snapshot_first(given)).is_owed());
+    let keys = keys::plan(context, snapshot.after(upgrade::needs_snapshot_first(context)).is_owed());
     let snapshot_for_moves =
-        snapshot.after(upgrade::needs_snapshot_first(given) || keys.steps.iter().any(Step::saves_snapshot));
+        snapshot.after(upgrade::needs_snapshot_first(context) || keys.steps.iter().any(Step::saves_snapshot));
     comparison.blocked.extend(keys.blocked);
     comparison.warnings.extend(keys.warnings);
-    let mut state = member_state::state(given, &comparison, snapshot_for_moves);
+    let mut state = member_state::state(context, &comparison, snapshot_for_moves);
     if let MemberState::Known(state) = &mut state {
-        state.discard = super::correcting::objects_to_discard(given, state, &comparison.template);
-        state.shrink.is_crowded = must_scale_down_before_replacing(given, state);
-        comparison.blocked.extend(hibernate::block_if_changes_pending(given, state, &access));
+        state.discard = super::correcting::objects_to_discard(context, state, &comparison.template);
+        state.shrink.is_crowded = must_scale_down_before_replacing(context, state);
+        comparison.blocked.extend(hibernate::block_if_changes_pending(context, state, &access));
     }
     access.gives.splice(..0, keys.steps);
-    let (members, findings) = membership::plan_member_changes(given, &state, &inputs, &comparison);
+    let (members, findings) = membership::plan_member_changes(context, &state, &inputs, &comparison);
     findings.add_to(&mut comparison);
     let around = StepsAround {
-        peer_urls: peer_urls::plan_peer_url_updates(given, &members.moves, &mut comparison),
-        upgrade: upgrade::plan_version_change(given, snapshot, &members.moves, &mut comparison),
-        budget: budget::schedule(given, &members.moves, &mut comparison),
+        peer_urls: peer_urls::plan_peer_url_updates(context, &members.moves, &mut comparison),
+        upgrade: upgrade::plan_version_change(context, snapshot, &members.moves, &mut comparison),
+        budget: budget::schedule(context, &members.moves, &mut comparison),
     };
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
     if let Some(after) = &after {
         comparison.warnings.extend(watches::warning(&access.disconnected, holders_of_watches(after)));
     }
-    let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add_later_versions(&mut plan, given, after, requested_snapshot);
+    let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
+    super::onward::add_later_versions(&mut plan, context, after, requested_snapshot);
     plan
 }
 
@@ -92,7 +92,10 @@ fn holders_of_watches(after: &State) -> Holders {
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus
 /// member.
-fn must_scale_down_before_replacing(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
+fn must_scale_down_before_replacing(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    state: &State,
+) -> bool {
     let has_room = |ordinal: usize, replicas| {
         placement::find_node_for_member(desired, &observed.live, ordinal, replicas, OldVolume::Reusable)
             .is_ok()

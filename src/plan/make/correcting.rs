@@ -15,7 +15,7 @@ use crate::{
             member_state::outdated_members,
             procedures::{Discard, FirstPvc, State},
         },
-        model::given::Given,
+        model::context::PlanContext,
     },
     world::{
         observed::{Pod, Pvc, journal::BootstrapRecord},
@@ -24,10 +24,10 @@ use crate::{
 };
 
 /// Returns the objects that keep the first member from starting with the stack file's settings.
-pub fn objects_to_discard(given: Given<'_>, state: &State, template: &Template) -> Discard {
-    let Some(bootstrap) = stuck_bootstrap(given) else { return Discard::default() };
-    let has_stateful_set = given.observed.live.object(&given.desired.names.stateful_set()).is_some();
-    let Some(pvc) = given.roster.at(0).and_then(|member| member.pvc) else {
+pub fn objects_to_discard(context: PlanContext<'_>, state: &State, template: &Template) -> Discard {
+    let Some(bootstrap) = stuck_bootstrap(context) else { return Discard::default() };
+    let has_stateful_set = context.observed.live.object(&context.desired.names.stateful_set()).is_some();
+    let Some(pvc) = context.roster.at(0).and_then(|member| member.pvc) else {
         // The API server may have refused the PVC, for example because it exceeds a quota.
         return Discard { stateful_set: state.recreate.is_due, pvc: None };
     };
@@ -35,14 +35,14 @@ pub fn objects_to_discard(given: Given<'_>, state: &State, template: &Template) 
     let has_new_pvc_template = state.recreate.is_due || !has_stateful_set;
     let (first, is_unsuitable) = if was_never_bound(pvc, bootstrap) {
         // The scheduler may have chosen a node for the PVC that does not suit the new pod template.
-        let has_new_pod_template = outdated_members(given, template).contains(&0);
+        let has_new_pod_template = outdated_members(context, template).contains(&0);
         (
             FirstPvc::NeverBound,
-            has_new_pvc_template || has_new_pod_template || lacks_default_class(given, pvc),
+            has_new_pvc_template || has_new_pod_template || lacks_default_class(context, pvc),
         )
     } else {
-        let is_misplaced = placement::is_volume_on_excluded_nodes(given.desired, &given.observed.live, 0);
-        (FirstPvc::MayHoldData, has_new_pvc_template && has_other_class_or_size(given, pvc) || is_misplaced)
+        let is_misplaced = placement::is_volume_on_excluded_nodes(context.desired, &context.observed.live, 0);
+        (FirstPvc::MayHoldData, has_new_pvc_template && has_other_class_or_size(context, pvc) || is_misplaced)
     };
     if is_unsuitable || pvc.terminating {
         Discard { stateful_set: has_stateful_set, pvc: Some(first) }
@@ -53,26 +53,26 @@ pub fn objects_to_discard(given: Given<'_>, state: &State, template: &Template) 
 
 /// Returns the record of an unfinished bootstrap whose first member is known not to be running. Returns `None` if the
 /// stack has no PVCs, or if a restore or a move has put data on the first member's volume.
-fn stuck_bootstrap(given: Given<'_>) -> Option<&BootstrapRecord> {
-    let live = &given.observed.live;
+fn stuck_bootstrap(context: PlanContext<'_>) -> Option<&BootstrapRecord> {
+    let live = &context.observed.live;
     let journal = live.journal.found()?;
     let cannot_start =
         |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.trouble.is_some());
-    let is_down = given.roster.reading.is_none() && live.pods.found()?.iter().all(cannot_start);
-    let is_first_cluster = given.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
-    let has_pvcs = !given.desired.names.data_in_pods && live.pvcs.found().is_some();
+    let is_down = context.roster.reading.is_none() && live.pods.found()?.iter().all(cannot_start);
+    let is_first_cluster = context.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
+    let has_pvcs = !context.desired.names.data_in_pods && live.pvcs.found().is_some();
     if is_down && is_first_cluster && has_pvcs { journal.bootstrap.as_ref() } else { None }
 }
 
 /// Whether the stack file names no class, and the cluster's default is now another class than the PVC's.
-fn lacks_default_class(given: Given<'_>, pvc: &Pvc) -> bool {
-    let mut classes = given.observed.live.storage_classes.found().into_iter().flatten();
-    given.desired.stack.storage.class.is_none()
+fn lacks_default_class(context: PlanContext<'_>, pvc: &Pvc) -> bool {
+    let mut classes = context.observed.live.storage_classes.found().into_iter().flatten();
+    context.desired.stack.storage.class.is_none()
         && classes.any(|class| class.is_default && pvc.class.as_ref().is_some_and(|own| *own != class.name))
 }
 
-fn has_other_class_or_size(given: Given<'_>, pvc: &Pvc) -> bool {
-    let storage = &given.desired.stack.storage;
+fn has_other_class_or_size(context: PlanContext<'_>, pvc: &Pvc) -> bool {
+    let storage = &context.desired.stack.storage;
     let has_other_class = storage.class.is_some() && pvc.class != storage.class;
     has_other_class || pvc.requested.is_some_and(|size| size != storage.size)
 }

@@ -13,7 +13,7 @@ use crate::{
             procedures::{self, State},
             upgrade::Upgrade,
         },
-        model::given::Given,
+        model::context::PlanContext,
         objects::settle::settle_for_later_version,
     },
     value::{object::Object, version::Version},
@@ -25,8 +25,13 @@ use crate::{
 /// The new steps are predicted from `state`, the members' state after the existing steps. Blocks the plan if
 /// `state` is `None` or has an unhealthy member, or if the plan is incomplete, changes the number of voters or
 /// recreates an object.
-pub fn add_later_versions(plan: &mut Draft, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
-    let Given { desired, observed, .. } = given;
+pub fn add_later_versions(
+    plan: &mut Draft,
+    context: PlanContext<'_>,
+    state: Option<State>,
+    snapshot: Snapshot,
+) {
+    let PlanContext { desired, observed, .. } = context;
     let Some(last) = desired.onward.last() else { return };
     if !plan.is_applicable() {
         return;
@@ -48,9 +53,10 @@ pub fn add_later_versions(plan: &mut Draft, given: Given<'_>, state: Option<Stat
     let mut before = desired.clone();
     for version in &desired.onward {
         let wanted = settle_for_later_version(desired, *version, &observed.live);
-        let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
+        let inputs =
+            Inputs::of(PlanContext { desired: &wanted, ..context }, &Comparison::default(), snapshot);
         let old = before.objects();
-        let upgrade = Upgrade::for_later_version(given, *version, &mut plan.warnings);
+        let upgrade = Upgrade::for_later_version(context, *version, &mut plan.warnings);
         let changed: Vec<&Object> =
             wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
         let applied = changed

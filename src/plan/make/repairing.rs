@@ -26,7 +26,7 @@ use crate::{
             membership::{self, Moves},
             procedures::{RepairBounds, Volume},
         },
-        model::{facts::replicas, given::Given},
+        model::{context::PlanContext, facts::replicas},
         order, recorded_cluster,
         trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
@@ -41,19 +41,19 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     narrow_to_scope(&mut request, scope);
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
     let cluster = Cluster { bootstrapped: true, recorded, restore: None };
-    let given = Given { removals: &[], ..request.given(cluster) };
-    let mut comparison = compare_in_scope(&request, given, scope);
-    let inputs = Inputs::of(given, &comparison, snapshot);
-    let mut plan = empty(desired, observed, given.roster, given.now);
+    let context = PlanContext { removals: &[], ..request.context(cluster) };
+    let mut comparison = compare_in_scope(&request, context, scope);
+    let inputs = Inputs::of(context, &comparison, snapshot);
+    let mut plan = empty(desired, observed, context.roster, context.now);
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate_pod_step(&inputs, ordinal));
     } else if scope.involves_members() {
-        plan_member_repair(&mut plan, given, scope, &inputs, &mut comparison);
+        plan_member_repair(&mut plan, context, scope, &inputs, &mut comparison);
     } else {
         plan.steps = order::steps_for_repair(&inputs, &budget::Schedule::default(), &[]);
     }
     if scope.involves_members() {
-        add_replica_count_preconditions(given, &mut plan.steps);
+        add_replica_count_preconditions(context, &mut plan.steps);
     }
     bindings::add_to_repair(&mut plan, desired, &observed.live);
     let journal = observed.live.journal.found();
@@ -61,10 +61,10 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
         plan.guard.size = journal.and_then(|journal| journal.guard.size);
     }
     // Certificates may be renewed in the middle of another repair, which stays unfinished.
-    plan.complete &= given.intended.repairs.keys().all(|repair| scope.has(*repair));
+    plan.complete &= context.intended.repairs.keys().all(|repair| scope.has(*repair));
     let Comparison { changes, blocked, unread, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
-    Draft { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
+    Draft { changes, blocked, unread, inventory, intended: context.intended.clone(), ..plan }
 }
 
 /// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
@@ -105,8 +105,8 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
 
 /// Compares only the objects that the repair depends on. Differences in the StatefulSet and the bootstrap ConfigMap
 /// are not applied, but may block the plan.
-fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
-    let Given { desired, observed, now, .. } = given;
+fn compare_in_scope(request: &Request<'_>, context: PlanContext<'_>, scope: &Scope) -> Comparison {
+    let PlanContext { desired, observed, now, .. } = context;
     let mut leaves = leaves_to_renew(desired, &observed.live, now);
     if !scope.has(Repair::Certificates) {
         leaves.clear();
@@ -119,7 +119,7 @@ fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> C
     if scope.has(Repair::Sizes) {
         keys.extend(desired.size_dependent_objects());
     }
-    let mut comparison = compare::compare_selected(given, &keys);
+    let mut comparison = compare::compare_selected(context, &keys);
     comparison.blocked.extend(request.repair_blockers(&keys));
     let changes = std::mem::take(&mut comparison.changes).into_iter();
     let (kept, applied): (Vec<Change>, Vec<Change>) =
@@ -154,30 +154,32 @@ fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
 /// `RepairBounds` limits whether the cluster may be resized and which members may join.
 fn plan_member_repair(
     plan: &mut Draft,
-    given: Given<'_>,
+    context: PlanContext<'_>,
     scope: &Scope,
     inputs: &Inputs<'_>,
     comparison: &mut Comparison,
 ) {
-    let state = match member_state::state(given, comparison, inputs.snapshot) {
+    let state = match member_state::state(context, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
                 state.pvcs.extend(
-                    ordinals_with_unused_pvcs(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)),
+                    ordinals_with_unused_pvcs(context)
+                        .into_iter()
+                        .map(|ordinal| (ordinal, Volume::Elsewhere)),
                 );
             }
             let bounds = RepairBounds {
                 changes_size: scope.any(Repair::scales),
-                unplaced: members_awaiting_pods(given),
+                unplaced: members_awaiting_pods(context),
             };
             MemberState::Known(Box::new(state.restricted_to_repair(bounds)))
         }
         not_known => not_known,
     };
-    let (members, findings) = membership::plan_member_changes(given, &state, inputs, comparison);
+    let (members, findings) = membership::plan_member_changes(context, &state, inputs, comparison);
     findings.add_to(comparison);
     let (checks, failed) = check::run_preflight_checks(
-        given,
+        context,
         &members,
         &BTreeMap::new(),
         &comparison.template,
@@ -185,15 +187,15 @@ fn plan_member_repair(
         &mut comparison.warnings,
     );
     let Moves { moves, voters, can_lose, complete, .. } = members;
-    let complete = complete && members_awaiting_pods(given).is_empty();
+    let complete = complete && members_awaiting_pods(context).is_empty();
     // Without volumes, the member's replacement pod already exists, so failed checks need not block the repair.
-    if !given.desired.names.data_in_pods {
+    if !context.desired.names.data_in_pods {
         comparison.blocked.extend(failed);
     }
     // Only a resize changes the PodDisruptionBudget. Replacing a member needs no change: the budget ignores a member
     // that is down, whether or not etcd lists it.
     let budget = if scope.has(Repair::Sizes) {
-        budget::schedule(given, &moves, comparison)
+        budget::schedule(context, &moves, comparison)
     } else {
         Default::default()
     };
@@ -205,7 +207,7 @@ fn plan_member_repair(
         steps.insert(index, Step::snapshot());
     }
     for step in &mut steps {
-        add_still_down_precondition(given, step);
+        add_still_down_precondition(context, step);
         annotate_learner_pvc(inputs, scope, step);
     }
     plan.steps = steps;
@@ -216,22 +218,24 @@ fn plan_member_repair(
 }
 
 /// Returns the ordinals whose PVCs hold no data, so that new members can reuse them.
-fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
+fn ordinals_with_unused_pvcs(context: PlanContext<'_>) -> BTreeSet<usize> {
     // A scale-up only starts once the guard knows what each new PVC contains. If the journal has the new size, the
     // scale-up has started, so a PVC without a cluster ID is unused. This holds even if the pod that found the PVC
     // empty is gone.
-    let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
+    let size = context.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |member: &MemberFacts<'_>| {
         let is_unannotated = member.pvc.is_some_and(|pvc| pvc.cluster_id.is_none() && !pvc.terminating);
         let is_out = member.pod.is_none() && member.record.is_none() && !member.has_started();
-        size == Some(given.desired.stack.members) && is_unannotated && is_out
+        size == Some(context.desired.stack.members) && is_unannotated && is_out
     };
-    given.ordinals_where(|member| is_unused(member) || was_unused(member))
+    context.ordinals_where(|member| is_unused(member) || was_unused(member))
 }
 
 /// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
 /// Adding them has to wait, because a learner that cannot start prevents every other member from joining.
-fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
+fn members_awaiting_pods(
+    context @ PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |member: &MemberFacts<'_>| {
         let is_out =
@@ -239,15 +243,15 @@ fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Give
         let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
         desired.names.data_in_pods && !runs && intended.replace.get(&member.name).is_some_and(is_out)
     };
-    given.ordinals_where(|member| member.ordinal < replica_count && waits(member))
+    context.ordinals_where(|member| member.ordinal < replica_count && waits(member))
 }
 
 /// Adds a `StillDown` precondition if `step` removes a member in order to replace it. The member may have recovered
 /// while the preceding snapshot was being saved.
-fn add_still_down_precondition(given: Given<'_>, step: &mut Step) {
+fn add_still_down_precondition(context: PlanContext<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
-        Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
-            given.desired.names.ordinal_named(name)
+        Action::RemoveMember { name, .. } if context.intended.replace.contains_key(name) => {
+            context.desired.names.ordinal_named(name)
         }
         _ => None,
     });
@@ -280,7 +284,10 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
 
 /// Adds a precondition on the StatefulSet's replica count to every step. A user's scaling takes priority over the
 /// guard, so an unexpected count must stop the run. The counts that the step itself sets are also accepted.
-fn add_replica_count_preconditions(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
+fn add_replica_count_preconditions(
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
+    steps: &mut [Step],
+) {
     let key = desired.names.stateful_set();
     let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
     for step in steps {

@@ -16,7 +16,7 @@ use crate::{
         data::{backup_pvc, encryption, restore, way_back},
         empty::empty,
         members::{evidence, membership::Moves, protect},
-        model::{given::Given, removal::Removal},
+        model::{context::PlanContext, removal::Removal},
         new_defaults,
         objects::{changes_by_moves, plaintext_stage},
         order::{self, StepsAround},
@@ -49,7 +49,7 @@ pub struct Request<'a> {
     now: Timestamp,
 }
 
-/// The cluster that a plan is for. Each planner determines these fields of [`Given`] in its own way.
+/// The cluster that a plan is for. Each planner determines these fields of [`PlanContext`] in its own way.
 #[derive(Clone, Copy)]
 pub struct Cluster<'a> {
     pub bootstrapped: bool,
@@ -69,19 +69,29 @@ impl<'a> Request<'a> {
     }
 
     /// Returns the inputs for planning changes to `cluster`.
-    pub fn given<'b>(&'b self, cluster: Cluster<'b>) -> Given<'b> {
+    pub fn context<'b>(&'b self, cluster: Cluster<'b>) -> PlanContext<'b> {
         let Cluster { bootstrapped, recorded, restore } = cluster;
         let Request { desired, observed, roster, intended, removals, now, .. } = self;
-        Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now: *now }
+        PlanContext {
+            desired,
+            observed,
+            roster,
+            intended,
+            removals,
+            bootstrapped,
+            recorded,
+            restore,
+            now: *now,
+        }
     }
 
     /// Compares the desired objects with the live objects. Also reports problems with resolving `intent`,
     /// certificates that would lock this tool out, and any failure to read another tool's objects.
-    pub fn compare(&self, given: Given<'_>) -> Comparison {
-        let mut comparison = compare::compare(given);
+    pub fn compare(&self, context: PlanContext<'_>) -> Comparison {
+        let mut comparison = compare::compare(context);
         comparison.warnings.extend(self.warnings.clone());
         comparison.blocked.extend(self.unresolved.iter().cloned());
-        comparison.blocked.extend(fit::trust_mismatch_blocker(given));
+        comparison.blocked.extend(fit::trust_mismatch_blocker(context));
         comparison.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
         comparison
     }
@@ -139,7 +149,7 @@ fn is_dropped_by_server(foreign: &Foreign, changes: &[Change]) -> bool {
 
 /// A planner's results, before the steps are put in order.
 pub struct Parts<'a> {
-    pub given: Given<'a>,
+    pub context: PlanContext<'a>,
     pub inputs: Inputs<'a>,
     pub found: Comparison,
     pub foreign: Vec<Foreign>,
@@ -151,8 +161,8 @@ pub struct Parts<'a> {
 impl Parts<'_> {
     /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings.
     pub fn into_plan(self) -> Draft {
-        let Parts { given, inputs, found, foreign, access, members, around } = self;
-        let Given { desired, observed, roster, intended, .. } = given;
+        let Parts { context, inputs, found, foreign, access, members, around } = self;
+        let PlanContext { desired, observed, roster, intended, .. } = context;
         let Moves { voters, can_lose, complete, .. } = members;
         let steps = order::steps(&inputs, &access, around, &members.moves);
         let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, template, .. } =
@@ -162,7 +172,7 @@ impl Parts<'_> {
         if !is_idle {
             let failed;
             (checks, failed) = check::run_preflight_checks(
-                given,
+                context,
                 &members,
                 &inputs.recreated,
                 &template,
@@ -174,12 +184,12 @@ impl Parts<'_> {
         warnings.extend(evidence::warnings(roster));
         warnings.extend(plaintext_stage::warning(desired));
         warnings.extend(protect::unprotected_pods_warning(&inputs));
-        warnings.extend(way_back::newer_backup_warnings(given));
+        warnings.extend(way_back::newer_backup_warnings(context));
         warnings.extend(after_restore::client_restart_warning(desired, observed, intended));
-        warnings.extend(encryption::warning(given));
+        warnings.extend(encryption::warning(context));
         warnings.extend(new_defaults::data_loss_warnings(desired));
         warnings.extend(new_defaults::waiting(desired));
-        warnings.extend(check::guard::notices(desired, &observed.live, given.now));
+        warnings.extend(check::guard::notices(desired, &observed.live, context.now));
         warnings.extend(check::guard::empty_volume_warning(desired, &observed.live));
         warnings.extend(check::ambient::warning(desired, &observed.live));
         warnings.extend(check::eviction::several_budgets_warning(desired, &observed.live));
@@ -202,10 +212,10 @@ impl Parts<'_> {
             voters,
             can_lose,
             unread,
-            ..empty(desired, observed, roster, given.now)
+            ..empty(desired, observed, roster, context.now)
         };
         backup_pvc::check(&mut plan, desired, &observed.live);
-        revocation::findings::add_to_plan(&mut plan, desired, &observed.live, given.now);
+        revocation::findings::add_to_plan(&mut plan, desired, &observed.live, context.now);
         bindings::add(&mut plan, desired, &observed.live);
         plan
     }

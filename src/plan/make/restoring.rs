@@ -29,7 +29,7 @@ use crate::{
             membership::{DraftMoves, MemberFindings, Moves},
             procedures::{Recreation, Restoring, State},
         },
-        model::{facts::recorded_cluster, given::Given},
+        model::{context::PlanContext, facts::recorded_cluster},
         new_defaults,
         order::StepsAround,
         trust::{access, arriving_users, lost_ca},
@@ -45,38 +45,38 @@ use crate::{
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id_after_restore(&observed.live, restored);
-    let given = request.given(Cluster { bootstrapped: false, recorded, restore: Some(restored) });
-    let mut comparison = request.compare(given);
+    let context = request.context(Cluster { bootstrapped: false, recorded, restore: Some(restored) });
+    let mut comparison = request.compare(context);
     comparison.blocked.extend(new_defaults::needed_for_restore(desired));
     let foreign = request.foreign_fields(&mut comparison);
-    let inputs = Inputs::of(given, &comparison, snapshot);
-    let delivery = Delivery::of(given, intent);
-    comparison.warnings.extend(delivery.unverified_download_warning(given));
-    comparison.warnings.extend(keys::describe_full_restore_changes(given, intent));
-    comparison.warnings.extend(move_in::warnings(given));
-    arriving_users::check(given, &mut comparison.warnings, &mut comparison.blocked);
+    let inputs = Inputs::of(context, &comparison, snapshot);
+    let delivery = Delivery::of(context, intent);
+    comparison.warnings.extend(delivery.unverified_download_warning(context));
+    comparison.warnings.extend(keys::describe_full_restore_changes(context, intent));
+    comparison.warnings.extend(move_in::warnings(context));
+    arriving_users::check(context, &mut comparison.warnings, &mut comparison.blocked);
     let recreate = comparison.recreated.contains_key(&desired.names.stateful_set());
-    let state = match build_restore_state(given, restored, delivery, snapshot, recreate) {
+    let state = match build_restore_state(context, restored, delivery, snapshot, recreate) {
         Err(reasons) => MemberState::Blocked(reasons),
-        Ok(state) => match restore::check_free_space(given, intent) {
+        Ok(state) => match restore::check_free_space(context, intent) {
             Some(reason) => MemberState::Blocked(vec![reason]),
             None => MemberState::Known(Box::new(state)),
         },
     };
-    let (mut members, findings) = plan_membership(given, intent, &state, &inputs, &comparison);
+    let (mut members, findings) = plan_membership(context, intent, &state, &inputs, &comparison);
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
-    if given.roster.has_quorum() {
+    if context.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::DataDir(_)) { 0..ORDINALS } else { 0..1 };
     }
     findings.add_to(&mut comparison);
-    let budget = budget::schedule(given, &members.moves, &mut comparison);
+    let budget = budget::schedule(context, &members.moves, &mut comparison);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::before_restore(desired, observed);
     comparison.warnings.extend(access.warnings.iter().cloned());
-    let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add_later_versions(&mut plan, given, None, snapshot);
-    plan.saved = restore::reusable_snapshot(given).cloned();
+    let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
+    super::onward::add_later_versions(&mut plan, context, None, snapshot);
+    plan.saved = restore::reusable_snapshot(context).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
     plan
@@ -85,7 +85,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
 /// Returns the restore's membership changes and their warnings. The current members' health is not checked, because
 /// their data is about to be replaced.
 fn plan_membership(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     intent: &Intent,
     state: &MemberState,
     inputs: &Inputs<'_>,
@@ -93,23 +93,27 @@ fn plan_membership(
 ) -> (Moves, MemberFindings) {
     // When reporting that the data is gone, also explain why the remaining members are unreachable.
     let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
-    let draft = DraftMoves::new(given, state, inputs, comparison, is_data_gone);
-    let has_new_ca = lost_ca::creates_client_ca(given.desired, &comparison.issues)
-        || lost_ca::locks_clients_out(given.intended, &comparison.issues);
+    let draft = DraftMoves::new(context, state, inputs, comparison, is_data_gone);
+    let has_new_ca = lost_ca::creates_client_ca(context.desired, &comparison.issues)
+        || lost_ca::locks_clients_out(context.intended, &comparison.issues);
     let saves_snapshot = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
     });
-    let recreate = inputs.recreated.contains_key(&given.desired.names.stateful_set());
+    let recreate = inputs.recreated.contains_key(&context.desired.names.stateful_set());
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
-        (has_new_ca && given.desired.uses_tls() && given.intended.move_source_id().is_none())
-            .then(|| lost_ca::new_client_ca_warning(given.desired)),
-        if state.known().is_some() { restore::required_space_warning(given, intent) } else { None },
+        (has_new_ca && context.desired.uses_tls() && context.intended.move_source_id().is_none())
+            .then(|| lost_ca::new_client_ca_warning(context.desired)),
+        if state.known().is_some() { restore::required_space_warning(context, intent) } else { None },
         draft.revert_advice(),
-        restore::warning(given, saves_snapshot, !restore::ordinals_to_enlarge(given, recreate).is_empty()),
+        restore::warning(
+            context,
+            saves_snapshot,
+            !restore::ordinals_to_enlarge(context, recreate).is_empty(),
+        ),
     ];
-    draft.finish(given.roster.voters(), warnings, Vec::new())
+    draft.finish(context.roster.voters(), warnings, Vec::new())
 }
 
 /// Builds the input for the restore procedure: what to save first, how the data reaches the first member, and which
@@ -117,15 +121,15 @@ fn plan_membership(
 ///
 /// `recreate` says whether the plan recreates the StatefulSet.
 fn build_restore_state(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     restored: &Restored,
     delivery: Delivery,
     snapshot: Snapshot,
     recreate: bool,
 ) -> Result<State, Vec<Blocked>> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let mut blocked = restore::check_restore_preconditions(given, recreate);
-    blocked.extend(delivery.block_if_dry_run_rejected(given));
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
+    let mut blocked = restore::check_restore_preconditions(context, recreate);
+    blocked.extend(delivery.block_if_dry_run_rejected(context));
     if !blocked.is_empty() {
         return Err(blocked);
     }
@@ -149,14 +153,14 @@ fn build_restore_state(
         lost = voters.lost;
     }
     let Remains { answering, volumes, stops_first } =
-        restore::data_to_rescue(given, &restored.source, snapshot.is_owed())
+        restore::data_to_rescue(context, &restored.source, snapshot.is_owed())
             .map_err(|reason| vec![reason])?;
-    if let Some(reason) = block_if_snapshot_impossible(given)
+    if let Some(reason) = block_if_snapshot_impossible(context)
         && snapshot.is_owed()
     {
         return Err(vec![reason]);
     }
-    let mut to_delete = restore::ordinals_to_enlarge(given, recreate);
+    let mut to_delete = restore::ordinals_to_enlarge(context, recreate);
     to_delete.extend(roster.at(0).filter(|member| member.volume_is_gone()).map(|member| member.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),
@@ -166,13 +170,13 @@ fn build_restore_state(
         reads_after_stop: stops_first || restore::has_read_write_once_pod_pvc(roster, &volumes),
         to_rescue: answering,
         to_read: volumes,
-        has_survivors: restore::reusable_snapshot(given).is_some(),
+        has_survivors: restore::reusable_snapshot(context).is_some(),
         to_delete,
-        to_move: move_in::parts(given),
-        to_copy: rebuild::volumes_to_copy(given),
+        to_move: move_in::parts(context),
+        to_copy: rebuild::volumes_to_copy(context),
         is_rollback: !restored.is_rebuild()
             && (data_dirs::would_replace_used_data(desired, live)
-                || way_back::leaves_out_later_writes(given)),
+                || way_back::leaves_out_later_writes(context)),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.
@@ -181,12 +185,14 @@ fn build_restore_state(
         lost,
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
         pvcs: roster.members().filter(|member| member.pvc.is_some()).map(classify_unused_pvc).collect(),
-        ..objects(given)
+        ..objects(context)
     })
 }
 
 /// Blocks the restore if the cluster is serving clients but the run would be unable to save a snapshot of it.
-fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+fn block_if_snapshot_impossible(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+) -> Option<Blocked> {
     if roster.serves_unseen() {
         return Some(Blocked::because(
             Code::NoSnapshot,

@@ -23,7 +23,7 @@ use crate::{
         WarningCode,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
-        model::{facts::recorded_cluster, given::Given},
+        model::{context::PlanContext, facts::recorded_cluster},
         objects::between_moves::with_live_membership,
         ownership::field_owner,
     },
@@ -63,7 +63,7 @@ pub fn requested_recovery(
     let roster = Roster::of(&desired.names, observed);
     let is_lost = || {
         !roster.has_quorum()
-            && may_discard_cluster(Given::new(desired, observed, &roster, &Intended::default(), now))
+            && may_discard_cluster(PlanContext::new(desired, observed, &roster, &Intended::default(), now))
     };
     match intent.restore.clone() {
         None => return Some(Recovery::Due(run?.restore.clone()?.source)),
@@ -108,16 +108,16 @@ pub fn plan(
     plan.intended.restore = Some(Restored { source, instead_of: None, old_version: None });
     let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
-    let given = Given::new(desired, observed, roster, &plan.intended, now);
+    let context = PlanContext::new(desired, observed, roster, &plan.intended, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
-    let refusal = block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved));
-    let teardown = teardown_steps(given, saved);
-    plan.warnings.extend(way_back::newer_backup_warnings(given));
+    let refusal = block_unsafe_recovery(context).or_else(|| block_if_survivors_unsuitable(context, saved));
+    let teardown = teardown_steps(context, saved);
+    plan.warnings.extend(way_back::newer_backup_warnings(context));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, teardown);
     plan.warnings.push(WarningCode::OnlyKeysRecovered.warning(KEYS_ONLY_WARNING));
     plan.warnings.extend(evidence::warnings(roster));
-    plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
+    plan.etcd = cluster_health::summary(desired, observed, roster, context.now);
     plan.voters.before = roster.voters();
     plan
 }
@@ -154,31 +154,31 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
 
 /// Blocks the recovery if the cluster has a quorum or may regain it, or if an unresponsive member may have the
 /// newest data. Stopping the members would delete their data permanently.
-fn block_unsafe_recovery(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
+fn block_unsafe_recovery(context @ PlanContext { roster, .. }: PlanContext<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
         let help =
             "run `status` to check the members. To cancel an unfinished recovery, use `--abandon`".to_owned();
         return cannot("the cluster has a quorum, so there is nothing to recover", help);
     }
-    if !may_discard_cluster(given) {
+    if !may_discard_cluster(context) {
         let help = "the cluster recovers by itself once the members can reach each other".to_owned();
-        return stalled::explain_premature_recovery(given)
+        return stalled::explain_premature_recovery(context)
             .or_else(|| cannot("enough members still have their data to form a quorum", help));
     }
-    lost_in_pods::check_unsaved_data(given)
+    lost_in_pods::check_unsaved_data(context)
 }
 
 /// Returns true if too few voters have data to ever form a quorum again, or if the members have been down long
 /// enough for the user to stop waiting.
-fn may_discard_cluster(given: Given<'_>) -> bool {
-    let live = &given.observed.live;
+fn may_discard_cluster(context: PlanContext<'_>) -> bool {
+    let live = &context.observed.live;
     // Without any pod there is no data left, even if nothing records who the members were.
     let is_gone = live.pods.found().is_some_and(Vec::is_empty)
-        && matches!(recorded_cluster(given.desired, live), Ok(Some(_)));
+        && matches!(recorded_cluster(context.desired, live), Ok(Some(_)));
     is_gone
-        || lost_in_pods::check_quorum_recoverable(given).is_some()
-        || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
+        || lost_in_pods::check_quorum_recoverable(context).is_some()
+        || stalled::recoverable_from(context.roster).is_some_and(|from| from <= context.now)
 }
 
 /// Blocks a recovery from the survivors if there is no data to recover, a backup has more writes, or the database
@@ -186,7 +186,7 @@ fn may_discard_cluster(given: Given<'_>) -> bool {
 ///
 /// `saved` is the revision of the snapshot that an interrupted run has saved.
 fn block_if_survivors_unsuitable(
-    given @ Given { roster, intended, .. }: Given<'_>,
+    context @ PlanContext { roster, intended, .. }: PlanContext<'_>,
     saved: Option<i64>,
 ) -> Option<Blocked> {
     if !intended.restore.as_ref()?.is_recovery() {
@@ -197,9 +197,13 @@ fn block_if_survivors_unsuitable(
     let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
         let reason =
             "no member answers, and data that is stored in a pod can only be read through a running etcd";
-        return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::total_outage_advice(given)));
+        return Some(Blocked::because(
+            Code::CannotRecover,
+            reason,
+            lost_in_pods::total_outage_advice(context),
+        ));
     };
-    if let Some(reason) = way_back::block_if_backup_is_newer(given, newest_revision) {
+    if let Some(reason) = way_back::block_if_backup_is_newer(context, newest_revision) {
         return Some(reason);
     }
     let member = roster.most_up_to_date_voter()?;
@@ -220,7 +224,7 @@ fn block_if_survivors_unsuitable(
 /// revision `saved`. The second deletes the client Service and stops the members. The third removes the cluster
 /// from the journal. The first two are omitted if there is nothing left to save or stop.
 fn teardown_steps(
-    given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
+    context @ PlanContext { desired, observed, roster, intended, .. }: PlanContext<'_>,
     saved: Option<i64>,
 ) -> Vec<Step> {
     let live = &observed.live;
@@ -235,13 +239,13 @@ fn teardown_steps(
     let can_send = |member: &MemberFacts<'_>| {
         member.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
     };
-    let ordinals = Vec::from_iter(given.ordinals_where(can_send));
+    let ordinals = Vec::from_iter(context.ordinals_where(can_send));
     if !ordinals.is_empty() {
         let then = if intended.restored_backup().is_some() { "verify it" } else { "use the newest" };
         let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }
-    let pods = Vec::from_iter(given.ordinals_where(|member| member.pod.is_some()));
+    let pods = Vec::from_iter(context.ordinals_where(|member| member.pod.is_some()));
     if !pods.is_empty() {
         let stop = match live.object(&set).and_then(|object| object.uid()) {
             Some(uid) => Action::StopMembers {

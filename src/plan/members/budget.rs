@@ -17,7 +17,7 @@ use crate::{
         Action, Step, Verb,
         actions::{Inputs, apply},
         compare::Comparison,
-        model::given::Given,
+        model::context::PlanContext,
         ownership::field_owner,
     },
     value::{field::Path, object::Object},
@@ -47,18 +47,18 @@ struct Adjustment {
 
 /// Decides when the budget changes during the moves. A decrease that must wait for a later plan is removed from
 /// `comparison`.
-pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> Schedule {
-    let Some(budget) = &given.desired.budget else { return Schedule::default() };
-    let live = given.observed.live.object(&budget.key);
+pub fn schedule(context: PlanContext<'_>, moves: &[Moved], comparison: &mut Comparison) -> Schedule {
+    let Some(budget) = &context.desired.budget else { return Schedule::default() };
+    let live = context.observed.live.object(&budget.key);
     let is_changed = comparison.changes.iter().any(|change| change.key == budget.key);
     // The stack file may leave the field to another manager.
     let Some(wanted) = min_available(budget) else {
         return Schedule { first: is_changed.then_some(0), ..Schedule::default() };
     };
     let live_value = live.and_then(min_available);
-    let now = min_available_now(given);
-    let needs: Vec<usize> = moves.iter().map(|moved| min_available_during_move(given, moved)).collect();
-    let last = wanted.max(moves.last().map_or(now, |moved| min_available_for_state(given, &moved.after)));
+    let now = min_available_now(context);
+    let needs: Vec<usize> = moves.iter().map(|moved| min_available_during_move(context, moved)).collect();
+    let last = wanted.max(moves.last().map_or(now, |moved| min_available_for_state(context, &moved.after)));
     let peak = needs.iter().copied().fold(last, usize::max);
     let first = if peak.max(now) > wanted { wanted.max(now).max(live_value.unwrap_or(0)) } else { wanted };
     let raise = needs
@@ -88,7 +88,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
         && highest_value != wanted
     {
         let field = [Path::of(&["spec", "minAvailable"])];
-        comparison.blocked.extend(field_owner::field_conflict_blockers(given, budget, live, &field));
+        comparison.blocked.extend(field_owner::field_conflict_blockers(context, budget, live, &field));
     }
     let is_permanent_decrease = live_value.is_some_and(|live_value| live_value > last);
     Schedule { first, raise, lower, is_permanent_decrease }
@@ -158,29 +158,30 @@ fn postpone_min_available(comparison: &mut Comparison, budget: &Object) {
 }
 
 /// Returns the `minAvailable` that the current voters need. Uses the journal's count if no member responds.
-fn min_available_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
+fn min_available_now(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> usize {
     let recorded = || observed.live.journal.found().map_or(0, |journal| journal.members.len());
     let voters = if roster.reading.is_some() { roster.voters() } else { recorded() };
     let has_pods = roster.members().any(|member| member.pod.is_some());
     if has_pods { must_stay_up(&desired.names, voters) } else { 0 }
 }
 
-fn min_available_for_state(given: Given<'_>, state: &State) -> usize {
+fn min_available_for_state(context: PlanContext<'_>, state: &State) -> usize {
     if state.replicas == 0 && state.recreate.gone.is_none() {
         return 0;
     }
     // During a restore, `state` does not list the members that are about to stop.
     if state.restore.is_some() {
-        return min_available_now(given);
+        return min_available_now(context);
     }
     let has_left = |ordinal: &usize| {
         !state.members.contains_key(ordinal) && state.pvcs.get(ordinal) == Some(&Volume::Old)
     };
-    must_stay_up(&given.desired.names, state.tally().voters) + (0..state.replicas).filter(has_left).count()
+    must_stay_up(&context.desired.names, state.tally().voters) + (0..state.replicas).filter(has_left).count()
 }
 
-fn min_available_during_move(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
+fn min_available_during_move(context: PlanContext<'_>, Moved { before, after, .. }: &Moved) -> usize {
     // Scaling down removes the voter before its pod, so there is briefly one extra Ready pod.
     let retires = after.voters() < before.voters() && after.replicas < before.replicas;
-    min_available_for_state(given, before).max(min_available_for_state(given, after) + usize::from(retires))
+    min_available_for_state(context, before)
+        .max(min_available_for_state(context, after) + usize::from(retires))
 }

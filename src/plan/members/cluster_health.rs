@@ -13,8 +13,8 @@ use crate::{
     plan::{
         Action, Blocked, Code, Etcd, Precondition, Warning, WarningCode,
         model::{
+            context::PlanContext,
             facts::{live_quota, running_quota},
-            given::Given,
         },
     },
     value::{
@@ -74,11 +74,11 @@ fn max_across_members(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i
 /// raises the NOSPACE alarm, which blocks writes on all members until it is cleared. A full database can therefore
 /// be slightly smaller than the quota.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
-pub fn database_space(given: Given<'_>) -> Space {
-    let Some(reading) = given.roster.reading else { return Space::Free };
+pub fn database_space(context: PlanContext<'_>) -> Space {
+    let Some(reading) = context.roster.reading else { return Space::Free };
     let db_size = u64::try_from(max_across_members(reading, |status| status.db_size)).unwrap_or(0);
-    let etcd = &given.desired.stack.etcd;
-    let raised = given.roster.has_space_alarm();
+    let etcd = &context.desired.stack.etcd;
+    let raised = context.roster.has_space_alarm();
     let needs = if raised { db_size + etcd.max_request } else { db_size };
     if needs >= etcd.quota {
         Space::Full
@@ -131,8 +131,8 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
 /// Every voter must respond, agree on the leader and report no errors, and no alarm may be active. Otherwise the
 /// plan may only remove dead members and restart members that are already down. etcd would reject most other
 /// changes anyway.
-pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
-    let roster = given.roster;
+pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked> {
+    let roster = context.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
     if let Some(reason) = blocked_by_full_learner(roster, moves) {
         return vec![reason];
@@ -144,7 +144,7 @@ pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         .filter(|(state, precondition)| needs_healthy_voters(state, precondition))
         .collect();
     let health_checks =
-        || guarded.iter().map(|(state, precondition)| (predict_health(given, state), *precondition));
+        || guarded.iter().map(|(state, precondition)| (predict_health(context, state), *precondition));
     let leads = moves.iter().find_map(|moved| blocked_by_unknown_leader(roster, moved));
     let few = health_checks().find_map(|(health, precondition)| {
         // If every voter still votes and an alarm is the obstacle, report only the alarm (below).
@@ -153,13 +153,13 @@ pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         if is_reported_separately {
             None
         } else {
-            Some(blocked_by_unhealthy_voters(given, &health.too_few(precondition)?, &health))
+            Some(blocked_by_unhealthy_voters(context, &health.too_few(precondition)?, &health))
         }
     });
     let needs_room = |state: &State, precondition: &Precondition| match precondition {
         Precondition::MayPause { .. } => false,
         Precondition::Removable { .. } => {
-            predict_health(given, state).target(precondition).is_none_or(|voter| voter.complaint.is_none())
+            predict_health(context, state).target(precondition).is_none_or(|voter| voter.complaint.is_none())
         }
         _ => true,
     };
@@ -169,9 +169,9 @@ pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     // `--maintain` cannot make room for a lower quota in the same plan, because we cannot predict how much space it
     // frees.
     let lowers_quota_too_early =
-        given.intended.maintain && database_space(given) == Space::Full && lowers_quota(given);
+        context.intended.maintain && database_space(context) == Space::Full && lowers_quota(context);
     let full = (is_full || lowers_quota_too_early).then(|| {
-        let (reason, help) = describe_full_database(given.desired, reading);
+        let (reason, help) = describe_full_database(context.desired, reading);
         let help = if lowers_quota_too_early {
             message!(
                 "first run {maintain} with the old quota, then lower the quota",
@@ -221,7 +221,7 @@ fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Block
     ))
 }
 
-fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
+fn lowers_quota(PlanContext { desired, observed, .. }: PlanContext<'_>) -> bool {
     let set = observed.live.object(&desired.names.stateful_set());
     set.and_then(|set| live_quota(&observed.live.as_started(set)))
         .is_some_and(|current_quota| desired.stack.etcd.quota < current_quota)
@@ -237,8 +237,8 @@ fn needs_healthy_voters(state: &State, precondition: &Precondition) -> bool {
 }
 
 /// Predicts the voters' health and the active alarms at the point where the plan reaches `state`.
-fn predict_health(given: Given<'_>, state: &State) -> Health {
-    let Given { desired, roster, .. } = given;
+fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
+    let PlanContext { desired, roster, .. } = context;
     let ours = state.members.keys().filter(|ordinal| !state.is_learner(**ordinal)).map(|ordinal| {
         // Members that join during the plan are assumed to be healthy.
         let member = roster.at(*ordinal).filter(|member| member.listed.is_some());
@@ -272,8 +272,12 @@ fn predict_health(given: Given<'_>, state: &State) -> Health {
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     // `--move-in` blocks writes to the source cluster with a CORRUPT alarm (the fence). The alarm is copied with the
     // data. The run clears it before a second member joins, so the alarm does not block the plan.
-    let fence =
-        given.observed.live.journal.found().and_then(|journal| Some(journal.moving.as_ref()?.fence.alarm()));
+    let fence = context
+        .observed
+        .live
+        .journal
+        .found()
+        .and_then(|journal| Some(journal.moving.as_ref()?.fence.alarm()));
     let alarms = alarms
         .filter(|alarm| !has_left(alarm) && !is_reported_separately(alarm) && Some(*alarm) != fence.as_ref());
     Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
@@ -297,7 +301,7 @@ fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Block
 }
 
 fn blocked_by_unhealthy_voters(
-    Given { roster, intended, .. }: Given<'_>,
+    PlanContext { roster, intended, .. }: PlanContext<'_>,
     few: &TooFew,
     health: &Health,
 ) -> Blocked {
@@ -342,8 +346,8 @@ fn blocked_by_unhealthy_voters(
 }
 
 /// Warns about a full database and unhealthy members. Used for plans that do not change the members.
-pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
-    let Given { desired, roster, .. } = given;
+pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
+    let PlanContext { desired, roster, .. } = context;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let describe_member = |member: &MemberFacts<'_>| {
         let name = &member.name;
@@ -394,9 +398,9 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
 }
 
 /// During bootstrap, explains why the first member is not running, if the cause is known.
-pub fn first_member_down_warning(given: Given<'_>) -> Option<Warning> {
-    let first_member = given.roster.at(0)?;
-    (!given.bootstrapped).then_some(WarningCode::FirstMemberDown.warning(format!(
+pub fn first_member_down_warning(context: PlanContext<'_>) -> Option<Warning> {
+    let first_member = context.roster.at(0)?;
+    (!context.bootstrapped).then_some(WarningCode::FirstMemberDown.warning(format!(
         "{} is not running: {}",
         first_member.name,
         first_member.trouble()?.describe()

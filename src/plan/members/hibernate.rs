@@ -5,7 +5,7 @@ use crate::{
     desired::Window,
     plan::{
         Blocked, Code,
-        model::given::Given,
+        model::context::PlanContext,
         trust::{access, rotation::Rotation},
     },
     value::certificate::Side,
@@ -14,7 +14,7 @@ use crate::{
 /// Blocks hibernation while another change is pending. That change would otherwise be dropped, or reach all members
 /// at once when they start again.
 pub fn block_if_changes_pending(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     state: &State,
     access: &access::Changes,
 ) -> Option<Blocked> {
@@ -27,8 +27,8 @@ pub fn block_if_changes_pending(
         () if !state.replace.is_empty() || !state.unknown_members.is_empty() => {
             "while a member is being replaced or removed"
         }
-        () if upgrade::is_version_change_pending(given) => "while etcd changes to another minor version",
-        () if peer_urls::is_mode_changing(given) => "while `tls.peer.mode` changes",
+        () if upgrade::is_version_change_pending(context) => "while etcd changes to another minor version",
+        () if peer_urls::is_mode_changing(context) => "while `tls.peer.mode` changes",
         () if state.recreate.is_due || !state.rollout.small.is_empty() => "while its volumes change",
         () if !access.takes.is_empty() => "while access is being revoked",
         () if state.maintain.is_some() => "during `--maintain`",

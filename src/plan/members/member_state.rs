@@ -20,8 +20,8 @@ use crate::{
         },
         data::{lost_in_pods, nothing_to_start, restore, snapshot::Snapshot},
         model::{
+            context::PlanContext,
             facts::{current_data_dir, recorded_cluster, replicas},
-            given::Given,
         },
         ownership::adopt_cluster,
         trust::{
@@ -69,53 +69,53 @@ impl MemberState {
 }
 
 /// Determines the members' state for any plan other than a restore.
-pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> MemberState {
-    let Given { desired, observed, roster, intended, now, .. } = given;
+pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapshot) -> MemberState {
+    let PlanContext { desired, observed, roster, intended, now, .. } = context;
     let live = &observed.live;
     let recorded = match recorded_cluster(desired, live) {
-        Ok(recorded) => recorded.or(given.recorded),
+        Ok(recorded) => recorded.or(context.recorded),
         Err(reason) => return MemberState::Blocked(vec![reason]),
     };
-    if let Some(reason) = nothing_to_start::check_startable_data(given) {
+    if let Some(reason) = nothing_to_start::check_startable_data(context) {
         return MemberState::Blocked(vec![reason]);
     }
     let mut outlived = loaded_cas::outlived(desired, observed, &intended.rotate, now);
-    outlived.refusing.extend(members_with_lost_ca(given));
-    let mut base = State { snapshot, ..objects(given) };
+    outlived.refusing.extend(members_with_lost_ca(context));
+    let mut base = State { snapshot, ..objects(context) };
     base.recreate.is_due = comparison.recreated.contains_key(&desired.names.stateful_set());
-    base.rollout.rotations = rotation::rotations(given, &comparison.issues);
+    base.rollout.rotations = rotation::rotations(context, &comparison.issues);
     let Some(id) = recorded else {
         // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..base };
         return MemberState::known_unless_blocked(
-            reasons::bootstrap_blockers(given, |pvc| restore::lacks_active_data(live, pvc)),
+            reasons::bootstrap_blockers(context, |pvc| restore::lacks_active_data(live, pvc)),
             state,
         );
     };
     let cut_off = comparison.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
-    if cut_off || given.mismatched_peer_port().is_some() {
+    if cut_off || context.mismatched_peer_port().is_some() {
         return MemberState::Unknown;
     }
-    let state = bootstrapped_state(given, &comparison.template, outlived, base);
+    let state = bootstrapped_state(context, &comparison.template, outlived, base);
     let mut blocked = Vec::new();
     blocked.extend(reasons::block_if_cluster_id_differs(roster, id));
-    blocked.extend(lost_in_pods::check_quorum_recoverable(given));
-    blocked.extend(restore::recovery_advice(given));
-    blocked.extend(reasons::block_if_member_count_unknown(given, id, &state));
-    blocked.extend(reasons::block_if_restart_loses_data(given, &state));
+    blocked.extend(lost_in_pods::check_quorum_recoverable(context));
+    blocked.extend(restore::recovery_advice(context));
+    blocked.extend(reasons::block_if_member_count_unknown(context, id, &state));
+    blocked.extend(reasons::block_if_restart_loses_data(context, &state));
     if !blocked.is_empty() {
         return MemberState::Blocked(blocked);
     }
-    blocked.extend(reasons::unknown_member_blockers(given));
-    blocked.extend(reasons::lost_pvc_blockers(given, &state));
+    blocked.extend(reasons::unknown_member_blockers(context));
+    blocked.extend(reasons::lost_pvc_blockers(context, &state));
     blocked.extend(reasons::logged_data_loss_blockers(roster, &state));
-    blocked.extend(reasons::invalid_membership_blockers(given, &state));
-    blocked.extend(volumes::size_change_blockers(given, &state));
+    blocked.extend(reasons::invalid_membership_blockers(context, &state));
+    blocked.extend(volumes::size_change_blockers(context, &state));
     // Report a lost quorum only if no move could help, or if the plan is blocked anyway.
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
-            Members::Read(reading) => blocked.push(reasons::no_quorum_reason(given, reading)),
+            Members::Read(reading) => blocked.push(reasons::no_quorum_reason(context, reading)),
             Members::NotRunning
                 if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::no_pods_reason(desired, &state, id)),
@@ -129,20 +129,20 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
 
 /// Returns the members that will reject the new certificates when this plan replaces a lost CA. Members that keep
 /// their data in their pods are handled by the next plan.
-fn members_with_lost_ca(given: Given<'_>) -> BTreeSet<usize> {
-    if given.desired.names.data_in_pods || !lost_ca::is_pending(given) {
+fn members_with_lost_ca(context: PlanContext<'_>) -> BTreeSet<usize> {
+    if context.desired.names.data_in_pods || !lost_ca::is_pending(context) {
         return BTreeSet::new();
     }
     let may_run = |member: &MemberFacts<'_>| {
         member.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
             && (member.pod.is_some_and(|pod| pod.ready) || !member.cannot_start_again())
     };
-    given.ordinals_where(may_run)
+    context.ordinals_where(may_run)
 }
 
 /// Builds the part of the state that depends only on the stack file and Kubernetes objects, not on etcd.
-pub fn objects(given: Given<'_>) -> State {
-    let Given { desired, observed, .. } = given;
+pub fn objects(context: PlanContext<'_>) -> State {
+    let PlanContext { desired, observed, .. } = context;
     let names = &desired.names;
     let found = |key| observed.live.object(&key);
     State {
@@ -151,8 +151,8 @@ pub fn objects(given: Given<'_>) -> State {
         window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
-        pvcs: pvcs_with_only_pre_restore_data(given).collect(),
-        has_pods: given.roster.members().any(|member| member.pod.is_some()),
+        pvcs: pvcs_with_only_pre_restore_data(context).collect(),
+        has_pods: context.roster.members().any(|member| member.pod.is_some()),
         hibernates: desired.stack.hibernate,
         shrink: Shrinking {
             delete_pvcs: desired.deletes_pvcs(),
@@ -163,13 +163,18 @@ pub fn objects(given: Given<'_>) -> State {
     }
 }
 
-fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived, base: State) -> State {
-    let Given { desired, observed, roster, intended, .. } = given;
+fn bootstrapped_state(
+    context: PlanContext<'_>,
+    template: &Template,
+    outlived: Outlived,
+    base: State,
+) -> State {
+    let PlanContext { desired, observed, roster, intended, .. } = context;
     let quorum = roster.has_quorum();
-    let ids = listed_members(given);
+    let ids = listed_members(context);
     let members: BTreeMap<usize, Listed> =
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
-    let replace = pending_replacements(given, &ids);
+    let replace = pending_replacements(context, &ids);
     let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
     let has_lost_pvc = |member: &MemberFacts<'_>| {
         members.contains_key(&member.ordinal) && member.recorded_pvc_problem().is_some()
@@ -184,62 +189,62 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     let mut state = skip_restarts_that_lose_data(State {
         recorded: true,
         quorum,
-        unknown_members: unknown_member_roles(given),
-        unreachable: unreachable::unresponsive_since_restart(given),
+        unknown_members: unknown_member_roles(context),
+        unreachable: unreachable::unresponsive_since_restart(context),
         behind: cluster_health::lagging_voters(roster),
         corrupt: cluster_health::corrupt_members(roster),
         leader: roster.leader().map(|member| member.ordinal),
-        unrecorded: unrecorded_voters(given, &ids),
-        pvcs: classify_pvcs(given, &members),
-        without_pvc: given.ordinals_where(has_lost_pvc),
+        unrecorded: unrecorded_voters(context, &ids),
+        pvcs: classify_pvcs(context, &members),
+        without_pvc: context.ordinals_where(has_lost_pvc),
         refusing: outlived.refusing,
-        space: cluster_health::database_space(given),
+        space: cluster_health::database_space(context),
         has_alarm: roster.has_space_alarm(),
         joins_postponed: !base.in_pods
-            && (upgrade::is_downgrade(given) || peer_urls::is_switch_in_progress(given)),
-        recreate: Recreation { gone: deleted_stateful_set(given, &members), is_theirs, ..base.recreate },
-        shrink: Shrinking { recorded_only: given.ordinals_where(has_left), ..base.shrink },
-        maintain: intended.maintain.then(|| remaining_maintenance(given, &members)),
+            && (upgrade::is_downgrade(context) || peer_urls::is_switch_in_progress(context)),
+        recreate: Recreation { gone: deleted_stateful_set(context, &members), is_theirs, ..base.recreate },
+        shrink: Shrinking { recorded_only: context.ordinals_where(has_left), ..base.shrink },
+        maintain: intended.maintain.then(|| remaining_maintenance(context, &members)),
         members,
         replace,
         sick,
         silent,
         ..base
     });
-    state.rollout = pending_rollout(given, template, &outlived.soon, &state);
+    state.rollout = pending_rollout(context, template, &outlived.soon, &state);
     if *template != Template::Stays {
         let live_revision = (observed.live.object(&desired.names.stateful_set()))
             .and_then(|set| current_revision(&observed.live, set));
-        state.rollout.grows_first = volumes::members_to_expand_first(given, &state, live_revision);
+        state.rollout.grows_first = volumes::members_to_expand_first(context, &state, live_revision);
     }
-    State { lost: reasons::dispensable_lost_voters(given, &state), ..state }
+    State { lost: reasons::dispensable_lost_voters(context, &state), ..state }
 }
 
 /// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
 fn pending_rollout(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     template: &Template,
     reloading: &BTreeSet<usize>,
     state: &State,
 ) -> Rollout {
-    let outdated = outdated_members(given, template);
-    let small = volumes::members_to_expand(given, state);
+    let outdated = outdated_members(context, template);
+    let small = volumes::members_to_expand(context, state);
     Rollout {
         // A member that has lost its PVC would not survive a restart.
         outdated: &(&outdated | reloading) - &state.without_pvc,
         reloading: reloading - &outdated,
         rotations: state.rollout.rotations.clone(),
         may_retire_client_ca: rotation::is_retiring_client_ca(
-            given.desired,
-            &given.observed.live,
-            given.intended,
+            context.desired,
+            &context.observed.live,
+            context.intended,
         ),
-        resizing: volumes::awaiting_resize_restart(given, &small),
-        remounting: volumes::expecting_resize_restart(given, &small),
+        resizing: volumes::awaiting_resize_restart(context, &small),
+        remounting: volumes::expecting_resize_restart(context, &small),
         small,
         grows_first: BTreeSet::new(),
-        unbound: volumes::unbound_pvcs_to_recreate(given, state),
-        crashing: given
+        unbound: volumes::unbound_pvcs_to_recreate(context, state),
+        crashing: context
             .ordinals_where(|member| member.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
     }
 }
@@ -258,20 +263,24 @@ fn skip_restarts_that_lose_data(mut state: State) -> State {
 }
 
 /// Returns the work that remains for `--maintain`, skipping what an interrupted run has already done.
-fn remaining_maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
+fn remaining_maintenance(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
     // A learner refuses to defragment.
     let is_due = |member: &MemberFacts<'_>| {
-        members.get(&member.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&member.name)
+        members.get(&member.ordinal) == Some(&Listed::Voter)
+            && !context.intended.has_defragmented(&member.name)
     };
-    Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals_where(is_due) }
+    Maintenance {
+        is_compacted: context.intended.is_past_compaction(),
+        members: context.ordinals_where(is_due),
+    }
 }
 
 /// If the StatefulSet was deleted, works out how to recreate it.
 ///
 /// The new StatefulSet needs a replica for every member pod that exists or must return. With fewer replicas, it would
 /// delete running members. Without a quorum, the member list may be incomplete, so pods and journal records count too.
-fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
-    let Given { desired, observed, roster, .. } = given;
+fn deleted_stateful_set(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
+    let PlanContext { desired, observed, roster, .. } = context;
     if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
         return None;
     }
@@ -281,13 +290,13 @@ fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> 
         _ => !roster.has_quorum() && (has_pod(member) || member.record.is_some()),
     };
     let highest = roster.members().filter(is_needed).map(|member| member.ordinal).max();
-    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals_where(has_pod) })
+    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: context.ordinals_where(has_pod) })
 }
 
 /// Returns each member's ID and status by ordinal. Uses etcd's member list, or else the journal and the PVCs.
-fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
-    let Given { observed, roster, .. } = given;
-    let by_pvcs = members_inferred_from_pvcs(given);
+fn listed_members(context: PlanContext<'_>) -> BTreeMap<usize, (Id, Listed)> {
+    let PlanContext { observed, roster, .. } = context;
+    let by_pvcs = members_inferred_from_pvcs(context);
     // The journal can omit members. If it was deleted, an interrupted run may have recreated it with only the joining
     // member.
     let highest_recorded =
@@ -296,7 +305,7 @@ fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
         member.record.is_none()
             && Some(member.ordinal) < highest_recorded
             && member.may_hold_data()
-            && !given.intended.replace.contains_key(&member.name)
+            && !context.intended.replace.contains_key(&member.name)
     };
     let listed = |member: &MemberFacts<'_>| match &observed.members {
         Members::Read(_) => member.listed.map(|entry| (entry.id, listed_state(entry))),
@@ -319,8 +328,8 @@ const UNKNOWN_ID: Id = Id(0);
 ///
 /// Returns nothing unless every PVC is annotated with a cluster ID. The result includes a former member if its PVC was
 /// kept. That is safe, because etcd will not let a removed member rejoin.
-fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
-    let Given { observed: Observed { live, .. }, roster, .. } = given;
+fn members_inferred_from_pvcs(context: PlanContext<'_>) -> BTreeSet<usize> {
+    let PlanContext { observed: Observed { live, .. }, roster, .. } = context;
     let none = Journal::default();
     let journal = match &live.journal {
         Lookup::Found(journal) => journal,
@@ -352,9 +361,9 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
 }
 
 /// Warns that the journal was deleted and that the members were inferred from their PVCs.
-pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
-    let Given { observed, roster, .. } = given;
-    let ordinals = members_inferred_from_pvcs(given);
+pub fn inferred_members_warning(context: PlanContext<'_>) -> Option<Warning> {
+    let PlanContext { observed, roster, .. } = context;
+    let ordinals = members_inferred_from_pvcs(context);
     let members =
         roster.members().filter(|members| ordinals.contains(&members.ordinal) && members.pvc.is_some());
     let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
@@ -378,51 +387,54 @@ fn listed_state(member: &Member) -> Listed {
     }
 }
 
-fn unknown_member_roles(given: Given<'_>) -> BTreeMap<Id, Role> {
-    let asked = given.roster.unknown().filter(|member| given.intended.remove.contains(&member.id));
+fn unknown_member_roles(context: PlanContext<'_>) -> BTreeMap<Id, Role> {
+    let asked = context.roster.unknown().filter(|member| context.intended.remove.contains(&member.id));
     asked.map(|member| (member.id, member.role)).collect()
 }
 
 /// Returns the requested replacements whose new member has not been added to etcd yet.
-fn pending_replacements(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<usize, Replacing> {
+fn pending_replacements(
+    context: PlanContext<'_>,
+    ids: &BTreeMap<usize, (Id, Listed)>,
+) -> BTreeMap<usize, Replacing> {
     let progress = |(name, old): (&String, &Replaced)| {
-        let ordinal = given.desired.names.ordinal_named(name)?;
+        let ordinal = context.desired.names.ordinal_named(name)?;
         match ids.get(&ordinal) {
             Some((id, listed)) if old.is_still(*id, listed.has_started()) => {
                 Some((ordinal, Replacing::Listed))
             }
             Some(_) => None,
             // A member that is no longer wanted does not come back.
-            None => (ordinal < given.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
+            None => (ordinal < context.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
         }
     };
-    given.intended.replace.iter().filter_map(progress).collect()
+    context.intended.replace.iter().filter_map(progress).collect()
 }
 
 /// Returns the voters that must be recorded. A voter qualifies if its journal entry is missing or has a different ID or
 /// peer URL. It also qualifies if its PVC is not annotated with the current cluster ID and data directory.
-fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
-    let data_dir = current_data_dir(given.desired, &given.observed.live);
+fn unrecorded_voters(context: PlanContext<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
+    let data_dir = current_data_dir(context.desired, &context.observed.live);
     let has_wrong_annotations = |pvc: &Pvc| {
-        let names_cluster = given.desired.names.data_in_pods || pvc.cluster_id == given.recorded;
+        let names_cluster = context.desired.names.data_in_pods || pvc.cluster_id == context.recorded;
         !names_cluster || pvc.data_dir.as_ref().is_some_and(|named| *named != data_dir)
     };
     let is_known = |member: &MemberFacts<'_>, id: Id| {
-        let url = given.desired.names.peer_url(member.ordinal);
+        let url = context.desired.names.peer_url(member.ordinal);
         // Someone may have finished a change of `tls.peer.mode` by hand.
         let is_there = member.listed.is_some_and(|entry| entry.peer_urls == [url.as_str()]);
         member.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
     // Skip members without a PVC. They are recorded when they rejoin.
-    given.ordinals_where(|member| match (ids.get(&member.ordinal), member.pvc) {
+    context.ordinals_where(|member| match (ids.get(&member.ordinal), member.pvc) {
         (Some((id, Listed::Voter)), Some(pvc)) => has_wrong_annotations(pvc) || !is_known(member, *id),
         _ => false,
     })
 }
 
 /// Returns the PVCs that only hold data from before a restore, in inactive data directories.
-fn pvcs_with_only_pre_restore_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
-    let Given { observed: Observed { live, .. }, roster, .. } = given;
+fn pvcs_with_only_pre_restore_data(context: PlanContext<'_>) -> impl Iterator<Item = (usize, Volume)> {
+    let PlanContext { observed: Observed { live, .. }, roster, .. } = context;
     let is_elsewhere =
         |member: &&MemberFacts<'_>| member.pvc.is_some_and(|pvc| restore::lacks_active_data(live, pvc));
     roster.members().filter(is_elsewhere).map(classify_unused_pvc)
@@ -433,13 +445,13 @@ pub fn classify_unused_pvc(member: &MemberFacts<'_>) -> (usize, Volume) {
     (member.ordinal, if member.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
 
-fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
-    let Given { roster, intended, .. } = given;
+fn classify_pvcs(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
+    let PlanContext { roster, intended, .. } = context;
     let classify = |member: &MemberFacts<'_>| {
         let pvc = member.pvc?;
         let is_recorded = member.record.is_some_and(|record| record.pvc_uid == pvc.uid);
         let replaced = intended.replace.get(&member.name);
-        if given.desired.names.data_in_pods {
+        if context.desired.names.data_in_pods {
             let is_new = |old: &Replaced| old.pvc_uid.as_deref() != Some(pvc.uid.as_str());
             return Some(match members.contains_key(&member.ordinal) {
                 true if replaced.is_some_and(|old| old.id == member.id() && is_new(old)) => Volume::Fresh,
@@ -463,7 +475,7 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
         let uid = roster.at(ordinal).and_then(|member| member.pvc).map(|pvc| &pvc.uid);
         intended.replace.values().any(|old| old.pvc_uid.as_ref() == uid)
     };
-    let elsewhere = pvcs_with_only_pre_restore_data(given)
+    let elsewhere = pvcs_with_only_pre_restore_data(context)
         .filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
     let all = roster.members().filter_map(|member| Some((member.ordinal, classify(member)?)));
     all.chain(elsewhere).collect()
@@ -472,8 +484,8 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
 /// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the template
 /// changes, members without pods are included too, because the old template could be the reason that their pods are
 /// missing.
-pub fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
-    let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
+pub fn outdated_members(context: PlanContext<'_>, template: &Template) -> BTreeSet<usize> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
     let stateful_set = live.object(&desired.names.stateful_set());
     let is_restart_requested = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);
     if *template != Template::Stays {
@@ -487,7 +499,7 @@ pub fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize
     }
     let current = stateful_set.and_then(|set| current_revision(live, set));
     let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
-    given.ordinals_where(|member| member.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
+    context.ordinals_where(|member| member.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
 }
 
 /// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.

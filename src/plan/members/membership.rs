@@ -14,7 +14,7 @@ use crate::{
         actions::Inputs,
         compare::{self, Comparison},
         data::{lost_in_pods, restore},
-        model::{facts, given::Given},
+        model::{context::PlanContext, facts},
         objects::between_moves::with_data_directory,
         ownership::{adopt_cluster, field_owner},
         trust::{lost_ca, revocation, rotation},
@@ -57,28 +57,28 @@ impl MemberFindings {
 
 /// Plans the member changes for any plan other than a restore.
 pub fn plan_member_changes(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     state: &MemberState,
     inputs: &Inputs<'_>,
     found: &Comparison,
 ) -> (Moves, MemberFindings) {
     // Without a quorum, the plan only brings pods back, which needs no response from etcd.
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
-    let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
-    let draft = DraftMoves::new(given, state, inputs, found, must_answer);
-    let is_locked_out = lost_ca::locks_clients_out(given.intended, &found.issues);
+    let must_answer = context.bootstrapped && !found.cut_off && !is_emergency;
+    let draft = DraftMoves::new(context, state, inputs, found, must_answer);
+    let is_locked_out = lost_ca::locks_clients_out(context.intended, &found.issues);
     let warnings = [
-        cluster_health::first_member_down_warning(given),
-        is_locked_out.then(|| lost_ca::new_client_ca_warning(given.desired)),
+        cluster_health::first_member_down_warning(context),
+        is_locked_out.then(|| lost_ca::new_client_ca_warning(context.desired)),
         draft.revert_advice(),
     ];
-    let unhealthy = cluster_health::health_blockers(given, &draft.moves);
-    draft.finish(state.known().map_or_else(|| given.roster.voters(), State::voters), warnings, unhealthy)
+    let unhealthy = cluster_health::health_blockers(context, &draft.moves);
+    draft.finish(state.known().map_or_else(|| context.roster.voters(), State::voters), warnings, unhealthy)
 }
 
 /// Planned moves whose warnings and blocking reasons have not been collected yet.
 pub struct DraftMoves<'a> {
-    given: Given<'a>,
+    context: PlanContext<'a>,
     state: &'a MemberState,
     found: &'a Comparison,
     moves: Vec<Moved>,
@@ -90,18 +90,18 @@ pub struct DraftMoves<'a> {
 impl<'a> DraftMoves<'a> {
     /// Plans the moves. If `must_answer` is true and the members could not be queried, no moves are planned.
     pub fn new(
-        given: Given<'a>,
+        context: PlanContext<'a>,
         state: &'a MemberState,
         inputs: &Inputs<'_>,
         found: &'a Comparison,
         must_answer: bool,
     ) -> Self {
-        let unread = compare::member_query_failure(given.observed, must_answer);
+        let unread = compare::member_query_failure(context.observed, must_answer);
         let is_read = unread.is_none() && found.unread.is_empty();
-        let mut draft = DraftMoves { given, state, found, moves: Vec::new(), too_many_moves: None, unread };
+        let mut draft = DraftMoves { context, state, found, moves: Vec::new(), too_many_moves: None, unread };
         if let Some(state) = state.known()
             && is_read
-            && !facts::is_namespace_terminating(given.desired, &given.observed.live)
+            && !facts::is_namespace_terminating(context.desired, &context.observed.live)
         {
             match procedures::plan_remaining_moves(state.clone(), inputs) {
                 Ok(moves) => draft.moves = moves,
@@ -119,13 +119,13 @@ impl<'a> DraftMoves<'a> {
         warnings: impl IntoIterator<Item = Option<Warning>>,
         reasons: Vec<Blocked>,
     ) -> (Moves, MemberFindings) {
-        let given = self.given;
+        let context = self.context;
         let state = self.state.known();
         let mut findings = MemberFindings { warnings: self.cluster_warnings(), ..MemberFindings::default() };
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
             findings.warnings.extend(self.remaining_problem_warnings(state));
-            findings.changes = volumes::expansion_changes(given, &state.rollout.small);
+            findings.changes = volumes::expansion_changes(context, &state.rollout.small);
         }
         let mut complete =
             state.map_or(!self.found.cut_off, |state| needs_no_further_plan(state, &self.moves));
@@ -141,8 +141,8 @@ impl<'a> DraftMoves<'a> {
         let DraftMoves { found, moves, too_many_moves, unread, .. } = self;
         findings.blocked.extend(too_many_moves.into_iter().chain(reasons));
         // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
-        let too_few = blocked_by_unadopted_stateful_set(given, &moves);
-        let shared = too_few.map_or_else(|| field_conflicts(given, &moves), |reason| vec![reason]);
+        let too_few = blocked_by_unadopted_stateful_set(context, &moves);
+        let shared = too_few.map_or_else(|| field_conflicts(context, &moves), |reason| vec![reason]);
         // An object's dry run may already have reported the same conflicts.
         findings.blocked.extend(shared.into_iter().filter(|reason| !found.blocked.contains(reason)));
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
@@ -155,39 +155,39 @@ impl<'a> DraftMoves<'a> {
     /// member, or if member changes are blocked.
     pub fn revert_advice(&self) -> Option<Warning> {
         match self.state {
-            MemberState::Known(state) => unreachable::revert_advice(self.given, &state.rollout.outdated),
-            MemberState::Unknown => unreachable::revert_advice(self.given, &[].into()),
+            MemberState::Known(state) => unreachable::revert_advice(self.context, &state.rollout.outdated),
+            MemberState::Unknown => unreachable::revert_advice(self.context, &[].into()),
             MemberState::Blocked(_) => None,
         }
     }
 
     /// Returns warnings about the existing cluster, such as a deleted journal or settings lost in an adoption.
     fn cluster_warnings(&self) -> Vec<Warning> {
-        let given = self.given;
+        let context = self.context;
         let mut warnings = Vec::from_iter(match self.state {
-            MemberState::Known(_) => member_state::inferred_members_warning(given),
+            MemberState::Known(_) => member_state::inferred_members_warning(context),
             _ => self.found.cut_off.then(|| {
-                revocation::findings::repair_warning(given.desired, &given.observed.live)
+                revocation::findings::repair_warning(context.desired, &context.observed.live)
                     .unwrap_or_else(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING))
             }),
         });
-        warnings.extend(adopt_cluster::former_owners::warnings(given));
+        warnings.extend(adopt_cluster::former_owners::warnings(context));
         warnings.extend(
-            adopt_cluster::dropped_pod_settings_warning(given)
+            adopt_cluster::dropped_pod_settings_warning(context)
                 .into_iter()
-                .chain(adopt_cluster::dropped_ports_warning(given)),
+                .chain(adopt_cluster::dropped_ports_warning(context)),
         );
-        warnings.extend(adopt_cluster::unchecked_data_dir_warning(given));
-        warnings.extend(adopt_cluster::process_user::warning(given));
-        warnings.extend(lost_in_pods::warning(given));
+        warnings.extend(adopt_cluster::unchecked_data_dir_warning(context));
+        warnings.extend(adopt_cluster::process_user::warning(context));
+        warnings.extend(lost_in_pods::warning(context));
         warnings
     }
 
     /// Returns warnings about problems that will remain after the moves.
     fn remaining_problem_warnings(&self, state: &State) -> Vec<Warning> {
-        let given @ Given { desired, observed, .. } = self.given;
+        let context @ PlanContext { desired, observed, .. } = self.context;
         let (last, mut warnings) = match self.moves.last() {
-            None => (state, cluster_health::warnings(given, state)),
+            None => (state, cluster_health::warnings(context, state)),
             Some(last) => (&last.after, Vec::from_iter(volumes::kept_pvcs_warning(desired, &self.moves))),
         };
         warnings.extend(
@@ -195,18 +195,22 @@ impl<'a> DraftMoves<'a> {
         );
         if last.rollout.rotations.contains_key(&Side::Client) {
             warnings.extend(rotation::describe_clients_to_restart(desired, &observed.live));
-            warnings.extend(rotation::rotation_in_progress_warning(desired, &observed.live, given.intended));
+            warnings.extend(rotation::rotation_in_progress_warning(
+                desired,
+                &observed.live,
+                context.intended,
+            ));
         }
-        warnings.extend(volumes::mismatch_warnings(given, state));
-        warnings.extend(member_state::lost_data_warnings(given, state));
-        warnings.extend(unreachable::unresponsive_learner_warning(given, state));
+        warnings.extend(volumes::mismatch_warnings(context, state));
+        warnings.extend(member_state::lost_data_warnings(context, state));
+        warnings.extend(unreachable::unresponsive_learner_warning(context, state));
         warnings
     }
 
     /// Returns true if a lost quorum is the only blocker and the planned object changes might restore quorum. No object
     /// change can help if too many members have lost their data.
     fn may_regain_quorum(&self) -> bool {
-        let Given { desired, observed, roster, .. } = self.given;
+        let PlanContext { desired, observed, roster, .. } = self.context;
         let MemberState::Blocked(reasons) = self.state else { return false };
         // Recreating a deleted StatefulSet cannot help here. It takes a move, and no moves are planned from a blocked
         // state.
@@ -250,36 +254,36 @@ fn needs_no_further_plan(state: &State, moves: &[Moved]) -> bool {
 
 /// Blocks an adoption that would have to scale the other tool's StatefulSet. We must recreate that StatefulSet before
 /// changing it, but we only recreate it once every member has a pod.
-fn blocked_by_unadopted_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
-    let key = given.desired.names.stateful_set();
+fn blocked_by_unadopted_stateful_set(context: PlanContext<'_>, moves: &[Moved]) -> Option<Blocked> {
+    let key = context.desired.names.stateful_set();
     let applies_stateful_set =
         |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
     let mut too_early =
         moves.iter().filter(|moved| moved.after.recreate.is_theirs && moved.after.recreate.is_due);
     let first = too_early.find(|moved| moved.step.actions.iter().any(applies_stateful_set))?;
-    Some(adopt_cluster::scaled_down_blocker(given.desired, first.after.replicas))
+    Some(adopt_cluster::scaled_down_blocker(context.desired, first.after.replicas))
 }
 
 /// Blocks the plan if the moves change fields that another field manager owns. Server-side apply would otherwise
 /// fail with a conflict in the middle of the run.
-fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
+fn field_conflicts(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let contested = |wanted: &Object, live: &Object, fields: &[Path]| {
-        field_owner::field_conflict_blockers(given, wanted, live, fields)
+        field_owner::field_conflict_blockers(context, wanted, live, fields)
     };
-    let found = |wanted: &Object| given.observed.live.object(&wanted.key);
+    let found = |wanted: &Object| context.observed.live.object(&wanted.key);
     let is_scaled = |set: &&Object| moves.iter().any(|moved| moved.after.replicas != facts::replicas(set));
     let opens = moves.iter().any(|moved| moved.before.window != moved.after.window);
-    let set = &given.desired.stateful_set;
-    let bootstrap = &given.desired.bootstrap;
+    let set = &context.desired.stateful_set;
+    let bootstrap = &context.desired.bootstrap;
     let size = [Path::of(&["spec", "replicas"])];
     let sizes = found(set).filter(is_scaled).map(|live| contested(set, live, &size));
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));
     let windows = if opens { found(bootstrap).map(|live| contested(bootstrap, live, &window)) } else { None };
     let switches = moves.iter().any(|moved| moved.before.restore.is_some());
     let switched =
-        with_data_directory(bootstrap.clone(), &given.desired.names, given.planned_data_dir().as_deref());
+        with_data_directory(bootstrap.clone(), &context.desired.names, context.planned_data_dir().as_deref());
     // An open window gives a named directory by its checked path.
-    let checks_path = opens && given.planned_data_dir().as_deref().is_some_and(data_directory::is_named);
+    let checks_path = opens && context.planned_data_dir().as_deref().is_some_and(data_directory::is_named);
     let data_dir_conflicts = if switches || checks_path {
         found(bootstrap).map(|live| contested(&switched, live, &facts::data_dir_fields()))
     } else {

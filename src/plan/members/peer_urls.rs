@@ -12,7 +12,7 @@
 use super::procedures::{Moved, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Code, Precondition, Step, compare::Comparison, model::given::Given,
+        Action, Blocked, Code, Precondition, Step, compare::Comparison, model::context::PlanContext,
         ownership::adopt_cluster,
     },
     value::{certificate::Side, member::Member},
@@ -29,8 +29,12 @@ pub struct PeerUrls {
 }
 
 /// Plans the peer URL updates before and after the moves. Adds any blocking reason to the comparison.
-pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> PeerUrls {
-    let Given { desired, roster, bootstrapped, .. } = given;
+pub fn plan_peer_url_updates(
+    context: PlanContext<'_>,
+    moves: &[Moved],
+    comparison: &mut Comparison,
+) -> PeerUrls {
+    let PlanContext { desired, roster, bootstrapped, .. } = context;
     let names = &desired.names;
     let tls = names.peer_tls;
     let is_confirmed = roster.has_quorum();
@@ -38,13 +42,13 @@ pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut
     let wanted = |ordinal: usize| vec![names.peer_url(ordinal)];
     let single_url_step = || {
         let title = format!("register a single peer URL, {how}, for each member");
-        let step = set_peer_urls_step(given, title, wanted, |member, urls| member.peer_urls != urls)?;
+        let step = set_peer_urls_step(context, title, wanted, |member, urls| member.peer_urls != urls)?;
         // Do not require healthy voters during a replacement, or a lost member could never be replaced.
-        let replaces = !given.intended.replace.is_empty();
+        let replaces = !context.intended.replace.is_empty();
         Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
     };
     let is_sick = moves.first().is_some_and(|moved| !moved.before.sick.is_empty());
-    if !is_mode_changing(given) {
+    if !is_mode_changing(context) {
         let step = if bootstrapped && is_confirmed { single_url_step() } else { None };
         // Updating the peer URLs requires healthy voters. If a voter is unhealthy, the update runs after the restarts,
         // which might fix that voter.
@@ -57,14 +61,14 @@ pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
     let title = "register two peer URLs for each member, with and without TLS, so that members can reach \
         each other while they restart";
-    let first = set_peer_urls_step(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
+    let first = set_peer_urls_step(context, title.to_owned(), both, |member, urls| member.peer_urls != urls);
     let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
     let first =
-        if is_sick && is_adopting_peer_auto_tls(given) { first.map(without_preconditions) } else { first };
+        if is_sick && is_adopting_peer_auto_tls(context) { first.map(without_preconditions) } else { first };
     let is_listed = roster.members().any(|member| member.listed.is_some());
     let can_register_urls = is_confirmed || is_listed && first.is_none();
     let readiness = Readiness { can_register_urls, begins_unhealthy: first.is_some() && is_sick };
-    if let Some(reason) = peer_tls_change_blocker(given, readiness, moves) {
+    if let Some(reason) = peer_tls_change_blocker(context, readiness, moves) {
         comparison.blocked.push(reason);
         return PeerUrls::default();
     }
@@ -72,16 +76,16 @@ pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut
     let last = final_move.and_then(|last| {
         let title = format!("register a single peer URL, {how}, for each member");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
-        set_peer_urls_step(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
+        set_peer_urls_step(context, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
     PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
 
 /// Returns true if members use a different peer TLS mode than the stack file asks for. The pods show the current mode.
 /// If there are no pods, the peer URLs in the journal show it.
-pub fn is_mode_changing(given: Given<'_>) -> bool {
-    let roster = given.roster;
-    let tls = given.desired.names.peer_tls;
+pub fn is_mode_changing(context: PlanContext<'_>) -> bool {
+    let roster = context.roster;
+    let tls = context.desired.names.peer_tls;
     // Ignore a removed member's pod, because the pod is recreated before the replacement joins.
     let counts = |member: &&MemberFacts<'_>| member.listed.is_some() || !roster.has_quorum();
     let mut pods = roster.members().filter(counts).filter_map(|member| member.pod).peekable();
@@ -99,15 +103,15 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
 
 /// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during that
 /// time: each peer has two URLs, and a new member would only be given one of them.
-pub fn is_switch_in_progress(given: Given<'_>) -> bool {
-    let mut listed = given.roster.members().filter_map(|member| member.listed);
-    let has_begun = is_adopting_peer_auto_tls(given) || listed.all(|member| member.peer_urls.len() > 1);
-    given.roster.has_quorum() && is_mode_changing(given) && has_begun
+pub fn is_switch_in_progress(context: PlanContext<'_>) -> bool {
+    let mut listed = context.roster.members().filter_map(|member| member.listed);
+    let has_begun = is_adopting_peer_auto_tls(context) || listed.all(|member| member.peer_urls.len() > 1);
+    context.roster.has_quorum() && is_mode_changing(context) && has_begun
 }
 
 /// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode, so
 /// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
-fn is_adopting_peer_auto_tls(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+fn is_adopting_peer_auto_tls(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
     theirs.is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
@@ -117,7 +121,7 @@ fn is_adopting_peer_auto_tls(Given { desired, observed, intended, .. }: Given<'_
 
 /// Builds a step that updates the peer URLs of the selected members, or `None` if there are none.
 fn set_peer_urls_step(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     title: String,
     urls: impl Fn(usize) -> Vec<String>,
     needs_update: impl Fn(&Member, &[String]) -> bool,
@@ -127,7 +131,7 @@ fn set_peer_urls_step(
         let is_due = member.listed.is_some_and(|entry| needs_update(entry, &peer_urls));
         is_due.then(|| Action::SetPeerUrls { name: member.name.clone(), peer_urls })
     };
-    let actions: Vec<Action> = given.roster.members().filter_map(change).collect();
+    let actions: Vec<Action> = context.roster.members().filter_map(change).collect();
     (!actions.is_empty()).then(|| Step::new(title, actions).requires([Precondition::VotersHealthy]))
 }
 
@@ -144,10 +148,14 @@ struct Readiness {
 }
 
 /// Returns the reason why the peer TLS mode cannot change now, if any.
-fn peer_tls_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) -> Option<Blocked> {
+fn peer_tls_change_blocker(
+    context: PlanContext<'_>,
+    readiness: Readiness,
+    moves: &[Moved],
+) -> Option<Blocked> {
     let Readiness { can_register_urls, begins_unhealthy } = readiness;
-    let bootstrapped = given.bootstrapped;
-    let names = &given.desired.names;
+    let bootstrapped = context.bootstrapped;
+    let names = &context.desired.names;
     let (why, help) = match () {
         () if !bootstrapped => {
             ("the cluster is not bootstrapped yet", "first apply the stack with the old mode")
@@ -166,7 +174,7 @@ fn peer_tls_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Move
             "the members keep their data in their pods, so a restart would delete the data",
             "restore the old mode, or create another stack and move the data",
         ),
-        () if !is_switch_in_progress(given) && changes_members(moves) => (
+        () if !is_switch_in_progress(context) && changes_members(moves) => (
             "this plan also adds or removes members",
             if names.peer_tls {
                 "first apply with `mode = \"off\"`, then change the mode in a second apply"
@@ -174,7 +182,7 @@ fn peer_tls_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Move
                 "first apply with the old mode, then change the mode in a second apply"
             },
         ),
-        () if begins_unhealthy && !is_adopting_peer_auto_tls(given) => (
+        () if begins_unhealthy && !is_adopting_peer_auto_tls(context) => (
             "a member is unhealthy",
             "first apply with the old mode, and wait until every member is healthy. Run `status` to see \
              what is wrong, and use `--replace` to rebuild a member that has lost its data",

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::procedures::{Listed, State};
 use crate::{
-    plan::{Warning, WarningCode, model::given::Given},
+    plan::{Warning, WarningCode, model::context::PlanContext},
     value::{command::Command, message::message},
     world::{
         observed::{Journal, Pod, journal::Run},
@@ -16,10 +16,10 @@ use crate::{
 };
 
 /// Returns the members that are Ready but have not responded since their pod template changed.
-pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
-    let answering = given.roster.members().filter(|member| member.answer().is_some());
+pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
+    let answering = context.roster.members().filter(|member| member.answer().is_some());
     let answering: Vec<&Pod> = answering.filter_map(|member| member.pod).collect();
-    let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
+    let since = context.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
     // A pod's creation time has a resolution of one second.
     let is_from_unfinished_run =
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());
@@ -28,7 +28,7 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
         // If there are several members and none responds, our connection is the more likely cause.
         [] => {
             is_from_unfinished_run(pod)
-                && given.roster.members().filter(|member| member.record.is_some()).count() == 1
+                && context.roster.members().filter(|member| member.record.is_some()).count() == 1
         }
         others => {
             others.iter().all(|other| other.revision != pod.revision)
@@ -36,13 +36,14 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
         }
     };
     let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
-    given.ordinals_where(|member| member.answer().is_none() && member.pod.is_some_and(runs_changed))
+    context.ordinals_where(|member| member.answer().is_none() && member.pod.is_some_and(runs_changed))
 }
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
 /// `restarted`, which the plan restarts anyway.
-pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<Warning> {
-    let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
+pub fn revert_advice(context: PlanContext<'_>, restarted: &BTreeSet<usize>) -> Option<Warning> {
+    let name =
+        context.desired.names.member(*unresponsive_since_restart(context).difference(restarted).next()?);
     Some(WarningCode::UnresponsiveSinceRestart.warning(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, \
          revert the change and apply"
@@ -51,7 +52,7 @@ pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<Wa
 
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
 /// because learners are not restarted until they are promoted.
-pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<Warning> {
+pub fn unresponsive_learner_warning(context: PlanContext<'_>, state: &State) -> Option<Warning> {
     let is_stuck_learner = |member: &&MemberFacts<'_>| {
         let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
         let stays = member.ordinal < state.wanted && !state.replace.contains_key(&member.ordinal);
@@ -62,7 +63,7 @@ pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<W
             && member.answer().is_none()
             && state.rollout.outdated.contains(&member.ordinal)
     };
-    let name = &given.roster.members().find(is_stuck_learner)?.name;
+    let name = &context.roster.members().find(is_stuck_learner)?.name;
     Some(WarningCode::LearnerUnresponsive.warning(message!(
         "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
          template. If that is the cause, run {replace} to replace the member using the current template",

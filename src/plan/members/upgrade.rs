@@ -19,8 +19,8 @@ use crate::{
         compare::Comparison,
         data::snapshot::Snapshot,
         model::{
+            context::PlanContext,
             facts::{current_data_dir, running_version},
-            given::Given,
         },
         objects::versions::FROM,
         ownership::adopt_cluster::{missing_volume_blocker, stateful_set_to_adopt},
@@ -59,37 +59,37 @@ enum Preparation {
 }
 
 /// Whether the plan saves a snapshot because the minor version changes.
-pub fn needs_snapshot_first(given: Given<'_>) -> bool {
-    RunningVersions::of(given).is_some_and(|running| {
-        running.is_starting_version_change(given.desired.stack.version)
-            || can_replace_lost_snapshot(given, &running)
+pub fn needs_snapshot_first(context: PlanContext<'_>) -> bool {
+    RunningVersions::of(context).is_some_and(|running| {
+        running.is_starting_version_change(context.desired.stack.version)
+            || can_replace_lost_snapshot(context, &running)
     })
 }
 
 /// Returns true if the snapshot of an interrupted version change was not found, and it is not too late to save another.
 /// etcd keeps the older data format for as long as the members run both versions.
-fn can_replace_lost_snapshot(given: Given<'_>, running: &RunningVersions) -> bool {
-    let live = &given.observed.live;
-    let wanted = given.desired.stack.version;
+fn can_replace_lost_snapshot(context: PlanContext<'_>, running: &RunningVersions) -> bool {
+    let live = &context.observed.live;
+    let wanted = context.desired.stack.version;
     let run = live.journal.found().and_then(Journal::unfinished);
     let is_lost = run.is_some_and(|run| run.snapshot.is_some()) && !live.has_snapshot;
     let is_under_way = running.template.is_some_and(|template| template.minor == wanted.minor)
         && !running.all_run_minor_version(wanted);
-    is_lost && is_under_way && given.roster.has_quorum()
+    is_lost && is_under_way && context.roster.has_quorum()
 }
 
 /// Whether members have yet to change to the wanted minor version.
-pub fn is_version_change_pending(given: Given<'_>) -> bool {
-    RunningVersions::of(given).is_some_and(|running| {
-        !running.all_run_minor_version(given.desired.stack.version) || running.downgrade.is_some()
+pub fn is_version_change_pending(context: PlanContext<'_>) -> bool {
+    RunningVersions::of(context).is_some_and(|running| {
+        !running.all_run_minor_version(context.desired.stack.version) || running.downgrade.is_some()
     })
 }
 
 /// Returns true if a downgrade is in progress or about to begin. New members refuse to start until the downgrade
 /// finishes (see `allowedVersionRange` in etcd's `server/etcdserver/cluster_util.go`).
-pub fn is_downgrade(given: Given<'_>) -> bool {
-    let wanted = given.desired.stack.version;
-    RunningVersions::of(given).is_some_and(|running| {
+pub fn is_downgrade(context: PlanContext<'_>) -> bool {
+    let wanted = context.desired.stack.version;
+    RunningVersions::of(context).is_some_and(|running| {
         let enables = !running.has_data_format_of(wanted)
             || (running.is_starting_version_change(wanted) && !running.is_anybody_silent);
         let continues = running.downgrade == Some(major_minor(wanted)) && !running.is_deadlocked(wanted);
@@ -99,21 +99,21 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 
 /// Plans the version change steps before and after the moves. Adds warnings and blocking reasons to the comparison.
 pub fn plan_version_change(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     snapshot: Snapshot,
     moves: &[Moved],
     comparison: &mut Comparison,
 ) -> Upgrade {
-    let Some(running) = RunningVersions::of(given) else { return Upgrade::default() };
-    let wanted = given.desired.stack.version;
-    if let Some(reason) = block_if_version_unreachable(given, &running)
-        .or_else(|| blocked_by_removing_last_old_member(given, moves))
+    let Some(running) = RunningVersions::of(context) else { return Upgrade::default() };
+    let wanted = context.desired.stack.version;
+    if let Some(reason) = block_if_version_unreachable(context, &running)
+        .or_else(|| blocked_by_removing_last_old_member(context, moves))
     {
         comparison.blocked.push(reason);
         return Upgrade::default();
     }
     let begins_change = running.is_starting_version_change(wanted);
-    let snapshot = (needs_snapshot_first(given) && snapshot.is_owed()).then(Step::snapshot);
+    let snapshot = (needs_snapshot_first(context) && snapshot.is_owed()).then(Step::snapshot);
     if begins_change && wanted < running.oldest && !wanted.supported() && running.oldest.supported() {
         comparison.warnings.push(rollback_warning(running.oldest, wanted));
     }
@@ -130,14 +130,15 @@ pub fn plan_version_change(
     if comparison.blocked.iter().any(is_version_problem) {
         return Upgrade::default();
     }
-    if begins_change && let Some(reason) = version_change_blocker(given, &running, moves, &comparison.blocked)
+    if begins_change
+        && let Some(reason) = version_change_blocker(context, &running, moves, &comparison.blocked)
     {
         comparison.blocked.push(reason);
         return Upgrade::default();
     }
-    let preparation = required_preparation(given, &running);
+    let preparation = required_preparation(context, &running);
     if preparation == Some(Preparation::CheckRemovalMarks) {
-        comparison.warnings.push(v2_data_warning(given));
+        comparison.warnings.push(v2_data_warning(context));
     }
     // Cancel an abandoned downgrade only after the template is applied. Otherwise a resumed run would see the old
     // template and no downgrade, and would mistake the rollback for a new upgrade.
@@ -153,17 +154,17 @@ pub fn plan_version_change(
 }
 
 /// Returns the preparation that the data needs, if this plan begins an upgrade.
-fn required_preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
-    let wanted = given.desired.stack.version;
+fn required_preparation(context: PlanContext<'_>, running: &RunningVersions) -> Option<Preparation> {
+    let wanted = context.desired.stack.version;
     if running.is_starting_version_change(wanted) && running.is_at_or_below(wanted) {
-        preparation_for(given, wanted)
+        preparation_for(context, wanted)
     } else {
         None
     }
 }
 
-fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
-    let is_adopted = !given.desired.names.inherited.is_nothing();
+fn preparation_for(context: PlanContext<'_>, wanted: Version) -> Option<Preparation> {
+    let is_adopted = !context.desired.names.inherited.is_nothing();
     match wanted.minor {
         6 if is_adopted => Some(Preparation::CheckRemovalMarks),
         7 => Some(Preparation::FlushLogs),
@@ -198,10 +199,10 @@ fn data_format_steps(
 
 impl Upgrade {
     /// Plans an upgrade to `wanted` that follows another upgrade in the same plan.
-    pub fn for_later_version(given: Given<'_>, wanted: Version, warnings: &mut Vec<Warning>) -> Self {
-        let preparation = preparation_for(given, wanted);
+    pub fn for_later_version(context: PlanContext<'_>, wanted: Version, warnings: &mut Vec<Warning>) -> Self {
+        let preparation = preparation_for(context, wanted);
         warnings
-            .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(given)));
+            .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(context)));
         Upgrade { preparation, last: Some(wait_for_data_format(wanted, Direction::Up)), ..Upgrade::default() }
     }
 
@@ -247,16 +248,16 @@ struct RunningVersions {
 
 impl RunningVersions {
     /// Returns `None` if no member reports a version, or if the cluster is not bootstrapped.
-    fn of(given: Given<'_>) -> Option<RunningVersions> {
-        if !given.bootstrapped {
+    fn of(context: PlanContext<'_>) -> Option<RunningVersions> {
+        if !context.bootstrapped {
             return None;
         }
-        let reading = given.roster.reading?;
+        let reading = context.roster.reading?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
-        let template = running_version(given.desired, &given.observed.live);
-        let silent = given.roster.members().filter(|member| member.answer().is_none());
+        let template = running_version(context.desired, &context.observed.live);
+        let silent = context.roster.members().filter(|member| member.answer().is_none());
         Some(RunningVersions {
             is_anybody_silent: reading.is_anybody_silent(),
             silent_roles: silent.filter_map(|member| Some(member.listed?.role)).collect(),
@@ -337,7 +338,7 @@ const WRITE_A_KEY_WARNING: &str = "etcd 3.5 can wrongly mark the newest member a
     3.6. To prevent this, write any key first";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
-fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warning {
+fn v2_data_warning(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Warning {
     let path = match stateful_set_to_adopt(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => Some(
@@ -356,13 +357,13 @@ fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warn
 
 /// Blocks a change to a third minor version while the members run mixed versions, and a downgrade to an unsupported
 /// version. The limit of one minor version at a time is checked in `compare::version`.
-fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> Option<Blocked> {
-    let wanted = given.desired.stack.version;
+fn block_if_version_unreachable(context: PlanContext<'_>, running: &RunningVersions) -> Option<Blocked> {
+    let wanted = context.desired.stack.version;
     if running.minors.len() > 1 && !running.minors.contains(&wanted.minor) {
         return Some(blocked_by_mixed_versions(running, wanted));
     }
     // If an upgrade got stuck at its last voter, the data still has the older format, so rolling back is allowed.
-    let before = given.observed.live.version_before();
+    let before = context.observed.live.version_before();
     let is_stuck = running.silent_roles.contains(&Role::Voter)
         && (!running.is_starting_version_change(wanted)
             || before.is_some_and(|before| before.minor <= wanted.minor));
@@ -400,13 +401,13 @@ fn unsupported_downgrade(runs: Version, wanted: Version) -> Blocked {
 
 /// Blocks the rollback of a partial upgrade if the plan removes the last member that has the old version. etcd would
 /// then finish the upgrade within seconds, and the old version could no longer join.
-fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
-    if is_downgrade(given) {
+fn blocked_by_removing_last_old_member(context: PlanContext<'_>, moves: &[Moved]) -> Option<Blocked> {
+    if is_downgrade(context) {
         return None;
     }
-    let wanted = given.desired.stack.version;
+    let wanted = context.desired.stack.version;
     let newer = |ordinal: usize| {
-        let version: Version = given.roster.at(ordinal)?.answer()?.version.parse().ok()?;
+        let version: Version = context.roster.at(ordinal)?.answer()?.version.parse().ok()?;
         Some(version).filter(|version| version.minor > wanted.minor)
     };
     // An unresponsive member counts as old, because it also keeps etcd from finishing the upgrade.
@@ -418,12 +419,12 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
             .find(|ordinal| newer(*ordinal).is_none() || !state.rollout.outdated.contains(ordinal))
     };
     let leaves = |moved: &Moved| if old(&moved.after).is_none() { old(&moved.before) } else { None };
-    let name = given.desired.names.member(moves.iter().find_map(leaves)?);
-    let runs = given.roster.members().find_map(|member| newer(member.ordinal))?;
+    let name = context.desired.names.member(moves.iter().find_map(leaves)?);
+    let runs = context.roster.members().find_map(|member| newer(member.ordinal))?;
     let has_lost = moves.first().is_some_and(|first| !first.before.without_pvc.is_empty());
     let is_removal_optional = !has_lost
-        && !given.desired.names.data_in_pods
-        && missing_volume_blocker(given.desired, &given.observed.live).is_none();
+        && !context.desired.names.data_in_pods
+        && missing_volume_blocker(context.desired, &context.observed.live).is_none();
     let or = if is_removal_optional {
         "; or roll back first, without replacing or removing that member"
     } else {
@@ -447,12 +448,12 @@ fn blocked_by_mixed_versions(running: &RunningVersions, wanted: Version) -> Bloc
 /// Returns the reason why a minor version change cannot begin now, if any. Unhealthy members are not reported again
 /// if they already block the plan.
 fn version_change_blocker(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     running: &RunningVersions,
     moves: &[Moved],
     already_blocked: &[Blocked],
 ) -> Option<Blocked> {
-    let wanted = given.desired.stack.version;
+    let wanted = context.desired.stack.version;
     let refuse = |why: &str, help: &str| {
         Some(blocked_version_change(
             format!("etcd cannot change from {} to {wanted} now: {why}", running.oldest),
@@ -466,12 +467,12 @@ fn version_change_blocker(
         let newest = Version::newest(&major_minor(floor)).unwrap_or(floor);
         return refuse(&format!("that needs {floor} or newer"), &first(newest));
     }
-    if given.observed.live.object(&given.desired.names.stateful_set()).is_none() {
-        let why = format!("`{}` does not exist", given.desired.names.stateful_set());
+    if context.observed.live.object(&context.desired.names.stateful_set()).is_none() {
+        let why = format!("`{}` does not exist", context.desired.names.stateful_set());
         return refuse(&why, &first(running.oldest));
     }
-    let is_half_adopted = missing_volume_blocker(given.desired, &given.observed.live).is_some();
-    if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
+    let is_half_adopted = missing_volume_blocker(context.desired, &context.observed.live).is_some();
+    if (context.desired.names.data_in_pods || is_half_adopted) && is_downgrade(context) {
         return refuse(
             "members without PVCs have to rejoin the cluster after each restart, and no member can join \
              during a downgrade",
@@ -484,9 +485,9 @@ fn version_change_blocker(
     }
     // Unhealthy members do not block a rollback by restarts, since the newer version may be what broke them.
     let can_roll_back_by_restart = running.can_roll_back_by_restart(wanted);
-    let sick = given.roster.members().find_map(|member| {
+    let sick = context.roster.members().find_map(|member| {
         member.listed?;
-        Some(format!("{} {}", member.name, given.roster.complaint(member)?))
+        Some(format!("{} {}", member.name, context.roster.complaint(member)?))
     });
     let is_reported = already_blocked.iter().any(|reason| reason.is(Code::Unhealthy));
     if !is_reported

@@ -17,7 +17,7 @@ use crate::{
     desired::{Desired, Window},
     plan::{
         Action, Blocked, Change, Code, FieldChange, Intent, Source, Verb, Warning, WarningCode,
-        model::{facts::matches_storage, given::Given},
+        model::{context::PlanContext, facts::matches_storage},
         objects::immutable,
     },
     value::{
@@ -38,14 +38,14 @@ use crate::{
 const REVERT_SIZE: &str = "set `storage.size` back to its previous value";
 
 /// Returns the ordinal and PVC of each member that is neither removed nor replaced, and that keeps its PVC.
-fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Pvc)> {
+fn retained_pvcs<'a>(context: PlanContext<'a>, state: &State) -> Vec<(usize, &'a Pvc)> {
     let stays = |ordinal: &usize| {
         *ordinal < state.wanted
             && !state.replace.contains_key(ordinal)
             && !state.rollout.unbound.contains(ordinal)
     };
     let members = state.members.keys().copied().filter(stays);
-    members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.pvc?))).collect()
+    members.filter_map(|ordinal| Some((ordinal, context.roster.at(ordinal)?.pvc?))).collect()
 }
 
 /// Returns true if a bound volume is smaller than `size`. Uses its actual capacity, which may exceed the request.
@@ -60,15 +60,15 @@ fn cannot_grow_to(live: &Live, pvc: &Pvc, size: Quantity) -> bool {
 }
 
 /// Returns the members whose volumes are too small and can be expanded.
-pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
-    let size = given.desired.stack.storage.size;
-    let live = &given.observed.live;
+pub fn members_to_expand(context: PlanContext<'_>, state: &State) -> BTreeSet<usize> {
+    let size = context.desired.stack.storage.size;
+    let live = &context.observed.live;
     let is_expandable = |pvc: &Pvc| {
         is_smaller_than(pvc, size)
             && may_allow_expansion(live, pvc)
             && find_refusal_of_size(live, pvc, size).is_none()
     };
-    retained_pvcs(given, state)
+    retained_pvcs(context, state)
         .into_iter()
         .filter(|(_, pvc)| is_expandable(pvc))
         .map(|(ordinal, _)| ordinal)
@@ -78,9 +78,9 @@ pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
 /// Returns the members in `members_to_expand` whose file system resize is waiting for a pod restart. Some drivers only resize the
 /// file system when the pod starts. Other drivers resize it online, which makes the restart unnecessary.
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
-pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
+pub fn awaiting_resize_restart(context: PlanContext<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
-        let pvc = given.roster.at(*ordinal).and_then(|member| member.pvc);
+        let pvc = context.roster.at(*ordinal).and_then(|member| member.pvc);
         pvc.is_some_and(Pvc::waits_for_restart)
     };
     small.iter().copied().filter(waits).collect()
@@ -88,10 +88,10 @@ pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTr
 
 /// Returns the members in `small` whose volumes have yet to be expanded to `storage.size`, and whose file systems will
 /// then wait for a pod restart.
-pub fn expecting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
-    let size = given.desired.stack.storage.size;
-    let will_wait = |pvc: &Pvc| pvc.assured_size() < Some(size) && needs_remount(&given.observed.live, pvc);
-    given.ordinals_where(|member| small.contains(&member.ordinal) && member.pvc.is_some_and(will_wait))
+pub fn expecting_resize_restart(context: PlanContext<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
+    let size = context.desired.stack.storage.size;
+    let will_wait = |pvc: &Pvc| pvc.assured_size() < Some(size) && needs_remount(&context.observed.live, pvc);
+    context.ordinals_where(|member| small.contains(&member.ordinal) && member.pvc.is_some_and(will_wait))
 }
 
 /// Returns the members whose volumes grow before the pod template changes. `live_revision` is the revision of the
@@ -104,7 +104,7 @@ pub fn expecting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BT
 /// A file system that only grows during a restart is included if that restart is safe now. The member's pod must already
 /// run with the live template, because this plan may be reverting a template with which no member can start.
 pub fn members_to_expand_first(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     state: &State,
     live_revision: Option<&str>,
 ) -> BTreeSet<usize> {
@@ -118,7 +118,7 @@ pub fn members_to_expand_first(
         && state.sick.is_empty()
         && state.unrecorded.is_empty()
         && !state.has_alarm;
-    given.ordinals_where(|member| {
+    context.ordinals_where(|member| {
         let Some(pod) = member.pod.filter(|pod| pod.phase == "Running") else { return false };
         let may_restart = is_cluster_settled && pod.revision.as_deref() == live_revision;
         rollout.small.contains(&member.ordinal)
@@ -129,33 +129,33 @@ pub fn members_to_expand_first(
 
 /// Returns the members whose PVCs have never had a volume, and either differ from the stack file or are being deleted.
 /// If the wanted class is unknown, a PVC counts as different whenever the volume claim template changes.
-pub fn unbound_pvcs_to_recreate(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+pub fn unbound_pvcs_to_recreate(context: PlanContext<'_>, state: &State) -> BTreeSet<usize> {
     let is_unsuitable = |pvc: &Pvc| {
-        let matches = matches_storage(pvc, &given.desired.stack.storage, &given.observed.live);
+        let matches = matches_storage(pvc, &context.desired.stack.storage, &context.observed.live);
         pvc.terminating || !matches.unwrap_or(!state.recreate.is_due)
     };
-    given.ordinals_where(|member: &MemberFacts<'_>| {
+    context.ordinals_where(|member: &MemberFacts<'_>| {
         member.pvc.is_some_and(|pvc| pvc.is_unbound() && is_unsuitable(pvc))
     })
 }
 
 /// Returns true if `storage.size` differs from the size in the live StatefulSet's volume claim template.
-fn is_size_changing(given: Given<'_>) -> bool {
-    let wanted = &given.desired.stateful_set;
-    let live = given.observed.live.object(&wanted.key);
+fn is_size_changing(context: PlanContext<'_>) -> bool {
+    let wanted = &context.desired.stateful_set;
+    let live = context.observed.live.object(&wanted.key);
     let unchangeable = live.map(|live| immutable::immutable_differences(wanted, live)).unwrap_or_default();
     unchangeable.iter().any(|field| field.path.ends_with("requests.storage"))
 }
 
 /// Blocks a change of `storage.size` that would shrink a volume or expand one that cannot grow. An existing
 /// mismatch does not block the plan if the size is unchanged.
-pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if !is_size_changing(given) {
+pub fn size_change_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked> {
+    let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
+    if !is_size_changing(context) {
         return Vec::new();
     }
     let size = desired.stack.storage.size;
-    let all = retained_pvcs(given, state);
+    let all = retained_pvcs(context, state);
     let pvcs_where = |keep: &dyn Fn(&Pvc) -> bool| -> Vec<&(usize, &Pvc)> {
         all.iter().filter(|(_, pvc)| keep(pvc)).collect()
     };
@@ -165,10 +165,10 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
         let requests_more = pvc.assured_size() < Some(size) && pvc.requested > Some(size);
         requests_more && request_to_lower(live, pvc, size).is_none()
     });
-    let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(given, size, &stuck));
-    let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(given, size, &large));
-    let lower = (!overstated.is_empty()).then(|| cannot_lower_reason(given, size, &overstated));
-    let refused = describe_refused_size(given, &all).map(|(reason, help)| {
+    let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(context, size, &stuck));
+    let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(context, size, &large));
+    let lower = (!overstated.is_empty()).then(|| cannot_lower_reason(context, size, &overstated));
+    let refused = describe_refused_size(context, &all).map(|(reason, help)| {
         Blocked::because(Code::VolumeCannotGrow, reason, help).with_stack_key("storage.size")
     });
     [grow, shrink, lower, refused].into_iter().flatten().collect()
@@ -176,15 +176,15 @@ pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// Returns the problem and its fix, if the driver has refused `storage.size` for any of these PVCs. Replacing a member
 /// would not help, because the driver would refuse a new volume of that size too.
-fn describe_refused_size(given: Given<'_>, pvcs: &[(usize, &Pvc)]) -> Option<(String, Message)> {
-    let size = given.desired.stack.storage.size;
+fn describe_refused_size(context: PlanContext<'_>, pvcs: &[(usize, &Pvc)]) -> Option<(String, Message)> {
+    let size = context.desired.stack.storage.size;
     let mut small = pvcs.iter().filter(|(_, pvc)| is_smaller_than(pvc, size));
-    let refused = small.find_map(|(_, pvc)| find_refusal_of_size(&given.observed.live, pvc, size))?;
+    let refused = small.find_map(|(_, pvc)| find_refusal_of_size(&context.observed.live, pvc, size))?;
     refused.describe_pending_expansion().zip(refused.suggest_expansion_fix())
 }
 
-fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Pvc)]) -> Blocked {
-    let live = &given.observed.live;
+fn cannot_expand_reason(context: PlanContext<'_>, size: Quantity, stuck: &[&(usize, &Pvc)]) -> Blocked {
+    let live = &context.observed.live;
     let why = |(_, pvc): &&(usize, &Pvc)| {
         let failure = find_proof_of_fixed_size(live, pvc).and_then(Pvc::describe_pending_expansion);
         failure.unwrap_or_else(|| match &pvc.class {
@@ -203,24 +203,24 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Pvc
     let help = if stuck.iter().any(|(_, pvc)| !has_expandable_class(live, pvc)) {
         "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
          `storage.size` back to its previous value"
-    } else if given.desired.stack.members < 2 {
+    } else if context.desired.stack.members < 2 {
         "set `storage.size` back to its previous value, and grow the cluster to three members. You can then increase \
          the size and replace the members"
     } else {
         "if the driver's error names a cause that you can fix, such as a snapshot of the volume, fix that. Otherwise set \
          `storage.size` back to its previous value"
     };
-    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
+    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(context, help, stuck))
         .with_stack_key("storage.size")
 }
 
-fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, &Pvc)]) -> Blocked {
+fn cannot_lower_reason(context: PlanContext<'_>, size: Quantity, overstated: &[&(usize, &Pvc)]) -> Blocked {
     let names: Vec<String> = overstated.iter().map(|(_, pvc)| format!("PVC `{}`", pvc.name)).collect();
-    let (why, help) = if has_expansion_recovery(&given.observed.live) {
+    let (why, help) = if has_expansion_recovery(&context.observed.live) {
         let help = "wait until the expansion has finished or failed, and plan again".into();
         ("the storage driver is still working on that request", help)
     } else {
-        let help = with_replace_advice(given, REVERT_SIZE, overstated);
+        let help = with_replace_advice(context, REVERT_SIZE, overstated);
         ("before version 1.32, Kubernetes does not let a request be lowered", help)
     };
     let reason =
@@ -228,13 +228,13 @@ fn cannot_lower_reason(given: Given<'_>, size: Quantity, overstated: &[&(usize, 
     Blocked::because(Code::VolumeCannotGrow, reason, help).with_stack_key("storage.size")
 }
 
-fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Pvc)]) -> Blocked {
+fn cannot_shrink_reason(context: PlanContext<'_>, size: Quantity, large: &[&(usize, &Pvc)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
         describe_sizes(large, Pvc::assured_size)
     );
     let largest = large.iter().filter_map(|(_, pvc)| pvc.assured_size()).max().unwrap_or(size);
-    let help = with_replace_advice(given, &format!("set `storage.size` to \"{largest}\""), large);
+    let help = with_replace_advice(context, &format!("set `storage.size` to \"{largest}\""), large);
     Blocked::because(Code::VolumeCannotShrink, reason, help).with_stack_key("storage.size")
 }
 
@@ -256,7 +256,7 @@ fn describe_size(pvc: &Pvc, size: Option<Quantity>) -> String {
 /// Appends the option of replacing the members, which gives them volumes of the desired size. Replacing a member
 /// requires a quorum and another member to copy the data from.
 fn with_replace_advice(
-    Given { desired, roster, .. }: Given<'_>,
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
     help: &str,
     pvcs: &[&(usize, &Pvc)],
 ) -> Message {
@@ -273,8 +273,8 @@ fn with_replace_advice(
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
-pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
+pub fn mismatch_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
+    let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
         message!(
@@ -282,15 +282,15 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
             replace = Command::replace(&desired.names.member(ordinal))
         )
     };
-    let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state));
+    let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(context, state));
     let mut all = Vec::from_iter(old_class.map(|message| WarningCode::OldStorageClass.warning(message)));
-    if !is_size_changing(given)
-        && let Some((problem, fix)) = describe_refused_size(given, &retained_pvcs(given, state))
+    if !is_size_changing(context)
+        && let Some((problem, fix)) = describe_refused_size(context, &retained_pvcs(context, state))
     {
         all.push(WarningCode::PvcCannotGrow.warning(message!("{problem}. To grow it, {fix}", problem, fix)));
     }
-    for (ordinal, pvc) in retained_pvcs(given, state) {
-        if cannot_grow_to(live, pvc, storage.size) && !is_size_changing(given) {
+    for (ordinal, pvc) in retained_pvcs(context, state) {
+        if cannot_grow_to(live, pvc, storage.size) && !is_size_changing(context) {
             all.push(WarningCode::PvcCannotGrow.warning(message!(
                 "{size}, less than `storage.size`, and cannot grow: {replace}",
                 size = describe_size(pvc, pvc.capacity.or(pvc.requested)),
@@ -302,13 +302,13 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
 }
 
 /// Describes each PVC expansion as a `Change`, for display in the plan.
-pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
-    let Given { desired, roster, .. } = given;
+pub fn expansion_changes(context: PlanContext<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
+    let PlanContext { desired, roster, .. } = context;
     let wanted = desired.stack.storage.size;
     let change = |ordinal: &usize| {
         let pvc = roster.at(*ordinal)?.pvc?;
         let has = pvc.requested?;
-        let is_changed = has < wanted || request_to_lower(&given.observed.live, pvc, wanted).is_some();
+        let is_changed = has < wanted || request_to_lower(&context.observed.live, pvc, wanted).is_some();
         let body = |size: Quantity| json!({ "spec": { "resources": { "requests": { "storage": size } } } });
         let field = FieldChange {
             path: "spec.resources.requests.storage".to_owned(),

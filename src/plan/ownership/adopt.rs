@@ -10,7 +10,7 @@ use crate::{
     desired::{self, CLUSTER_ID, Desired, STACK_LABEL, Window},
     plan::{
         Blocked, Code, Fact, Intent,
-        model::{given::Given, object_owner},
+        model::{context::PlanContext, object_owner},
         objects::{between_moves::with_live_membership, immutable},
         recorded_cluster,
         trust::certificates,
@@ -242,8 +242,13 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 }
 
 /// Reports that an object belongs to someone else, with its origin and what the user can do.
-pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
-    let Given { desired, observed, .. } = given;
+pub fn foreign_object_reason(
+    context: PlanContext<'_>,
+    wanted: &Object,
+    found: &Object,
+    whose: &str,
+) -> Blocked {
+    let PlanContext { desired, observed, .. } = context;
     if let Some(reason) = released_stack_reason(desired, &observed.live, wanted, found) {
         return reason;
     }

@@ -16,7 +16,7 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code, Warning, WarningCode,
-        model::{given::Given, object_owner::others},
+        model::{context::PlanContext, object_owner::others},
     },
     value::{
         certificate::Side,
@@ -120,8 +120,8 @@ pub fn is_adoption_unstarted(desired: &Desired, live: &Live) -> bool {
 }
 
 /// Returns true if the plan starts an adoption, and so first saves a snapshot and records the cluster.
-pub fn starts_adoption(given: Given<'_>) -> bool {
-    let Given { desired, observed: Observed { live, .. }, intended, .. } = given;
+pub fn starts_adoption(context: PlanContext<'_>) -> bool {
+    let PlanContext { desired, observed: Observed { live, .. }, intended, .. } = context;
     stateful_set_to_adopt(desired, live, &intended.adopt).is_some() && is_adoption_unstarted(desired, live)
 }
 
@@ -211,11 +211,11 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
 
 /// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
 /// show these losses, because the StatefulSet is recreated.
-pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
-    let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
-    let found = given.observed.live.as_started(found);
+pub fn dropped_pod_settings_warning(context: PlanContext<'_>) -> Option<Warning> {
+    let found = stateful_set_to_adopt(context.desired, &context.observed.live, &context.intended.adopt)?;
+    let found = context.observed.live.as_started(found);
     let old = &found.body["spec"]["template"]["spec"];
-    let limits = running_options::dropped_access_limits(given.desired, &found).into_iter();
+    let limits = running_options::dropped_access_limits(context.desired, &found).into_iter();
     let containers = other_containers(old).map(|name| format!("container `{name}`"));
     let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!losses.is_empty()).then(|| {
@@ -225,7 +225,9 @@ pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
 }
 
 /// Warns about the ports that the client Service loses.
-pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<Warning> {
+pub fn dropped_ports_warning(
+    PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+) -> Option<Warning> {
     stateful_set_to_adopt(desired, &observed.live, &intended.adopt)?;
     let service = observed.live.object(&desired.client_service.key)?;
     let ports =
@@ -240,15 +242,15 @@ pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_
 }
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
-pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
-    let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
-    let found = &*given.observed.live.as_started(found);
+pub fn unchecked_data_dir_warning(context: PlanContext<'_>) -> Option<Warning> {
+    let found = stateful_set_to_adopt(context.desired, &context.observed.live, &context.intended.adopt)?;
+    let found = &*context.observed.live.as_started(found);
     (found.pvc_template().is_some() && data_dir_of(found).is_none()).then(|| {
         WarningCode::DataDirectoryUnchecked.warning(format!(
             "the members' data directory cannot be determined from the StatefulSet. Check now that the \
              directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
              cannot be corrected after the adoption",
-            given.desired.names.default_data_dir()
+            context.desired.names.default_data_dir()
         ))
     })
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::adopt;
 use crate::{
     desired::CERTIFICATE_KEYS,
-    plan::{Action, Blocked, Code, Contested, Draft, Fact, model::given::Given},
+    plan::{Action, Blocked, Code, Contested, Draft, Fact, model::context::PlanContext},
     value::{
         field::{self, Owned, Owner, Path},
         message::Message,
@@ -63,8 +63,8 @@ pub const REPLICAS: &str = "spec.replicas";
 
 /// Reports conflicts over the Secret keys that a new certificate would overwrite. A dry run cannot detect
 /// them, because it sends the live values.
-pub fn certificate_key_conflicts(given: Given<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
-    field_conflict_blockers(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
+pub fn certificate_key_conflicts(context: PlanContext<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
+    field_conflict_blockers(context, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
 /// Reports a conflict for each of `fields` that another manager owns, unless the user asked to take the field.
@@ -72,13 +72,13 @@ pub fn certificate_key_conflicts(given: Given<'_>, object: &Object, live: &Objec
 /// If the object is being adopted, its previous managers give up their fields. A conflict is then only possible with a
 /// manager that wrote through a subresource, such as `scale`.
 pub fn field_conflict_blockers(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     wanted: &Object,
     live: &Object,
     fields: &[Path],
 ) -> Vec<Blocked> {
-    let Intended { take, adopt, .. } = given.intended;
-    let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);
+    let Intended { take, adopt, .. } = context.intended;
+    let is_adopted = adopt::is_pending(adopt, context.desired, &context.observed.live, wanted, live);
     let conflicts = fields.iter().flat_map(|field| {
         let owners =
             other_owners(live, field).into_iter().filter(|owner| !is_adopted || owner.subresource.is_some());

@@ -14,7 +14,7 @@ use crate::{
     plan::{
         Blocked, Intent, Plan, Step,
         members::{cluster_health, member_state::current_revision, procedures::Space},
-        model::given::Given,
+        model::context::PlanContext,
         ownership::field_owner::REPLICAS,
     },
     value::{
@@ -34,11 +34,11 @@ use crate::{
 
 /// Advises deleting the PVCs of stranded members, on the condition that no node will ever reach their data again.
 /// Returns `None` if no member is stranded.
-pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
+pub fn delete_stranded_pvcs(context: PlanContext<'_>) -> Option<Advice> {
     let stranded: Vec<&MemberFacts<'_>> =
-        given.roster.members().filter(|member| member.is_volume_unreachable()).collect();
+        context.roster.members().filter(|member| member.is_volume_unreachable()).collect();
     let step = delete(
-        given,
+        context,
         "pvc",
         &pvc_names_of(stranded.iter().copied()),
         "deletes the data on that volume, even though it may have the latest writes",
@@ -64,20 +64,25 @@ pub fn only_if_volumes_stay_unreachable(stranded: &[&MemberFacts<'_>], advice: A
 ///
 /// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
 /// unidentified PVC could then be the last copy.
-pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
-    if !given.roster.members().any(|member| member.may_hold_data()) {
+pub fn delete_unidentified_pvcs(context: PlanContext<'_>) -> Option<Advice> {
+    if !context.roster.members().any(|member| member.may_hold_data()) {
         return None;
     }
-    let doubtful = given.roster.members().filter(|member| member.pod.is_none() && !member.may_hold_data());
+    let doubtful = context.roster.members().filter(|member| member.pod.is_none() && !member.may_hold_data());
     let pvcs = pvc_names_of(doubtful);
-    let step = delete(given, "pvc", &pvcs, "lets the other members start without it")?;
+    let step = delete(context, "pvc", &pvcs, "lets the other members start without it")?;
     let look = format!("find out what is on PVC {}: it is not the member's original PVC", pvcs.join(" and "));
     Some(Advice::conditional(look.into(), "that PVC is empty, for example because it was recreated", step))
 }
 
 /// Advises `kubectl delete` for these objects in the stack's namespace. Returns `None` if `names` is empty.
-pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: impl Into<Message>) -> Option<Remedy> {
-    let command = ["-n", &given.desired.names.namespace, "delete", kind];
+pub fn delete(
+    context: PlanContext<'_>,
+    kind: &str,
+    names: &[&str],
+    purpose: impl Into<Message>,
+) -> Option<Remedy> {
+    let command = ["-n", &context.desired.names.namespace, "delete", kind];
     kubectl_remedy(&command, names, purpose)
 }
 
@@ -88,18 +93,19 @@ pub fn kubectl_remedy(command: &[&str], names: &[&str], purpose: impl Into<Messa
 }
 
 /// Returns the members whose PVC is terminating and will disappear with their pod.
-fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
-    let keeping = given.roster.members().filter(|member| member.pod.is_some() && member.is_pvc_terminating());
+fn members_with_terminating_pvcs(context: PlanContext<'_>) -> Vec<&str> {
+    let keeping =
+        context.roster.members().filter(|member| member.pod.is_some() && member.is_pvc_terminating());
     keeping.map(|member| member.name.as_str()).collect()
 }
 
 /// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
 /// its members can neither restart nor be replaced.
-pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
-    let pods = members_with_terminating_pvcs(given);
+pub fn advise_on_terminating_pvcs(context: PlanContext<'_>) -> Option<Advice> {
+    let pods = members_with_terminating_pvcs(context);
     let affected_voters =
-        given.roster.members().filter(|member| member.is_voter() && pods.contains(&member.name.as_str()));
-    if affected_voters.count() < given.roster.voters() {
+        context.roster.members().filter(|member| member.is_voter() && pods.contains(&member.name.as_str()));
+    if affected_voters.count() < context.roster.voters() {
         return None;
     }
     let save = message!(
@@ -108,17 +114,17 @@ pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
         backup = Command::tool("backup").arg("--no-drill")
     );
     let step =
-        delete(given, "pod", &pods, "deletes the data. `status` then shows how to restore the backup")?;
+        delete(context, "pod", &pods, "deletes the data. `status` then shows how to restore the backup")?;
     Some(Advice::with_manual_last_resort(save, "that backup has succeeded", step))
 }
 
 /// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop those pods.
 /// Deleting the pods also deletes the PVCs' data, so this returns `None` while the restore still has a snapshot to
 /// save.
-pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
+pub fn delete_pods_blocking_restore(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let is_saved = context.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore continue, and deletes the data on a PVC that is already terminating";
-    if is_saved { delete(given, "pod", &members_with_terminating_pvcs(given), purpose) } else { None }
+    if is_saved { delete(context, "pod", &members_with_terminating_pvcs(context), purpose) } else { None }
 }
 
 /// Advises aborting a snapshot transfer if the NOSPACE alarm is raised. A member that sends a snapshot keeps a
@@ -127,7 +133,9 @@ pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Opti
 ///
 /// Restarting the sending member is only advised if its database has outgrown the others and a restart is safe. That
 /// requires at least three voters, no unhealthy member, and data that survives the restart.
-pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn abort_stalled_snapshot(
+    context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
+) -> Option<Remedy> {
     let member =
         roster.members().find(|member| roster.has_space_alarm() && roster.is_sending_snapshot(member))?;
     let name = member.name.as_str();
@@ -140,7 +148,7 @@ pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) 
         && member.recorded_pvc_problem().is_none()
     {
         return delete(
-            given,
+            context,
             "pod",
             &[name],
             format!(
@@ -163,7 +171,7 @@ pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) 
 /// The alarm could be left over from restoring that member's data. But a migration raises the same kind of alarm to
 /// block writes to its source cluster. Disarming a migration's alarm would let both clusters accept writes, so the user
 /// must decide.
-pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn advise_on_inherited_alarm(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
     let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a \
          member ID that is not in this cluster. `--move-in` raises this kind of alarm on purpose, to \
@@ -186,8 +194,8 @@ pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advi
 ///
 /// A limit is not raised again if the stack file already asks for more than the member has. So a pod is ignored if its
 /// template is outdated or about to change, and a volume is ignored until it has the desired size.
-pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let Given { desired, observed, roster, .. } = given;
+pub fn raise_limits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let PlanContext { desired, observed, roster, .. } = context;
     let stack = &desired.stack;
     let key = desired.names.stateful_set();
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
@@ -203,13 +211,13 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if let Some(MemberFacts { name, .. }) = as_wanted().find(|member| member.lacks_write_permission()) {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
         let how = Hindrance::VolumeUnwritable.explanation_text();
-        let offer = suggest_recreating_pods(given);
+        let offer = suggest_recreating_pods(context);
         return Some(
             Remedy::ByHand { what: message!("let {name} write: {how}{offer}", name, how, offer) }.into(),
         );
     }
     // A member that keeps running out of memory may be serving between two kills.
-    let killed_repeatedly = restarts::repeated(&observed.live, given.now)
+    let killed_repeatedly = restarts::repeated(&observed.live, context.now)
         .into_iter()
         .filter(|restart| restart.exit.is_out_of_memory_kill() && keeps_its_template(&restart.pod));
     let killed_now =
@@ -232,13 +240,13 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         why.push(format!("the volume of {} is full", member.name));
     }
     let mut try_first = None;
-    if let Some((size, _)) = full_database_sizes(given)
-        && !maintenance_frees_space(given)
-        && advise_on_terminating_pvcs(given).is_none()
+    if let Some((size, _)) = full_database_sizes(context)
+        && !maintenance_frees_space(context)
+        && advise_on_terminating_pvcs(context).is_none()
     {
         // Maintenance needs members that stay up and have free disk space, so any other limit is raised first.
         if why.is_empty() {
-            try_first = advise_checking_usage(given);
+            try_first = advise_checking_usage(context);
         }
         let (quota, volume) = stack.suggest_quota(size);
         set.insert("etcd.quota", quota);
@@ -255,9 +263,9 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 
 /// Advises finding out whether `--maintain` would free space in a full database. Returns `None` if `--maintain` is
 /// blocked.
-fn advise_checking_usage(given: Given<'_>) -> Option<Message> {
-    let intent = Intent { replace: members_to_replace(given), maintain: true, ..Intent::default() };
-    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(given, intent);
+fn advise_checking_usage(context: PlanContext<'_>) -> Option<Message> {
+    let intent = Intent { replace: members_to_replace(context), maintain: true, ..Intent::default() };
+    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(context, intent);
     let replaced = Vec::from_iter(intent.replace.iter().map(String::as_str)).join(", ");
     let rebuilds = if replaced.is_empty() {
         String::new()
@@ -271,20 +279,20 @@ fn advise_checking_usage(given: Given<'_>) -> Option<Message> {
 
 /// Returns the size of the largest database file and the space that its keys need, in bytes. Returns `None` without
 /// a NOSPACE alarm, or if the database fits the wanted quota.
-fn full_database_sizes(given: Given<'_>) -> Option<(u64, u64)> {
-    if !given.roster.has_space_alarm() || cluster_health::database_space(given) != Space::Full {
+fn full_database_sizes(context: PlanContext<'_>) -> Option<(u64, u64)> {
+    if !context.roster.has_space_alarm() || cluster_health::database_space(context) != Space::Full {
         return None;
     }
-    let largest = given.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
+    let largest = context.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
     // If one member's file has outgrown the others, the same keys are known to fit into the smaller files.
-    let elsewhere = given.roster.oversized_databases().into_values().map(|(_, usual)| usual);
+    let elsewhere = context.roster.oversized_databases().into_values().map(|(_, usual)| usual);
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
 /// Returns true if the database is full, and maintenance is sure to free enough space.
-pub fn maintenance_frees_space(given: Given<'_>) -> bool {
-    full_database_sizes(given)
-        .is_some_and(|(_, used)| space::is_defragmenting_enough(used, given.desired.stack.etcd.quota))
+pub fn maintenance_frees_space(context: PlanContext<'_>) -> bool {
+    full_database_sizes(context)
+        .is_some_and(|(_, used)| space::is_defragmenting_enough(used, context.desired.stack.etcd.quota))
 }
 
 /// Returns the members to pass to `--replace`. Among the members within the desired size, these are:
@@ -295,8 +303,8 @@ pub fn maintenance_frees_space(given: Given<'_>) -> bool {
 /// - a member that has started, and for which `MemberFacts::should_be_replaced` holds.
 ///
 /// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
-pub fn members_to_replace(given: Given<'_>) -> BTreeSet<String> {
-    let Given { desired, roster, intended, .. } = given;
+pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
+    let PlanContext { desired, roster, intended, .. } = context;
     if desired.names.data_in_pods {
         return BTreeSet::new();
     }

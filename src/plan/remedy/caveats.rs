@@ -8,7 +8,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Intent, Plan, data::served, model::given::Given, needed},
+    plan::{Intent, Plan, data::served, model::context::PlanContext, needed},
     value::{
         command::Command,
         message::{Message, message},
@@ -22,7 +22,7 @@ use crate::{
 /// Warns about volumes that we have not read and that might still hold the data. A bound PVC is reported if no member
 /// has started on it. Otherwise, the caveat is about the Released volume of a deleted PVC. Empty if the cluster has a
 /// quorum or keeps its data in pods.
-pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
+pub fn unread_volumes(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Message {
     if desired.names.data_in_pods || roster.has_quorum() {
         return Message::default();
     }
@@ -51,8 +51,8 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> Message {
 
 /// Warns if the snapshot is not from the recorded cluster. Snapshots are looked up by stack name and namespace,
 /// which a stack in another Kubernetes cluster may share.
-pub fn other_cluster_caveat(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
-    if given.recorded == Some(snapshot.cluster_id) {
+pub fn other_cluster_caveat(context: PlanContext<'_>, snapshot: &KnownSnapshot) -> String {
+    if context.recorded == Some(snapshot.cluster_id) {
         return String::new();
     }
     format!(

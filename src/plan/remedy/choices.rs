@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Intent, Plan, Restore,
         data::{nothing_to_start, restore::previous, served, way_back},
-        model::given::Given,
+        model::context::PlanContext,
     },
     value::{
         member::Contents,
@@ -23,17 +23,17 @@ use crate::{
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
 /// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
-pub fn restore_backup(given: Given<'_>) -> Option<Advice> {
-    let judge = way_back::judge(given.desired, &given.observed.live);
+pub fn restore_backup(context: PlanContext<'_>) -> Option<Advice> {
+    let judge = way_back::judge(context.desired, &context.observed.live);
     let first = judge.choices.first()?;
-    let volumes = caveats::unread_volumes(given);
+    let volumes = caveats::unread_volumes(context);
     let Some(why) = judge.why_user_must_choose() else {
-        return Some(advise_restoring_snapshot(given, first, volumes).with_last_resort_as_sentence());
+        return Some(advise_restoring_snapshot(context, first, volumes).with_last_resort_as_sentence());
     };
     let choices = judge
         .choices
         .iter()
-        .map(|backup| advise_restoring_snapshot(given, backup, "").into_remedy())
+        .map(|backup| advise_restoring_snapshot(context, backup, "").into_remedy())
         .collect();
     Some(Remedy::Choose { what: message!("{why}{volumes}", why, volumes), choices }.into())
 }
@@ -43,20 +43,20 @@ pub fn restore_backup(given: Given<'_>) -> Option<Advice> {
 /// would block it.
 ///
 /// Returns `None` if the members are serving, if starting them would lose no writes, or if both choices are blocked.
-pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let gap = served::find_missing_writes(given.desired, given.observed)?;
+pub fn choose_data_directory(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let gap = served::find_missing_writes(context.desired, context.observed)?;
     let back = gap
         .way_back
-        .and_then(|intent| advise_unless_blocked(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
+        .and_then(|intent| advise_unless_blocked(context, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
     let onward = advise_unless_blocked(
-        given,
+        context,
         plain_plan,
         Intent::default(),
         "starts the members from the currently selected data directory",
     );
     let what = format!(
         "`data-folder` in `{}` selects a data directory that may not have the latest writes",
-        given.desired.names.bootstrap()
+        context.desired.names.bootstrap()
     );
     let choices: Vec<Remedy> = back.into_iter().chain(onward).map(Advice::into_remedy).collect();
     (!choices.is_empty()).then(|| Remedy::Choose { what: what.into(), choices })
@@ -67,14 +67,14 @@ const RESTORE_PREVIOUS_PURPOSE: &str = "switches the members back to their previ
 /// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
 /// if its plan is blocked anyway.
 fn advise_unless_blocked(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     plain_plan: &Plan,
     mut intent: Intent,
     purpose: &str,
 ) -> Option<Advice> {
     intent.take.extend(edits::blocking_fields(plain_plan));
     let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
-    let planned = PlannedAdvice::plan_with_needed_flags(given, intent);
+    let planned = PlannedAdvice::plan_with_needed_flags(context, intent);
     planned
         .plan
         .is_applicable()
@@ -82,11 +82,11 @@ fn advise_unless_blocked(
 }
 
 /// Advises returning to the previous data if no cluster can start from the members' configured data directory.
-pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let reason = nothing_to_start::check_startable_data(given)
+pub fn return_to_previous_data(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let reason = nothing_to_start::check_startable_data(context)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
-    let back = previous::switch_back_intent(given.desired, &given.observed.live);
-    back.and_then(|intent| advise_unless_blocked(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
+    let back = previous::switch_back_intent(context.desired, &context.observed.live);
+    back.and_then(|intent| advise_unless_blocked(context, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
         .or_else(|| Some(blocker_help(&reason).into()))
 }
 
@@ -95,20 +95,20 @@ pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Ad
 /// The advice becomes a choice if a backup might have writes that the members lack, or if the backups could not be
 /// read. The backups with possible extra writes are listed first, and `planned` last.
 pub(super) fn advise_with_backup_choices(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     planned: PlannedAdvice,
     purpose: impl Into<Message>,
 ) -> Advice {
     let purpose = purpose.into();
-    let beyond = way_back::backups_ahead_of_members(given);
-    let unread = given.observed.live.snapshots.unread.as_ref();
+    let beyond = way_back::backups_ahead_of_members(context);
+    let unread = context.observed.live.snapshots.unread.as_ref();
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
     }
     let unread = unread.map(|why| message!(", as {why}", why)).unwrap_or_default();
     let backups = beyond.iter().map(|backup| {
         advise_restoring_snapshot(
-            given,
+            context,
             backup,
             ". The restored cluster will not have any writes that exist only on the \
              members",
@@ -119,13 +119,13 @@ pub(super) fn advise_with_backup_choices(
         what: message!(
             "a backup may have writes that the members lack{unread}{volumes}",
             unread,
-            volumes = caveats::unread_volumes(given)
+            volumes = caveats::unread_volumes(context)
         ),
         choices: backups
             .chain([planned.into_single_remedy(message!(
                 "{purpose}{caveat}",
                 purpose,
-                caveat = missing_writes_caveat(given)
+                caveat = missing_writes_caveat(context)
             ))])
             .collect(),
     }
@@ -134,30 +134,36 @@ pub(super) fn advise_with_backup_choices(
 
 /// Returns a caveat about the writes that backups may have and the members lack. Empty if the backups were read and
 /// have no such writes.
-pub fn missing_writes_caveat(given: Given<'_>) -> String {
-    let unread = given
+pub fn missing_writes_caveat(context: PlanContext<'_>) -> String {
+    let unread = context
         .observed
         .live
         .snapshots
         .unread
         .as_ref()
         .map(|_| "writes in backups that were not read".to_owned());
-    let writes =
-        describe_writes_in(&way_back::backups_ahead_of_members(given).iter().collect::<Vec<_>>()).or(unread);
+    let writes = describe_writes_in(&way_back::backups_ahead_of_members(context).iter().collect::<Vec<_>>())
+        .or(unread);
     writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
 }
 
 /// Advises restoring `backup`. `caveat` is appended to the description.
-fn advise_restoring_snapshot(given: Given<'_>, backup: &KnownSnapshot, caveat: impl Into<Message>) -> Advice {
+fn advise_restoring_snapshot(
+    context: PlanContext<'_>,
+    backup: &KnownSnapshot,
+    caveat: impl Into<Message>,
+) -> Advice {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
-    let planned =
-        PlannedAdvice::plan_with_needed_flags(given, Intent { restore: Some(restore), ..Intent::default() });
-    let what = way_back::judge(given.desired, &given.observed.live).describe(backup);
+    let planned = PlannedAdvice::plan_with_needed_flags(
+        context,
+        Intent { restore: Some(restore), ..Intent::default() },
+    );
+    let what = way_back::judge(context.desired, &context.observed.live).describe(backup);
     planned.into_advice(message!(
         "goes back to {what}{other_cluster}{caveat}",
         what,
-        other_cluster = caveats::other_cluster_caveat(given, backup),
+        other_cluster = caveats::other_cluster_caveat(context, backup),
         caveat = caveat.into()
     ))
 }

@@ -8,7 +8,7 @@
 
 use super::{Advice, PlannedAdvice, blocker_help};
 use crate::{
-    plan::{Blocked, Code, Foreign, Intent, Plan, check::scheduling, model::given::Given},
+    plan::{Blocked, Code, Foreign, Intent, Plan, check::scheduling, model::context::PlanContext},
     value::{
         field::Owned,
         object::{Kind, Object},
@@ -19,7 +19,7 @@ use crate::{
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
-pub fn restore_peer_url(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn restore_peer_url(PlanContext { roster, .. }: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_moved_member =
         roster.members().any(|member| roster.entry_with_changed_peer_url(member).is_some());
     if !has_moved_member || !roster.has_quorum() {
@@ -35,11 +35,11 @@ const ROUTING_FIELDS: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishN
 const BLOCKS_CLIENTS: &str = "keep clients from the members";
 
 /// Advises taking back foreign fields if any of them affects a Service's routing.
-pub fn revert_service_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn revert_service_edits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let routes = |owned: &Owned| {
         owned.kind == Kind::Service && ROUTING_FIELDS.iter().any(|field| owned.field.starts_with(field))
     };
-    advise_taking_fields(given, plain_plan, routes, BLOCKS_CLIENTS)
+    advise_taking_fields(context, plain_plan, routes, BLOCKS_CLIENTS)
 }
 
 /// The parts of a pod template that decide where etcd listens, and which handshakes it accepts.
@@ -50,11 +50,11 @@ const SERVING_FIELDS: [&str; 8] =
 ///
 /// If a member is down, every field is a suspect. If all members are serving, the field must match the symptom. A
 /// Service's spec is always a suspect, because broken routing may have no symptom that we can see.
-pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    if !given.roster.has_quorum() || given.roster.members().any(|member| member.evidence().is_some()) {
-        return advise_taking_fields(given, plain_plan, |_| true, "be the cause");
+pub fn revert_suspect_edits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    if !context.roster.has_quorum() || context.roster.members().any(|member| member.evidence().is_some()) {
+        return advise_taking_fields(context, plain_plan, |_| true, "be the cause");
     }
-    let network = &given.observed.live.network;
+    let network = &context.observed.live.network;
     let has_rejections = network.rejections.found().is_some_and(|rejections| !rejections.is_empty());
     let affects_clients = |owned: &Owned| match owned.kind {
         Kind::Service => owned.field.starts_with("spec."),
@@ -66,23 +66,23 @@ pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
             affects_serving && (network.has_failed_probe || has_rejections)
         }
     };
-    advise_taking_fields(given, plain_plan, affects_clients, BLOCKS_CLIENTS)
+    advise_taking_fields(context, plain_plan, affects_clients, BLOCKS_CLIENTS)
 }
 
 /// Advises undoing an edit that lowered the members' memory limit, if a member has run out of memory.
-pub fn revert_lowered_memory_limit(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let mut pods = given.roster.members().filter_map(|member| member.pod);
+pub fn revert_lowered_memory_limit(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let mut pods = context.roster.members().filter_map(|member| member.pod);
     if !pods.any(|pod| {
         pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
     }) {
         return None;
     }
     // The edit might have raised the limit in response to the OOM kill. Such an edit must not be undone.
-    let live_limit = memory_limit(given.observed.live.object(&given.desired.names.stateful_set())?)?;
-    if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
+    let live_limit = memory_limit(context.observed.live.object(&context.desired.names.stateful_set())?)?;
+    if memory_limit(&context.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
         return None;
     }
-    advise_taking_fields(given, plain_plan, is_resources_field, "leave the members too little memory")
+    advise_taking_fields(context, plain_plan, is_resources_field, "leave the members too little memory")
 }
 
 fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
@@ -90,17 +90,17 @@ fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
 }
 
 /// Advises undoing any edit of the pod template. Used when the API server refuses a member's pod.
-pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    advise_taking_fields(given, plain_plan, is_in_pod_template, "keep the pod from starting")
+pub fn revert_template_edits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    advise_taking_fields(context, plain_plan, is_in_pod_template, "keep the pod from starting")
 }
 
 /// Advises removing the foreign fields that keep a member's pod from being scheduled, whenever they were added.
-pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn revert_placement_edits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let is_unschedulable = |member: &&MemberFacts<'_>| {
         member.pod.and_then(|pod| StartFailure::of(pod, &[])) == Some(StartFailure::Unschedulable)
     };
-    let mut stuck = given.roster.members().filter(is_unschedulable);
-    let member = stuck.find(|member| scheduling::is_excluded_by_foreign_fields(given, member.ordinal))?;
+    let mut stuck = context.roster.members().filter(is_unschedulable);
+    let member = stuck.find(|member| scheduling::is_excluded_by_foreign_fields(context, member.ordinal))?;
     let fields = scheduling::removable_fields(&plain_plan.foreign);
     let purpose = format!(
         "removes what {} has added to the pod template, because no node can run {} with it. Stop that program \
@@ -110,7 +110,7 @@ pub fn revert_placement_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Adv
     );
     let take = blocking_fields(plain_plan).into_iter().chain(fields).collect();
     Some(
-        PlannedAdvice::plan_with_needed_flags(given, Intent { take, ..Intent::default() })
+        PlannedAdvice::plan_with_needed_flags(context, Intent { take, ..Intent::default() })
             .into_advice(purpose),
     )
 }
@@ -127,8 +127,8 @@ pub fn is_in_pod_template(owned: &Owned) -> bool {
 
 /// Returns the fields that others have added to the pods' spec or to the NetworkPolicy since the last apply. Most
 /// of them do not block a plan, so a plain `apply` would keep them.
-fn added_since_last_apply(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
-    let last_run = given.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+fn added_since_last_apply(context: PlanContext<'_>, plain_plan: &Plan) -> Vec<Owned> {
+    let last_run = context.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
     let Some(applied_at) = last_run.and_then(|run| run.finished_at) else { return Vec::new() };
     let takes_effect = |added: &Owned| match added.kind {
         Kind::StatefulSet => added.field.starts_with("spec.template.spec."),
@@ -145,12 +145,12 @@ fn added_since_last_apply(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
 /// Returns `None` if no field is a suspect, or if anything other than an API server rejection still blocks the
 /// plan.
 fn advise_taking_fields(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
 ) -> Option<Advice> {
-    let (planned, purpose) = plan_taking_fields(given, plain_plan, is_suspect, effect)?;
+    let (planned, purpose) = plan_taking_fields(context, plain_plan, is_suspect, effect)?;
     // The API server can reject our field in combination with an added field, such as a second handler on a probe. We
     // report the rejected plan anyway, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
@@ -159,20 +159,20 @@ fn advise_taking_fields(
 
 /// Plans the `apply` of `advise_taking_fields`, and describes its purpose. The plan may be blocked.
 pub(super) fn plan_taking_fields(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
 ) -> Option<(PlannedAdvice, String)> {
     let mut take = blocking_fields(plain_plan);
-    take.extend(added_since_last_apply(given, plain_plan).into_iter().filter(&is_suspect));
+    take.extend(added_since_last_apply(context, plain_plan).into_iter().filter(&is_suspect));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
         "undoes what {manager} has changed in {kind}/{name}, because that change may {effect}. Stop that \
          program first, or it may repeat the change"
     );
     let planned = PlannedAdvice::plan_with_needed_flags(
-        given,
+        context,
         Intent { take: take.iter().cloned().collect(), ..Intent::default() },
     );
     Some((planned, purpose))

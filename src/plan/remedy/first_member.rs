@@ -6,7 +6,7 @@
 
 use super::Remedy;
 use crate::{
-    plan::{Action, Plan, members::member_state::current_revision, model::given::Given},
+    plan::{Action, Plan, members::member_state::current_revision, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -15,10 +15,10 @@ use crate::{
 };
 
 /// Advises fixing what keeps the first member from starting, if the plain plan would only wait for that member.
-pub fn fix_cause(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let live = &given.observed.live;
-    let first = given.roster.at(0)?;
-    let revision = current_revision(live, live.object(&given.desired.names.stateful_set())?);
+pub fn fix_cause(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let live = &context.observed.live;
+    let first = context.roster.at(0)?;
+    let revision = current_revision(live, live.object(&context.desired.names.stateful_set())?);
     // The run recreates an outdated pod while it waits.
     let has_current_template = first.pod?.revision.as_deref() == revision;
     let only_waits = plain_plan.steps.first()?.actions.contains(&Action::RecordCluster);

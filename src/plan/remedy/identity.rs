@@ -9,7 +9,7 @@
 
 use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, last_copy::RETAIN_PATCH};
 use crate::{
-    plan::{Code, Intent, Restore, data::way_back, model::given::Given},
+    plan::{Code, Intent, Restore, data::way_back, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -21,20 +21,20 @@ use crate::{
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
 /// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup, or if
 /// another fault has to be fixed first.
-pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
+pub fn advise_on_mixups(context: PlanContext<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&MemberFacts<'_>> =
-        given.roster.members().filter(|member| member.mixup().is_some()).collect();
+        context.roster.members().filter(|member| member.mixup().is_some()).collect();
     mixed_up.sort_by_key(|member| !member.has_other_cluster_data());
     if mixed_up.is_empty() {
         return None;
     }
-    advise_stopping_mixed_up_pods(given, &mixed_up).map(Advice::from).or_else(|| {
-        let (fallback, what_it_does) = plan_fallback_for_lost_volumes(given, &mixed_up);
-        if !fallback.plan.is_applicable() && may_wait_for_other_fault(given, &mixed_up) {
+    advise_stopping_mixed_up_pods(context, &mixed_up).map(Advice::from).or_else(|| {
+        let (fallback, what_it_does) = plan_fallback_for_lost_volumes(context, &mixed_up);
+        if !fallback.plan.is_applicable() && may_wait_for_other_fault(context, &mixed_up) {
             return None;
         }
         let pods = member_names(&mixed_up);
-        let namespace = &given.desired.names.namespace;
+        let namespace = &context.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
         let what = message!(
             "give {members} {whose} own volume back, and only then run {delete}",
@@ -42,7 +42,7 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
             whose,
             delete = Command::kubectl(["-n", namespace, "delete", "pod"]).args(&pods),
         );
-        let step = Remedy::ByHand { what: describe_fallback(given, &mixed_up, fallback, &what_it_does) };
+        let step = Remedy::ByHand { what: describe_fallback(context, &mixed_up, fallback, &what_it_does) };
         Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
     })
 }
@@ -52,7 +52,10 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
 ///
 /// With `cluster.data_folder`, members that have swapped their volumes look the same, so that needs a sign of another
 /// fault. Otherwise the other rules would advise a restore although all data is there.
-fn may_wait_for_other_fault(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&MemberFacts<'_>]) -> bool {
+fn may_wait_for_other_fault(
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
+    mixed_up: &[&MemberFacts<'_>],
+) -> bool {
     let is_down = |member: &MemberFacts<'_>| {
         member.record.is_some() && member.mixup().is_none() && member.answer().is_none()
     };
@@ -70,7 +73,7 @@ fn member_names<'a>(mixed_up: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
 /// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
 /// connections open, and deleting a pod would make the StatefulSet recreate it.
 fn advise_stopping_mixed_up_pods(
-    Given { desired, roster, .. }: Given<'_>,
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
     mixed_up: &[&MemberFacts<'_>],
 ) -> Option<Remedy> {
     let running = mixed_up.iter().copied().filter(|member| member.mixup_that_caused_stop().is_none());
@@ -96,16 +99,16 @@ fn advise_stopping_mixed_up_pods(
 /// Plans what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
 /// recover otherwise. Also returns a phrase that says what the plan does.
 fn plan_fallback_for_lost_volumes(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     mixed_up: &[&MemberFacts<'_>],
 ) -> (PlannedAdvice, String) {
-    let (intent, what) = if given.roster.has_quorum() {
+    let (intent, what) = if context.roster.has_quorum() {
         let replace = mixed_up
             .iter()
             .map(|member| member.name.clone())
-            .chain(causes::members_to_replace(given))
+            .chain(causes::members_to_replace(context))
             .collect();
-        let maintain = causes::maintenance_frees_space(given);
+        let maintain = causes::maintenance_frees_space(context);
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
             "rebuilds {} from the other members, and deletes the PVC{space}",
@@ -115,17 +118,17 @@ fn plan_fallback_for_lost_volumes(
     } else {
         let what = format!(
             "recovers the cluster from the members that still have their original volumes{}",
-            choices::missing_writes_caveat(given)
+            choices::missing_writes_caveat(context)
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
-    (PlannedAdvice::plan_with_needed_flags(given, intent), what)
+    (PlannedAdvice::plan_with_needed_flags(context, intent), what)
 }
 
 /// Describes the fallback for lost volumes. A replacement deletes the PVCs, so the text first says how to retain their
 /// volumes. If the plan is blocked, the text suggests an alternative.
 fn describe_fallback(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     mixed_up: &[&MemberFacts<'_>],
     fallback: PlannedAdvice,
     what: &str,
@@ -143,11 +146,11 @@ fn describe_fallback(
         return message!("{keep}{apply} {what}", keep, apply = Command::apply(intent), what);
     }
     // Only a member that etcd lists can be replaced.
-    if given.roster.has_quorum()
+    if context.roster.has_quorum()
         && let Some(member) = mixed_up.iter().find(|member| member.listed.is_none())
         && let Some(pvc) = member.pvc
     {
-        let namespace = &given.desired.names.namespace;
+        let namespace = &context.desired.names.namespace;
         let pvc = &pvc.name;
         let pod = &member.name;
         let delete =
@@ -161,7 +164,7 @@ fn describe_fallback(
     }
     // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
-    let backup = || way_back::help(given.desired, &given.observed.live);
+    let backup = || way_back::help(context.desired, &context.observed.live);
     other_reason
         .map(describe_blocker)
         .or_else(backup)

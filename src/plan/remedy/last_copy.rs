@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Code, Intent, Restore,
         data::{lost_in_pods, restore},
-        model::given::Given,
+        model::context::PlanContext,
     },
     value::{member::quorum, message::message, quantity::Quantity},
     world::{observed::Pvc, roster::MemberFacts},
@@ -23,19 +23,19 @@ pub(super) const RETAIN_PATCH: &str = r#"{"spec":{"persistentVolumeReclaimPolicy
 
 /// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the three cases in
 /// the module comment applies.
-pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
-    if given.roster.has_quorum() {
+pub fn preserve_data(context: PlanContext<'_>) -> Option<Advice> {
+    if context.roster.has_quorum() {
         return None;
     }
-    advise_retaining_volumes(given)
+    advise_retaining_volumes(context)
         .map(Advice::from)
-        .or_else(|| advise_on_quorum_loss_without_pvcs(given))
-        .or_else(|| advise_larger_volumes(given).map(Advice::from))
+        .or_else(|| advise_on_quorum_loss_without_pvcs(context))
+        .or_else(|| advise_larger_volumes(context).map(Advice::from))
 }
 
 /// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or
 /// terminating, because only a finalizer then protects the PVC. Returns `None` if there is no such PVC.
-fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+fn advise_retaining_volumes(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|member| member.may_hold_data() && member.is_pvc_terminating());
     let stopped = going.filter(|member| member.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Pvc> =
@@ -64,20 +64,20 @@ fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// An unresponsive member might have the newest data, so the first advice is to bring that member back. Next, the
 /// advice is to restore a backup if no voter responds or the backup is newer. Otherwise, it is to recover from the
 /// voter with the newest data. If that recovery is blocked, the advice is to save the voter's data.
-fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
-    let reason = lost_in_pods::check_quorum_recoverable(given)?;
+fn advise_on_quorum_loss_without_pvcs(context: PlanContext<'_>) -> Option<Advice> {
+    let reason = lost_in_pods::check_quorum_recoverable(context)?;
     let recover = PlannedAdvice::plan_with_needed_flags(
-        given,
+        context,
         Intent { restore: Some(Restore::Survivors), ..Intent::default() },
     );
-    if let Some(unsaved) = lost_in_pods::check_unsaved_data(given) {
+    if let Some(unsaved) = lost_in_pods::check_unsaved_data(context) {
         return Some(blocker_help(&unsaved).into());
     }
     let refusal = recover.plan.blocked.first().cloned();
-    match given.roster.most_up_to_date_voter() {
-        None => choices::restore_backup(given).or(Some(reason.help?.into())),
+    match context.roster.most_up_to_date_voter() {
+        None => choices::restore_backup(context).or(Some(reason.help?.into())),
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
-            choices::restore_backup(given)
+            choices::restore_backup(context)
         }
         Some(MemberFacts { name, .. }) if let Some(refusal) = refusal => Some(
             Remedy::Save {
@@ -94,7 +94,7 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
                 "saves the data of {name} before it is lost with the pod, and starts a new cluster with \
                  the saved keys"
             );
-            Some(choices::advise_with_backup_choices(given, recover, purpose))
+            Some(choices::advise_with_backup_choices(context, recover, purpose))
         }
     }
 }
@@ -103,11 +103,11 @@ fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
 /// then move the data to larger volumes.
 ///
 /// Returns `None` if enough members are left, or if the stack file already asks for more than each full volume has.
-fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+fn advise_larger_volumes(context @ PlanContext { desired, roster, .. }: PlanContext<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|member| member.record.is_some()).count();
     let full: Vec<&MemberFacts<'_>> =
         roster.members().filter(|member| member.is_full_and_unexpandable()).collect();
-    let small = restore::ordinals_with_undersized_pvcs(given);
+    let small = restore::ordinals_with_undersized_pvcs(context);
     if voters.saturating_sub(full.len()) >= quorum(voters)
         || full.iter().all(|member| small.contains(&member.ordinal))
     {

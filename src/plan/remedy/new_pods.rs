@@ -1,7 +1,7 @@
 //! Suggests recreating the pods of unresponsive members once their fault is fixed.
 
 use crate::{
-    plan::model::given::Given,
+    plan::model::context::PlanContext,
     value::{
         command::Command,
         message::{Message, message},
@@ -12,7 +12,7 @@ use crate::{
 /// Returns a sentence that suggests deleting the pods of unresponsive members whose data would survive, or an empty
 /// message if there are none. A hung or unscheduled pod does not pick up a fix, and a crash-looping pod takes
 /// minutes to do so.
-pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> Message {
+pub fn suggest_recreating_pods(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Message {
     let is_unresponsive = |member: &&MemberFacts<'_>| {
         let is_there = member.pod.is_some_and(|pod| !pod.ready && !pod.terminating)
             && member.not_ready_node_if_unresponsive().is_none();

@@ -15,7 +15,7 @@ use super::{
     new_pods::suggest_recreating_pods,
 };
 use crate::{
-    plan::model::given::Given,
+    plan::model::context::PlanContext,
     value::{
         command::Command,
         message::{Message, message},
@@ -32,7 +32,7 @@ use crate::{
 /// Deleting a Node object does not stop etcd. If etcd might still be serving on those nodes, the advice is therefore to
 /// bring the kubelet or the node back. `Advice::remedy` is `kubectl delete node` only if some member responds, and the
 /// unresponsive voters are neither a majority nor needed for the current quorum.
-pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn advise_on_not_ready_nodes(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Advice> {
     let voting: Vec<&MemberFacts<'_>> =
         roster.members().filter(|member| member.is_unresponsive_but_voting()).collect();
     let nodes = Vec::from_iter(
@@ -84,21 +84,21 @@ pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advi
 ///
 /// The scheduler reports that no other node can reach the local volume. That looks like a lost node, but the data
 /// still exists.
-pub fn advise_on_unschedulable_pods(given: Given<'_>) -> Option<Advice> {
-    given
+pub fn advise_on_unschedulable_pods(context: PlanContext<'_>) -> Option<Advice> {
+    context
         .roster
         .members()
         .filter(|member| member.is_volume_unreachable())
-        .find_map(|member| advise_rescheduling_on_volume_node(given, member))
+        .find_map(|member| advise_rescheduling_on_volume_node(context, member))
 }
 
 fn advise_rescheduling_on_volume_node(
-    given @ Given { roster, .. }: Given<'_>,
+    context @ PlanContext { roster, .. }: PlanContext<'_>,
     member: &MemberFacts<'_>,
 ) -> Option<Advice> {
     let name = &member.name;
     let trouble = member.trouble()?;
-    let node = node_of_volume(given, member);
+    let node = node_of_volume(context, member);
     if !trouble.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
@@ -141,12 +141,12 @@ fn advise_rescheduling_on_volume_node(
         // data if the cluster has a quorum.
         Some(Node { ready: true, schedulable, .. }) if *schedulable || !roster.has_quorum() => {
             // After the obstacle is gone, the scheduler can take five minutes to try the same pod again.
-            let what = message!("{what}{retry}", what, retry = suggest_recreating_pods(given));
+            let what = message!("{what}{retry}", what, retry = suggest_recreating_pods(context));
             return Some(Remedy::ByHand { what }.into());
         }
         _ if roster.has_quorum() => replace,
         _ => delete(
-            given,
+            context,
             "pvc",
             &[&member.pvc?.name],
             "deletes the data on that volume, even though it may have the latest writes",
@@ -177,7 +177,7 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> Message {
 /// Returns a node that can reach the member's volume, preferring Ready and then schedulable nodes. Returns `None`
 /// if there is none, or if the volume or the nodes are unknown.
 fn node_of_volume<'a>(
-    Given { desired, observed, .. }: Given<'a>,
+    PlanContext { desired, observed, .. }: PlanContext<'a>,
     member: &MemberFacts<'_>,
 ) -> Option<&'a Node> {
     let volume =

@@ -17,7 +17,7 @@ use crate::{
     plan::{
         Action, Code, Intent, Plan,
         data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
-        model::given::Given,
+        model::context::PlanContext,
         trust::revocation,
     },
     value::message::{Message, message},
@@ -26,9 +26,9 @@ use crate::{
 /// A function that takes the plain plan and returns advice, or `None` if the rule does not apply.
 enum Rule {
     /// A rule whose advice is unconditionally safe.
-    Plain(fn(Given<'_>, &Plan) -> Option<Remedy>),
+    Plain(fn(PlanContext<'_>, &Plan) -> Option<Remedy>),
     /// A rule whose advice may include a last resort.
-    Conditional(fn(Given<'_>, &Plan) -> Option<Advice>),
+    Conditional(fn(PlanContext<'_>, &Plan) -> Option<Advice>),
 }
 
 /// Each comment explains why the rule must come before those below it.
@@ -45,26 +45,26 @@ const RULES: &[Rule] = &[
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     Conditional(advise_on_mixed_up_volumes),
     // Any later advice that starts the members would serve the older data.
-    Plain(|given, plan| unless_restoring(given, || choices::choose_data_directory(given, plan))),
+    Plain(|context, plan| unless_restoring(context, || choices::choose_data_directory(context, plan))),
     // The advice to remove a finalizer would delete the last copy of the data.
-    Conditional(|given, _| unless_restoring(given, || last_copy::preserve_data(given))),
+    Conditional(|context, _| unless_restoring(context, || last_copy::preserve_data(context))),
     // The later rules need a cluster, and the plain plan would create an empty one.
     Conditional(advise_restoring_vanished_stack),
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
     Conditional(path::fix_service_routing),
     // Members that refuse every client or cannot start without the list would look like any other outage.
-    Conditional(|given, _| advise_rebuilding_revocation_list(given)),
+    Conditional(|context, _| advise_rebuilding_revocation_list(context)),
     // A certificate trust mismatch prevents this tool from diagnosing anything else.
     Conditional(surroundings::fix_trust_mismatch),
     // No restarted or replaced member could connect with an expired peer certificate.
-    Plain(|given, _| surroundings::renew_external_peer_certificate(given)),
+    Plain(|context, _| surroundings::renew_external_peer_certificate(context)),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
-    Conditional(|given, _| nodes::advise_on_not_ready_nodes(given)),
+    Conditional(|context, _| nodes::advise_on_not_ready_nodes(context)),
     // PVCs that Velero has restored have new UIDs, so `advise_repair` would replace members that still have their data.
-    Conditional(|given, _| advise_adopting_restored_stack(given)),
+    Conditional(|context, _| advise_adopting_restored_stack(context)),
     // A finalizer, or an API server that refuses the pod, would block a replacement member too.
-    Conditional(|given, _| surroundings::remove_blocking_finalizer(given)),
+    Conditional(|context, _| surroundings::remove_blocking_finalizer(context)),
     Conditional(surroundings::fix_refused_pod),
     // The rules below would ask for a working StorageClass, although the stack file already names another class.
     Plain(advise_recreating_unbound_pvc),
@@ -73,11 +73,11 @@ const RULES: &[Rule] = &[
     Conditional(edits::revert_placement_edits),
     Conditional(template::revert_if_member_cannot_start),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
-    Conditional(|given, _| nodes::advise_on_unschedulable_pods(given)),
+    Conditional(|context, _| nodes::advise_on_unschedulable_pods(context)),
     // An alarm for an unlisted member prevents the member removal that `advise_repair` would advise.
-    Conditional(|given, _| causes::advise_on_inherited_alarm(given)),
+    Conditional(|context, _| causes::advise_on_inherited_alarm(context)),
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
-    Plain(|given, _| causes::abort_stalled_snapshot(given)),
+    Plain(|context, _| causes::abort_stalled_snapshot(context)),
     // `advise_repair` would mistake a changed peer URL for a member that was removed.
     Conditional(edits::restore_peer_url),
     // If someone has lowered a limit by hand, the next rule would blame the stack file.
@@ -90,7 +90,7 @@ const RULES: &[Rule] = &[
     // replacing a member needs a quorum.
     Conditional(advise_after_quorum_loss),
     // An expired client or operator certificate would make the `apply` of a later rule fail.
-    Plain(|given, _| surroundings::renew_external_certificates(given)),
+    Plain(|context, _| surroundings::renew_external_certificates(context)),
     // A repair needs members that stay up, and the later rules would give other advice in each phase of the cycle.
     Plain(restarting::stop_repeated_kills),
     // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
@@ -100,64 +100,64 @@ const RULES: &[Rule] = &[
     // The next rule matches the same fault, but cannot name the pod template fields that caused it.
     Conditional(template::revert_if_dialing_fails),
     // The next rule would blame the network between the nodes.
-    Plain(|given, _| path::recreate_pod_without_routes(given)),
+    Plain(|context, _| path::recreate_pod_without_routes(context)),
     // A confirmed peer connection failure is more specific than the advice for unexplained faults.
-    Conditional(|given, _| {
-        Some(unexplained::offer_recovery_without_quorum(given, path::fix_peer_connection(given)?))
+    Conditional(|context, _| {
+        Some(unexplained::offer_recovery_without_quorum(context, path::fix_peer_connection(context)?))
     }),
     Conditional(unexplained::generic_advice),
     // This rule assumes healthy members, so it comes last.
     Plain(path::advise_on_external_network_fault),
 ];
 
-pub(super) fn first_matching_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub(super) fn first_matching_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     RULES.iter().find_map(|rule| match rule {
-        Plain(rule) => rule(given, plain_plan).map(Advice::from),
-        Conditional(rule) => rule(given, plain_plan),
+        Plain(rule) => rule(context, plain_plan).map(Advice::from),
+        Conditional(rule) => rule(context, plain_plan),
     })
 }
 
 /// Skips a rule during an unfinished restore, which has already chosen the data to continue with.
-fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> Option<T> {
-    if given.intended.restore.is_none() { advice() } else { None }
+fn unless_restoring<T>(context: PlanContext<'_>, advice: impl FnOnce() -> Option<T>) -> Option<T> {
+    if context.intended.restore.is_none() { advice() } else { None }
 }
 
-fn advise_on_unfinished_move(given: Given<'_>, _: &Plan) -> Option<Advice> {
-    Some(Unfinished::of(given.desired, given.observed)?.finish_or_abandon_advice().into())
+fn advise_on_unfinished_move(context: PlanContext<'_>, _: &Plan) -> Option<Advice> {
+    Some(Unfinished::of(context.desired, context.observed)?.finish_or_abandon_advice().into())
 }
 
-fn advise_correcting_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
-    let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
+fn advise_correcting_data_directory(context: PlanContext<'_>, _: &Plan) -> Option<Remedy> {
+    let Misdirected { reason, patch } = Misdirected::find(context.desired, context.observed)?;
     Some(Remedy::Kubectl {
         arguments: patch,
         purpose: message!("corrects the ConfigMap, because {reason}", reason),
     })
 }
 
-fn advise_rebuilding_revocation_list(given: Given<'_>) -> Option<Advice> {
-    if !revocation::is_list_broken(given.desired, &given.observed.live) {
+fn advise_rebuilding_revocation_list(context: PlanContext<'_>) -> Option<Advice> {
+    if !revocation::is_list_broken(context.desired, &context.observed.live) {
         return None;
     }
-    let planned = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
+    let planned = PlannedAdvice::plan_with_needed_flags(context, Intent::default());
     planned.plan.is_applicable().then(|| planned.into_advice("rebuilds the revocation list"))
 }
 
 /// If the plain plan also deletes data or objects, the advice is to read that plan first.
-fn advise_recreating_unbound_pvc(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+fn advise_recreating_unbound_pvc(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut actions = plain_plan.steps.iter().flat_map(|step| &step.actions);
     let recreates_pvc = actions.any(|action| matches!(action, Action::RecreateUnboundPvc { .. }));
     if !recreates_pvc || !plain_plan.is_applicable() {
         return None;
     }
     let purpose = "recreates the PVC that has no volume, as `[storage]` now describes it".into();
-    Some(match fallback_remedy(plain_plan, &Message::default(), None, given.now).remedy {
+    Some(match fallback_remedy(plain_plan, &Message::default(), None, context.now).remedy {
         Remedy::Apply { flags, .. } => Remedy::Apply { flags, purpose },
         read_plan_first => read_plan_first,
     })
 }
 
-fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
+fn advise_restoring_missing_keys(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let command = missing_keys::command(context.desired, &context.observed.live, context.intended)?;
     let what = message!(
         "{command} puts back any keys that are still missing from the new cluster, and then lets \
              clients connect",
@@ -168,16 +168,16 @@ fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<
 
 /// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
 /// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
-fn advise_on_mixed_up_volumes(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let Given { roster, intended, .. } = given;
+fn advise_on_mixed_up_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let PlanContext { roster, intended, .. } = context;
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
-    if is_at_rest || blocks { identity::advise_on_mixups(given) } else { None }
+    if is_at_rest || blocks { identity::advise_on_mixups(context) } else { None }
 }
 
-fn advise_restoring_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Advice> {
-    unless_restoring(given, || {
-        vanished::snapshot(given.desired, &given.observed.live)?;
-        choices::restore_backup(given)
+fn advise_restoring_vanished_stack(context: PlanContext<'_>, _: &Plan) -> Option<Advice> {
+    unless_restoring(context, || {
+        vanished::snapshot(context.desired, &context.observed.live)?;
+        choices::restore_backup(context)
     })
 }

@@ -12,7 +12,7 @@ use super::{
     edits, services,
 };
 use crate::{
-    plan::{Plan, applications::probes, model::given::Given},
+    plan::{Plan, applications::probes, model::context::PlanContext},
     value::{message::message, object::Kind},
     world::{
         roster::{Endpoint, MemberFacts, Mismatch},
@@ -22,10 +22,10 @@ use crate::{
 
 /// Advises a fix if the Services miss a member or route to a non-member. Edits to a Service are undone first,
 /// because they may be the cause of the other mismatches.
-pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let Given { desired, observed, roster, now, .. } = given;
+pub fn fix_service_routing(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let PlanContext { desired, observed, roster, now, .. } = context;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
-        Mismatch::Stranger(endpoint) => advise_removing_stray_endpoint(given, endpoint),
+        Mismatch::Stranger(endpoint) => advise_removing_stray_endpoint(context, endpoint),
         Mismatch::Unlabelled(pod) => kubectl_remedy(
             &["-n", &desired.names.namespace, "label", "pod", &pod.name, "--overwrite"],
             &Vec::from_iter(pod.missing_labels.iter().map(String::as_str)),
@@ -41,12 +41,12 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
     let mismatches = roster.endpoint_mismatches(&desired.names, &observed.live, now);
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
-    edits::revert_service_edits(given, plain_plan)
+    edits::revert_service_edits(context, plain_plan)
         .or_else(|| {
             if mismatches.is_empty() || apply_helps {
                 None
             } else {
-                services::restore_selection(given).map(Advice::from)
+                services::restore_selection(context).map(Advice::from)
             }
         })
         .or_else(|| mismatches.into_iter().find_map(undo))
@@ -55,7 +55,7 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
 /// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. Returns
 /// `None` for an address that Kubernetes itself should have dropped.
 fn advise_removing_stray_endpoint(
-    Given { desired, observed, .. }: Given<'_>,
+    PlanContext { desired, observed, .. }: PlanContext<'_>,
     endpoint: Endpoint<'_>,
 ) -> Option<Advice> {
     let names = &desired.names;
@@ -82,7 +82,9 @@ fn advise_removing_stray_endpoint(
 
 /// Advises a new pod for a member whose own pod has lost its routes, because a new pod gets a new network. Returns
 /// `None` if there is no such member, or if deleting the pod could cost the member its data or its membership.
-pub fn recreate_pod_without_routes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn recreate_pod_without_routes(
+    context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
+) -> Option<Remedy> {
     let survives_new_pod = |member: &MemberFacts<'_>| {
         !desired.names.data_in_pods
             && member.pvc.is_some()
@@ -100,11 +102,11 @@ pub fn recreate_pod_without_routes(given @ Given { desired, roster, .. }: Given<
         name,
         fix = Cause::NoRoute.suggest_fix(name)
     );
-    delete(given, "pod", &[name], purpose)
+    delete(context, "pod", &[name], purpose)
 }
 
 /// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
-pub fn fix_peer_connection(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn fix_peer_connection(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Remedy> {
     let cut = links::confirmed_failures(roster.reading?).into_iter().next()?;
     let mut ends = cut.ends.clone();
     ends.sort();
@@ -119,8 +121,8 @@ pub fn fix_peer_connection(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 
 /// Advises on healthy members that are unreachable because of the pod network or the EndpointSlice controller.
 /// Returns `None` unless the plain plan is empty, because applying it might help.
-pub fn advise_on_external_network_fault(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let Given { desired, observed, roster, now, .. } = given;
+pub fn advise_on_external_network_fault(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let PlanContext { desired, observed, roster, now, .. } = context;
     let is_outdated =
         |mismatch: &Mismatch<'_>| matches!(mismatch, Mismatch::Stranger(_) | Mismatch::LeftOut(..));
     let what = if let Some(unreached) = roster.unreached_by_guard(&observed.live, now).first() {

@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     plan::{
         Code, Intent, Plan,
-        model::{change::differences, given::Given},
+        model::{change::differences, context::PlanContext},
         needed,
     },
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
@@ -28,37 +28,40 @@ const RELEVANT_FIELDS: [&str; 5] = [".livenessProbe", ".startupProbe", ".resourc
 /// Advises undoing an edit of the pod template, or else applying a pending change to that template, or else finding
 /// out what kills the members. Returns `None` if no member keeps being killed, if a more specific cause is known, or
 /// if a plain `apply` would make etcd accept writes again.
-pub fn stop_repeated_kills(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let mut killed = restarts::repeated(&given.observed.live, given.now);
-    killed.retain(|restart| is_intact_but_killed(given, restart));
+pub fn stop_repeated_kills(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let mut killed = restarts::repeated(&context.observed.live, context.now);
+    killed.retain(|restart| is_intact_but_killed(context, restart));
     if killed.is_empty() {
         return None;
     }
     let fix = edits::plan_taking_fields(
-        given,
+        context,
         plain_plan,
         edits::is_in_pod_template,
         "be why members keep restarting",
     )
-    .or_else(|| plan_new_template(given, plain_plan, &killed));
+    .or_else(|| plan_new_template(context, plain_plan, &killed));
     if let Some((planned, purpose)) = fix {
-        return advise_apply_in_any_phase(given, planned, &purpose, &killed);
+        return advise_apply_in_any_phase(context, planned, &purpose, &killed);
     }
     let has_other_fault = |member: &MemberFacts<'_>| {
         killed.iter().all(|restart| restart.pod.name != member.name) && member.certain_cause().is_some()
     };
-    if given.roster.members().any(has_other_fault)
+    if context.roster.members().any(has_other_fault)
         || plain_plan.is_applicable() && plain_plan.clears_space_alarm()
     {
         None
     } else {
-        investigate_restarts(given.desired, &killed)
+        investigate_restarts(context.desired, &killed)
     }
 }
 
 /// Whether the member could serve if it were left running. A member that fails its startup probe has never served, and
 /// a member that was removed from the cluster exits with 0 by itself.
-fn is_intact_but_killed(Given { roster, .. }: Given<'_>, Restart { pod, exit, .. }: &Restart<'_>) -> bool {
+fn is_intact_but_killed(
+    PlanContext { roster, .. }: PlanContext<'_>,
+    Restart { pod, exit, .. }: &Restart<'_>,
+) -> bool {
     let Some(member) = roster.members().find(|member| member.name == pod.name) else { return false };
     let is_removed = roster.reading.is_some() && member.listed.is_none();
     (exit.suggests_signal() || exit.code == LastExit::NO_RECORD)
@@ -71,14 +74,14 @@ fn is_intact_but_killed(Given { roster, .. }: Given<'_>, Restart { pod, exit, ..
 
 /// Plans a plain `apply`, if the stack file has a pod template that may stop the kills.
 fn plan_new_template(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     plain_plan: &Plan,
     killed: &[Restart<'_>],
 ) -> Option<(PlannedAdvice, String)> {
-    may_stop_restarts(given.desired, &given.observed.live, plain_plan, killed).then(|| {
+    may_stop_restarts(context.desired, &context.observed.live, plain_plan, killed).then(|| {
         let purpose =
             "restarts the members with the pod template of the stack file, which differs from theirs";
-        (PlannedAdvice::plan_with_needed_flags(given, Intent::default()), purpose.to_owned())
+        (PlannedAdvice::plan_with_needed_flags(context, Intent::default()), purpose.to_owned())
     })
 }
 
@@ -112,7 +115,7 @@ fn changes_template(desired: &Desired, plan: &Plan, matches: impl Fn(&str) -> bo
 /// Advises the planned `apply`, even if it is blocked at this moment because the killed members are down. Returns
 /// `None` if anything else blocks it, or if it deletes or rolls back anything.
 fn advise_apply_in_any_phase(
-    Given { desired, roster, .. }: Given<'_>,
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
     PlannedAdvice { intent, plan, .. }: PlannedAdvice,
     purpose: &str,
     killed: &[Restart<'_>],

@@ -11,12 +11,12 @@ use serde_json::{Map, Value, json};
 use super::{Remedy, causes::kubectl_remedy};
 use crate::{
     desired::{self, STACK_LABEL, parse_applied_stack},
-    plan::{model::given::Given, objects::settle::settle},
+    plan::{model::context::PlanContext, objects::settle::settle},
 };
 
 /// Advises patching the first Service whose pod selection differs from what the last run applied. Pending changes in
 /// the stack file are left to `apply`, which updates the Service together with the pods' labels.
-pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
+pub fn restore_selection(PlanContext { desired, observed, .. }: PlanContext<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
     let applied = settle(&desired::desired(&parse_applied_stack(&run.stack)?), &observed.live);
     [applied.peer_service, applied.client_service].iter().find_map(|wanted| {

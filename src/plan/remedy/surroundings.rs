@@ -8,7 +8,7 @@
 
 use super::{Advice, Remedy, blocker_help, edits};
 use crate::{
-    plan::{Code, Plan, model::given::Given, trust::fit},
+    plan::{Code, Plan, model::context::PlanContext, trust::fit},
     value::{member::quorum, message::message, object::ObjectKey, quantity::join_with_and},
     world::rules::certificates::Misfit,
 };
@@ -17,7 +17,7 @@ use crate::{
 /// the user-provided certificates do not match, or the stack's CA did not issue the members' certificates. Returns
 /// `None` if etcd could be queried, or if neither case applies.
 pub fn fix_trust_mismatch(
-    Given { desired, observed, roster, .. }: Given<'_>,
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
     if roster.reading.is_some() {
@@ -32,17 +32,17 @@ pub fn fix_trust_mismatch(
 }
 
 /// Returns the advice of `renew_external_certificates`, but only if the peer certificate is among the expired ones.
-pub fn renew_external_peer_certificate(given: Given<'_>) -> Option<Remedy> {
-    let names = &given.desired.names;
+pub fn renew_external_peer_certificate(context: PlanContext<'_>) -> Option<Remedy> {
+    let names = &context.desired.names;
     let key = names.peer_secret();
-    if names.provided().contains_key(&key) && has_expired(given, &key) {
-        renew_external_certificates(given)
+    if names.provided().contains_key(&key) && has_expired(context, &key) {
+        renew_external_certificates(context)
     } else {
         None
     }
 }
 
-fn has_expired(Given { observed, now, .. }: Given<'_>, key: &ObjectKey) -> bool {
+fn has_expired(PlanContext { observed, now, .. }: PlanContext<'_>, key: &ObjectKey) -> bool {
     let certificate = observed.live.secrets.get(key).and_then(|secret| secret.certificate.as_ref());
     matches!(certificate, Some(Ok(facts)) if facts.not_after <= now)
 }
@@ -50,9 +50,11 @@ fn has_expired(Given { observed, now, .. }: Given<'_>, key: &ObjectKey) -> bool 
 /// Advises renewing the expired certificates of `[tls.existing]`, whose Secrets this tool never writes.
 ///
 /// A certificate is only checked during a handshake, so peers stay connected until one of them restarts.
-pub fn renew_external_certificates(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn renew_external_certificates(
+    context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
+) -> Option<Remedy> {
     let mut expired = desired.names.provided();
-    expired.retain(|key, _| has_expired(given, key));
+    expired.retain(|key, _| has_expired(context, key));
     let mut secrets: Vec<String> =
         expired.values().map(|provided| format!("in Secret {}", provided.secret)).collect();
     secrets.dedup();
@@ -75,7 +77,7 @@ pub fn renew_external_certificates(given @ Given { desired, roster, .. }: Given<
 }
 
 /// Advises removing a finalizer that holds an unresponsive member's pod or a removed member's PVC.
-pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn remove_blocking_finalizer(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Option<Advice> {
     let hold = roster.members().find_map(|member| member.finalizers_to_remove(roster.has_quorum()))?;
     let step = Remedy::Kubectl {
         arguments: hold.removal_arguments(&desired.names.namespace),
@@ -92,7 +94,7 @@ pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Op
 /// Returns `None` if no pod is refused. Also returns `None` if the plain plan changes the StatefulSet, because that
 /// change might be the fix.
 pub fn fix_refused_pod(
-    given @ Given { desired, roster, .. }: Given<'_>,
+    context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
@@ -102,5 +104,6 @@ pub fn fix_refused_pod(
          keeps retrying, with exponential backoff",
         name
     );
-    edits::revert_template_edits(given, plain_plan).or((!is_changed).then(|| Remedy::ByHand { what }.into()))
+    edits::revert_template_edits(context, plain_plan)
+        .or((!is_changed).then(|| Remedy::ByHand { what }.into()))
 }

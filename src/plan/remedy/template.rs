@@ -10,7 +10,7 @@ use crate::{
     plan::{
         Intent, Plan,
         failed_start::FailedStart,
-        model::{change::differences, given::Given},
+        model::{change::differences, context::PlanContext},
         stops,
     },
     value::message::message,
@@ -23,11 +23,11 @@ use crate::{
 
 /// Advises reverting the edit if a member has been down since a run changed its pod template. Once the stack file has
 /// another template, the advice is to apply it. Returns `None` if the revert has been applied and did not help.
-pub fn revert_if_member_cannot_start(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let failed = FailedStart::find(given.desired, &given.observed.live, given.roster)?;
+pub fn revert_if_member_cannot_start(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+    let failed = FailedStart::find(context.desired, &context.observed.live, context.roster)?;
     if failed.is_addressed_by(plain_plan) {
         let purpose = format!("restarts {} with the pod template of the stack file", failed.names());
-        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_advice(purpose));
+        return Some(PlannedAdvice::plan_with_needed_flags(context, Intent::default()).into_advice(purpose));
     }
     if failed.is_file_reverted() {
         return None;
@@ -41,20 +41,20 @@ pub fn revert_if_member_cannot_start(given: Given<'_>, plain_plan: &Plan) -> Opt
 /// If the plain plan restarts all affected members, the advice is to apply it. Otherwise, it is to revert the stack
 /// file. Returns `None` unless the affected voters share one template and all other voters share another.
 pub fn revert_if_dialing_fails(
-    given @ Given { desired, roster, .. }: Given<'_>,
+    context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
     let cuts = links::confirmed_failures(roster.reading?);
     let cannot_dial =
         |member: &MemberFacts<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == member.name);
-    let (names, fields) = template_difference(given.observed, roster, cannot_dial)?;
+    let (names, fields) = template_difference(context.observed, roster, cannot_dial)?;
     let stops = stops::stops_of_plan(&desired.names, plain_plan);
     let stays = |member: &MemberFacts<'_>| {
         cannot_dial(member) && stops.iter().all(|stop| stop.ordinal != member.ordinal)
     };
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
-        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_advice(purpose));
+        return Some(PlannedAdvice::plan_with_needed_flags(context, Intent::default()).into_advice(purpose));
     }
     let what = format!(
         "compare the pod of {names} with the healthy pods: it differs in {fields}. If you find no other \

@@ -17,7 +17,7 @@ use super::{
     Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, new_pods::suggest_recreating_pods,
 };
 use crate::{
-    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::context::PlanContext},
     value::{
         command::Command,
         field,
@@ -40,13 +40,13 @@ const REPAIR_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(3);
 /// Returns `None` before the bootstrap, while members might still be starting, or if a plain `apply` has work to do.
 /// There is one exception: a member is down for a known cause, and the `apply` would only resume a run. That run would
 /// wait for the member in vain.
-pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn generic_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_waited =
-        |member: &MemberFacts<'_>| member.pod.is_none_or(|pod| pod.is_unready_too_long(given.now));
+        |member: &MemberFacts<'_>| member.pod.is_none_or(|pod| pod.is_unready_too_long(context.now));
     let is_stuck = |member: &&MemberFacts<'_>| {
         member.cause_from_evidence().is_some() || member.evidence().is_some() && has_waited(member)
     };
-    let stuck: Vec<&MemberFacts<'_>> = given.roster.members().filter(is_stuck).collect();
+    let stuck: Vec<&MemberFacts<'_>> = context.roster.members().filter(is_stuck).collect();
     // Prefer an unresponsive member's cause. A responsive member may only be complaining about a faulty peer.
     let explained = stuck
         .iter()
@@ -54,8 +54,8 @@ pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         .min_by_key(|member| member.answer().is_some());
     let cure = explained.and_then(|member| Some(member.cause_from_evidence()?.suggest_fix(&member.name)));
     let waits_in_vain = explained.is_some_and(|member| has_waited(member) && member.answer().is_none())
-        && plan_only_resumes_run(given, plain_plan);
-    if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
+        && plan_only_resumes_run(context, plain_plan);
+    if !context.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
     // A new pod or member would have the same network problem, and a guess does not justify deleting either.
@@ -67,20 +67,20 @@ pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             fix = member.cause_from_evidence()?.suggest_fix(&member.name),
             status = Command::tool("status")
         );
-        return Some(offer_recovery_without_quorum(given, Remedy::ByHand { what }));
+        return Some(offer_recovery_without_quorum(context, Remedy::ByHand { what }));
     }
-    if given.roster.has_quorum() {
-        advice_with_quorum(given, explained.copied(), &stuck, cure)
+    if context.roster.has_quorum() {
+        advice_with_quorum(context, explained.copied(), &stuck, cure)
     } else {
-        advice_without_quorum(given, cure)
+        advice_without_quorum(context, cure)
     }
 }
 
 /// Returns true if the plain plan resumes a run, changes nothing that members need to reach each other, and has no
 /// action that stops the members.
-fn plan_only_resumes_run(given: Given<'_>, plain_plan: &Plan) -> bool {
+fn plan_only_resumes_run(context: PlanContext<'_>, plain_plan: &Plan) -> bool {
     let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
-    Intent::default().unfinished_run(&given.observed.live).is_some()
+    Intent::default().unfinished_run(&context.observed.live).is_some()
         && !plain_plan.changes.iter().any(|change| may_help(change.key.kind))
         && !plain_plan
             .steps
@@ -98,17 +98,17 @@ fn plan_only_resumes_run(given: Given<'_>, plain_plan: &Plan) -> bool {
 /// A replacement deletes data, so it is only offered as a last resort. It is not offered if the cause is known to lie
 /// outside the member's data.
 fn advice_with_quorum(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     explained: Option<&MemberFacts<'_>>,
     stuck: &[&MemberFacts<'_>],
     cure: Option<String>,
 ) -> Option<Advice> {
-    let lost = causes::members_to_replace(given);
+    let lost = causes::members_to_replace(context);
     // Prefer a member that is not due to be replaced. That member's fault is what blocks replacing the others.
     let member = explained.or(stuck.iter().copied().min_by_key(|member| lost.contains(&member.name)))?;
-    let names = &given.desired.names;
+    let names = &context.desired.names;
     let is_down = |member: &MemberFacts<'_>| {
-        given.roster.ailment(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
+        context.roster.ailment(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
     };
     let down = || stuck.iter().filter(|member| is_down(member));
     // If the pod was never Ready, a new pod would fail in the same way.
@@ -146,11 +146,11 @@ fn advice_with_quorum(
         || down().any(|member| member.has_recoverable_os_error());
     let may_help = is_down(member) && !is_elsewhere;
     let mut what = Message::from(cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", member.name)));
-    what.push(suggest_recreating_pods(given));
+    what.push(suggest_recreating_pods(context));
     let replace = down().map(|member| member.name.clone()).chain(lost).collect();
     let planned = PlannedAdvice::plan_with_needed_flags(
-        given,
-        Intent { replace, maintain: causes::maintenance_frees_space(given), ..Intent::default() },
+        context,
+        Intent { replace, maintain: causes::maintenance_frees_space(context), ..Intent::default() },
     );
     if !may_help || !planned.plan.is_applicable() {
         return Some(Remedy::ByHand { what }.into());
@@ -184,9 +184,9 @@ fn replacement_condition(member: &MemberFacts<'_>) -> String {
 /// to fix the fault, or to wait for a recent repair to work. A recovery is only offered as a last resort.
 ///
 /// Returns `None` if a member may be serving, or if the pods do not show when the outage began.
-fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
-    let from = stalled::recoverable_from(given.roster)?;
-    let mut fix = match (&cure, recent_repair_time(given)) {
+fn advice_without_quorum(context: PlanContext<'_>, cure: Option<String>) -> Option<Advice> {
+    let from = stalled::recoverable_from(context.roster)?;
+    let mut fix = match (&cure, recent_repair_time(context)) {
         (None, Some(at)) => {
             message!(
                 "wait, because the change at {time} may not have reached the pods yet",
@@ -198,15 +198,15 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
             fix = cure.as_deref().unwrap_or(GENERIC_FIX)
         ),
     };
-    fix.push(suggest_recreating_pods(given));
+    fix.push(suggest_recreating_pods(context));
     // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
     let combine = if cure.is_none() { Advice::conditional } else { Advice::with_manual_last_resort };
-    Some(advise_with_recovery_as_last_resort(given, from, fix, combine))
+    Some(advise_with_recovery_as_last_resort(context, from, fix, combine))
 }
 
 /// Returns the time of the latest attempt at a repair: an apply, or a write to one of the stack's Secrets. The attempt
 /// only counts if it came after a member went down, and less than `REPAIR_GRACE_PERIOD` ago.
-fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
+fn recent_repair_time(PlanContext { observed, roster, now, .. }: PlanContext<'_>) -> Option<Timestamp> {
     let live = &observed.live;
     let down_since = roster.members().filter_map(|member| member.pod?.unready_since).min()?;
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
@@ -224,28 +224,28 @@ fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<
 /// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If
 /// the recovery would still be blocked at that time, it is not mentioned.
 fn advise_with_recovery_as_last_resort(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     from: Timestamp,
     fix: Message,
     combine: fn(Message, &'static str, Remedy) -> Advice,
 ) -> Advice {
     let plan_at = |now| {
         PlannedAdvice::plan_with_needed_flags(
-            Given { now, ..given },
+            PlanContext { now, ..context },
             Intent { restore: Some(Restore::Survivors), ..Intent::default() },
         )
     };
-    let repaired_by = recent_repair_time(given).map(|at| at + REPAIR_GRACE_PERIOD);
-    let recovery = plan_at(given.now);
+    let repaired_by = recent_repair_time(context).map(|at| at + REPAIR_GRACE_PERIOD);
+    let recovery = plan_at(context.now);
     if recovery.plan.is_applicable() && repaired_by.is_none() {
         let purpose = format!(
             "starts a new cluster from the newest database that the members have{}",
-            choices::missing_writes_caveat(given)
+            choices::missing_writes_caveat(context)
         );
         return combine(fix, UNFIXABLE, recovery.into_single_remedy(purpose));
     }
     let from = from.max(repaired_by.unwrap_or(from));
-    let plan = if from > given.now { plan_at(from).plan } else { recovery.plan };
+    let plan = if from > context.now { plan_at(from).plan } else { recovery.plan };
     if plan.is_applicable() {
         let what = message!(
             "{fix}. If there is still no quorum at {time}, `status` offers a recovery from the members' data",
@@ -264,12 +264,12 @@ fn advise_with_recovery_as_last_resort(
 
 /// Adds the offer of a recovery to a `Remedy::ByHand`, unless the cluster has a quorum or a member might be serving.
 /// The advice is left unchanged if its remedy is of another kind, or if it already has a last resort.
-pub fn offer_recovery_without_quorum(given: Given<'_>, advice: impl Into<Advice>) -> Advice {
-    match (advice.into(), stalled::recoverable_from(given.roster)) {
+pub fn offer_recovery_without_quorum(context: PlanContext<'_>, advice: impl Into<Advice>) -> Advice {
+    match (advice.into(), stalled::recoverable_from(context.roster)) {
         (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))
-            if !given.roster.has_quorum() =>
+            if !context.roster.has_quorum() =>
         {
-            advise_with_recovery_as_last_resort(given, from, what, Advice::with_manual_last_resort)
+            advise_with_recovery_as_last_resort(context, from, what, Advice::with_manual_last_resort)
         }
         (advice, _) => advice,
     }

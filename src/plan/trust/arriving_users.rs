@@ -6,7 +6,7 @@
 use super::access;
 use crate::{
     desired::Desired,
-    plan::{Blocked, Warning, WarningCode, model::given::Given},
+    plan::{Blocked, Warning, WarningCode, model::context::PlanContext},
     value::{
         access::{Auth, ROOT},
         message::message,
@@ -16,10 +16,10 @@ use crate::{
 
 /// Reports problems with the incoming users. They can block a move, but only cause warnings for a restore,
 /// because the cluster may be down.
-pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Blocked>) {
-    let desired = given.desired;
-    let live = &given.observed.live;
-    match (given.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
+pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Blocked>) {
+    let desired = context.desired;
+    let live = &context.observed.live;
+    match (context.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
         (Some(Source::Cluster(_)), Some(Ok(source)), _) => {
             warnings.extend(lost_access_warnings(desired, &source.auth, "source"));
             warnings.extend(replaced_password_warnings(desired, &source.auth));

@@ -3,7 +3,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Blocked, Code, model::given::Given},
+    plan::{Blocked, Code, model::context::PlanContext},
     world::{
         observed::Observed,
         roster::Roster,
@@ -30,7 +30,9 @@ pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Mis
 }
 
 /// Returns a reason to block the plan if no member responds and a certificate trust mismatch explains why.
-pub fn trust_mismatch_blocker(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn trust_mismatch_blocker(
+    PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
+) -> Option<Blocked> {
     if roster.reading.is_some() {
         return None;
     }

@@ -15,7 +15,7 @@ use crate::{
     desired::{Desired, SecretRequest},
     plan::{
         Blocked, Code, Intent, IssueReason, Warning, WarningCode,
-        model::{facts::recorded_cluster, given::Given},
+        model::{context::PlanContext, facts::recorded_cluster},
     },
     value::{certificate::Side, object::ObjectKey},
     world::observed::{Intended, Live},
@@ -48,15 +48,15 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 }
 
 /// Returns true if the user has allowed reissuing this certificate from a CA that the members have not loaded.
-pub fn may_reissue_from_new_ca(given: Given<'_>, secret: &SecretRequest) -> bool {
-    side_of_secret(given.desired, secret).is_some_and(|side| given.intended.reissue.contains(&side))
+pub fn may_reissue_from_new_ca(context: PlanContext<'_>, secret: &SecretRequest) -> bool {
+    side_of_secret(context.desired, secret).is_some_and(|side| context.intended.reissue.contains(&side))
 }
 
 /// Returns true if replacing a lost CA was allowed, but its certificates have not all been reissued yet.
-pub fn is_pending(given: Given<'_>) -> bool {
-    let reissue = &given.intended.reissue;
+pub fn is_pending(context: PlanContext<'_>) -> bool {
+    let reissue = &context.intended.reissue;
     !reissue.is_empty()
-        && !reissue.is_disjoint(&sides_with_lost_ca(given.desired, &given.observed.live, given.now))
+        && !reissue.is_disjoint(&sides_with_lost_ca(context.desired, &context.observed.live, context.now))
 }
 
 /// Returns true if a lost client CA is being replaced, so members will reject this tool until they restart.

@@ -21,7 +21,7 @@ use crate::{
     desired::{Desired, SecretRequest},
     plan::{
         Blocked, Code, Command, Intent, IssueReason, Warning, WarningCode,
-        model::{facts::certificate_in, given::Given},
+        model::{context::PlanContext, facts::certificate_in},
     },
     value::{
         certificate::{Ca, Facts, Request, Side},
@@ -43,17 +43,20 @@ pub enum Rotation {
 }
 
 /// Returns the stage of each CA rotation that will be in progress once the certificates in `issues` are issued.
-pub fn rotations(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>) -> BTreeMap<Side, Rotation> {
-    let rotation = |side| Some((side, rotation_stage(given, issues, side)?));
+pub fn rotations(
+    context: PlanContext<'_>,
+    issues: &BTreeMap<ObjectKey, IssueReason>,
+) -> BTreeMap<Side, Rotation> {
+    let rotation = |side| Some((side, rotation_stage(context, issues, side)?));
     Side::BOTH.into_iter().filter_map(rotation).collect()
 }
 
 fn rotation_stage(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     issues: &BTreeMap<ObjectKey, IssueReason>,
     side: Side,
 ) -> Option<Rotation> {
-    let Given { desired, observed, .. } = given;
+    let PlanContext { desired, observed, .. } = context;
     let ca = desired.names.ca(side);
     let live = &observed.live;
     let Some(next) = incoming_ca(live, &ca) else {

@@ -17,7 +17,7 @@ use crate::{
     plan::{
         Blocked, Command, Draft, Intent, WarningCode,
         data::data_dirs::reconciled_volume_record,
-        model::{facts::is_scaled_to_zero, given::Given},
+        model::{context::PlanContext, facts::is_scaled_to_zero},
     },
     value::message::{Message, message},
     world::{
@@ -96,20 +96,20 @@ pub fn is_next(desired: &Desired, live: &Live, intent: &Intent) -> bool {
 
 /// Returns the members whose volumes a rebuild reads; none for any other plan. These are all voters that still have
 /// their data, because the last write may only have reached the database of the member that acknowledged it.
-pub fn volumes_to_copy(given: Given<'_>) -> BTreeSet<usize> {
-    if !given.intended.is_rebuild() {
+pub fn volumes_to_copy(context: PlanContext<'_>) -> BTreeSet<usize> {
+    if !context.intended.is_rebuild() {
         return BTreeSet::new();
     }
-    let recorded = voters(given.desired, &given.observed.live, given.roster);
-    given.ordinals_where(|member| {
+    let recorded = voters(context.desired, &context.observed.live, context.roster);
+    context.ordinals_where(|member| {
         let is_voter = member.is_voter() || recorded.iter().any(|voter| voter.ordinal == member.ordinal);
         is_voter && (member.answer().is_some() || member.may_hold_data() && !member.cannot_start_again())
     })
 }
 
 /// Blocks a rebuild that could lose writes, or that is sure to fail after the members have stopped.
-pub(super) fn check_preconditions(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, observed, roster, intended, .. } = given;
+pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
+    let PlanContext { desired, observed, roster, intended, .. } = context;
     if !intended.is_rebuild() {
         return None;
     }
@@ -124,7 +124,7 @@ pub(super) fn check_preconditions(given: Given<'_>) -> Option<Blocked> {
     if let Some(member) = roster.members().find(|member| member.is_pvc_terminating()) {
         return refuse(format!("the PVC of {} is being deleted, so its data cannot be copied", member.name));
     }
-    if volumes_to_copy(given).is_empty() {
+    if volumes_to_copy(context).is_empty() {
         return refuse("no volume is known to have the members' data".to_owned());
     }
     let alarm = roster.reading?.alarms.first()?;

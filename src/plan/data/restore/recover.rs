@@ -19,7 +19,7 @@ use crate::{
     plan::{
         Blocked, Code, Command, Help,
         data::way_back,
-        model::{facts::is_scaled_to_zero, given::Given},
+        model::{context::PlanContext, facts::is_scaled_to_zero},
         trust::lost_ca,
     },
     value::{
@@ -48,16 +48,16 @@ pub struct Remains {
 
 /// Returns the recoverable data of a cluster that has permanently lost quorum. The error explains why a recovery is
 /// impossible or unnecessary.
-pub fn recoverable_data(given: Given<'_>) -> Result<Remains, Blocked> {
-    find_recoverable_data(given, RecoverWhen::PermanentlyLost)
+pub fn recoverable_data(context: PlanContext<'_>) -> Result<Remains, Blocked> {
+    find_recoverable_data(context, RecoverWhen::PermanentlyLost)
 }
 
 /// Returns the recoverable data when the user passes `--recover`. The loss of quorum need not be permanent: it is
 /// enough that the cluster has been down for two minutes.
-pub fn recoverable_data_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
-    let has_waited = stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now);
+pub fn recoverable_data_on_request(context: PlanContext<'_>) -> Result<Remains, Blocked> {
+    let has_waited = stalled::recoverable_from(context.roster).is_some_and(|from| from <= context.now);
     let when = if has_waited { RecoverWhen::Down } else { RecoverWhen::PermanentlyLost };
-    find_recoverable_data(given, when)
+    find_recoverable_data(context, when)
 }
 
 /// The state that a cluster must be in for a recovery to be allowed.
@@ -74,10 +74,10 @@ enum RecoverWhen {
 /// Fails if a recovery would be premature, a required volume is unreachable, stopping the members would delete
 /// unsaved data, a backup is newer, or no data is left. Backups are only compared after every volume has been read,
 /// because an unread volume may be newer than all of them.
-fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains, Blocked> {
-    let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
+fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<Remains, Blocked> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
     let all_voters = voters(desired, live, roster);
-    if let Some(reason) = check_recovery_is_needed(given, &all_voters, when) {
+    if let Some(reason) = check_recovery_is_needed(context, &all_voters, when) {
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
@@ -104,7 +104,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
     if stops_first
         && answering.is_empty()
         && !volumes.is_empty()
-        && let Some(reason) = check_terminating_pvcs(given, &all_voters, &volumes)
+        && let Some(reason) = check_terminating_pvcs(context, &all_voters, &volumes)
     {
         return Err(reason);
     }
@@ -116,11 +116,11 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
     let answered_revisions = answering.iter().filter_map(|member| Some(member.answer()?.revision));
     let best = answered_revisions
         .chain(intended.read.values().flatten().copied())
-        .chain(saved_snapshot_revision(given))
+        .chain(saved_snapshot_revision(context))
         .max();
-    match best.and_then(|best| way_back::block_if_backup_is_newer(given, best)) {
+    match best.and_then(|best| way_back::block_if_backup_is_newer(context, best)) {
         Some(reason) => Err(reason),
-        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone_error(given, &all_voters)),
+        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone_error(context, &all_voters)),
         _ => Ok(remains),
     }
 }
@@ -128,11 +128,11 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
 /// Blocks a recovery that could lose writes unnecessarily: the cluster's state is unknown, it has a quorum, a member
 /// may still be running on a NotReady node, or enough members have their volumes to regain quorum.
 fn check_recovery_is_needed(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     all_voters: &[&MemberFacts<'_>],
     when: RecoverWhen,
 ) -> Option<Blocked> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     let run = live.journal.found().and_then(Journal::unfinished);
     if !live.has_read_pvcs_pods_and_journal() {
         let reason = "the stack's PVCs, pods or journal could not be read, so this tool cannot tell whether any data is lost";
@@ -179,7 +179,7 @@ fn check_recovery_is_needed(
     let left: Vec<&MemberFacts<'_>> =
         all_voters.iter().copied().filter(|member| !member.cannot_start_again()).collect();
     if unreachable_volume_help(&left).is_none()
-        && let Some(reason) = stalled::explain_premature_recovery(given)
+        && let Some(reason) = stalled::explain_premature_recovery(context)
     {
         return Some(reason);
     }
@@ -204,7 +204,7 @@ fn not_yet(reason: impl Into<Message>, help: impl Into<Help>) -> Option<Blocked>
 /// Blocks the recovery if a member's PVC is being deleted. No other pod can mount that PVC, and its data is deleted
 /// as soon as the member's pod stops. If there are `other_volumes`, the help offers to recover from those instead.
 fn check_terminating_pvcs(
-    given: Given<'_>,
+    context: PlanContext<'_>,
     all_voters: &[&MemberFacts<'_>],
     other_volumes: &[&MemberFacts<'_>],
 ) -> Option<Blocked> {
@@ -223,7 +223,7 @@ fn check_terminating_pvcs(
         Help::from(keep)
     } else {
         let pods = kept.iter().map(|member| &member.name);
-        let delete = Command::kubectl(["-n", &given.desired.names.namespace, "delete", "pod"]).args(pods);
+        let delete = Command::kubectl(["-n", &context.desired.names.namespace, "delete", "pod"]).args(pods);
         let give_up = message!("discard that data with {delete}, and recover from the other volumes", delete);
         Help::with_last_resort(keep, "the database cannot be copied", give_up)
     };
@@ -237,16 +237,16 @@ fn check_terminating_pvcs(
 
 /// Builds the error for a cluster that has no data left to recover. The help points to the best alternative: a pod
 /// that still mounts its volume, an interrupted run's snapshot, or a backup.
-fn data_gone_error(given: Given<'_>, all_voters: &[&MemberFacts<'_>]) -> Blocked {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if let Some(reason) = check_terminating_pvcs(given, all_voters, &[]) {
+fn data_gone_error(context: PlanContext<'_>, all_voters: &[&MemberFacts<'_>]) -> Blocked {
+    let PlanContext { desired, observed: Observed { live, .. }, .. } = context;
+    if let Some(reason) = check_terminating_pvcs(context, all_voters, &[]) {
         return reason;
     }
     let reason = match all_voters {
         [only] => format!("{}, the only member, has lost its data", only.name),
         _ => format!("all {} members have lost their data ({})", all_voters.len(), join_names(all_voters)),
     };
-    let saved = saved_snapshot_help(given).map(Message::from);
+    let saved = saved_snapshot_help(context).map(Message::from);
     let help = saved.or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
         message!(
             "{no_snapshot}. If you have a snapshot elsewhere, restore it with {restore}",
@@ -258,9 +258,9 @@ fn data_gone_error(given: Given<'_>, all_voters: &[&MemberFacts<'_>]) -> Blocked
 }
 
 /// The revision of the snapshot that an interrupted recovery has saved; `None` if there is none.
-fn saved_snapshot_revision(given: Given<'_>) -> Option<i64> {
-    let run = given.observed.live.journal.found()?.unfinished()?;
-    pending(given.desired, &given.observed.live, &run.intended).filter(|begun| begun.is_recovery())?;
+fn saved_snapshot_revision(context: PlanContext<'_>) -> Option<i64> {
+    let run = context.observed.live.journal.found()?.unfinished()?;
+    pending(context.desired, &context.observed.live, &run.intended).filter(|begun| begun.is_recovery())?;
     Some(run.snapshot.as_ref()?.revision)
 }
 
@@ -282,7 +282,9 @@ fn unreachable_volume_help(members: &[&MemberFacts<'_>]) -> Option<String> {
 
 /// Explains how to use the snapshot that an interrupted restore saved of the members' data. The text includes the
 /// snapshot's path and who saved it. Returns `None` if there is no such snapshot.
-fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
+fn saved_snapshot_help(
+    PlanContext { desired, observed: Observed { live, .. }, .. }: PlanContext<'_>,
+) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
     let path = &run.snapshot.as_ref()?.path;
@@ -300,8 +302,8 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
 /// Describes the data that a recovery chooses from: the revisions of the members, the volumes and the backup. Also
 /// names the data that the recovery leaves out. Each part begins with punctuation, so that the text can be appended to
 /// a sentence.
-pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
-    let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
+pub(super) fn describe_recoverable_data(context: PlanContext<'_>) -> String {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
     let revision = |member: &MemberFacts<'_>| {
         let revision = member
             .answer()
@@ -348,12 +350,12 @@ pub fn describe_writes_only_in_wal(roster: &Roster<'_>) -> Option<String> {
 /// Blocks an ordinary plan if a cluster with volumes has permanently lost quorum. The help says which pods and PVCs
 /// to keep and suggests `--recover`, or explains why that would not work. Returns `None` if the cluster may regain
 /// quorum.
-pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+pub fn recovery_advice(context: PlanContext<'_>) -> Option<Blocked> {
+    let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
     if desired.names.data_in_pods || roster.has_quorum() {
         return None;
     }
-    let Remains { answering, volumes, .. } = match recoverable_data(given) {
+    let Remains { answering, volumes, .. } = match recoverable_data(context) {
         Err(reason) => return Some(reason).filter(|reason| !reason.is(Code::CannotRecover)),
         Ok(remains) => remains,
     };

@@ -12,7 +12,7 @@ use super::{
     version::needs_etcdutl,
 };
 use crate::{
-    plan::{Blocked, Code, Intent, Warning, WarningCode, model::given::Given},
+    plan::{Blocked, Code, Intent, Warning, WarningCode, model::context::PlanContext},
     value::quantity::Quantity,
     world::{
         observed::{DormantCluster, Live, Pvc},
@@ -45,31 +45,31 @@ pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<B
 }
 
 /// Blocks a rebuild whose copy of the database would not fit on the first member's volume, or would fill the quota.
-pub(super) fn check_rebuild_size(given: Given<'_>) -> Option<Blocked> {
-    let bytes = rebuilt_bytes(given)?;
-    check_volume_capacity(given.roster, bytes).or_else(|| check_database_quota(given.desired, bytes))
+pub(super) fn check_rebuild_size(context: PlanContext<'_>) -> Option<Blocked> {
+    let bytes = rebuilt_bytes(context)?;
+    check_volume_capacity(context.roster, bytes).or_else(|| check_database_quota(context.desired, bytes))
 }
 
 /// Returns the size of the database that a rebuild restores. `None` for any other plan, or if no member responds.
-fn rebuilt_bytes(given: Given<'_>) -> Option<u64> {
-    largest_database_bytes(given.roster).filter(|_| given.intended.is_rebuild())
+fn rebuilt_bytes(context: PlanContext<'_>) -> Option<u64> {
+    largest_database_bytes(context.roster).filter(|_| context.intended.is_rebuild())
 }
 
 /// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by
 /// stopping. Only applies with a quorum, because a cluster that is down has nothing to lose by trying.
-pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
+pub fn check_free_space(context: PlanContext<'_>, intent: &Intent) -> Option<Blocked> {
     let (member, free) = first_member_short_of_space(
-        given,
-        restored_bytes(given, intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
+        context,
+        restored_bytes(context, intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
     )?;
-    if !given.roster.has_quorum() {
+    if !context.roster.has_quorum() {
         return None;
     }
     let reason = format!(
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
         member.name,
         member.pvc?.name,
-        describe_required_space(given, intent)
+        describe_required_space(context, intent)
     );
     let help = "free up space on that volume, or first apply a larger `storage.size`. The kubelet measures free space every \
      1 to 2 minutes";
@@ -78,23 +78,23 @@ pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 
 /// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
 /// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
-pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warning> {
-    let pvc = given.roster.at(0)?.pvc?;
-    if !needs_etcdutl(given) {
+pub fn required_space_warning(context: PlanContext<'_>, intent: &Intent) -> Option<Warning> {
+    let pvc = context.roster.at(0)?.pvc?;
+    if !needs_etcdutl(context) {
         return None;
     }
-    let free = &given.observed.live.free_bytes;
+    let free = &context.observed.live.free_bytes;
     let unmeasured = |member: &MemberFacts<'_>| match free.get(&member.name) {
         Some(Ok(_)) => None,
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
     };
-    let holds_more = count_dormant_databases(&given.observed.live, pvc) > 0;
+    let holds_more = count_dormant_databases(&context.observed.live, pvc) > 0;
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict = match (
-        first_member_short_of_space(given, restored_bytes(given, intent).saturating_add(NEW_LOG)),
-        remaining_members_with_pvcs(given).find_map(unmeasured),
+        first_member_short_of_space(context, restored_bytes(context, intent).saturating_add(NEW_LOG)),
+        remaining_members_with_pvcs(context).find_map(unmeasured),
     ) {
         (Some((member, free)), _) => {
             format!(
@@ -110,7 +110,7 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warni
     };
     Some(WarningCode::RestoreSpace.warning(format!(
         "on each member's volume, the restore needs {}. {verdict}",
-        describe_required_space(given, intent)
+        describe_required_space(context, intent)
     )))
 }
 
@@ -138,31 +138,34 @@ fn count_dormant_databases(live: &Live, pvc: &Pvc) -> usize {
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.
 fn remaining_members_with_pvcs<'a>(
-    Given { desired, roster, .. }: Given<'a>,
+    PlanContext { desired, roster, .. }: PlanContext<'a>,
 ) -> impl Iterator<Item = &'a MemberFacts<'a>> {
     roster.members().take(desired.stack.members.into()).filter(|member| member.pvc.is_some())
 }
 
 /// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores
 /// members that are being removed. Returns `None` if the restore writes no new data directory.
-fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a MemberFacts<'a>, Quantity)> {
-    if !needs_etcdutl(given) {
+fn first_member_short_of_space<'a>(
+    context: PlanContext<'a>,
+    needs: u64,
+) -> Option<(&'a MemberFacts<'a>, Quantity)> {
+    if !needs_etcdutl(context) {
         return None;
     }
-    remaining_members_with_pvcs(given).find_map(|member| {
-        let free = *given.observed.live.free_bytes.get(&member.name)?.as_ref().ok()?;
+    remaining_members_with_pvcs(context).find_map(|member| {
+        let free = *context.observed.live.free_bytes.get(&member.name)?.as_ref().ok()?;
         (free < needs).then(|| (member, Quantity::in_mebibytes(free >> 20 << 20)))
     })
 }
 
 /// Returns the size of the database to restore, or 0 if it is not known.
-fn restored_bytes(given: Given<'_>, intent: &Intent) -> u64 {
-    rebuilt_bytes(given).unwrap_or_else(|| snapshot_bytes(intent))
+fn restored_bytes(context: PlanContext<'_>, intent: &Intent) -> u64 {
+    rebuilt_bytes(context).unwrap_or_else(|| snapshot_bytes(intent))
 }
 
 /// Describes the disk space that the restore needs. Gives a total only if the snapshot's size is known.
-fn describe_required_space(given: Given<'_>, intent: &Intent) -> String {
-    match restored_bytes(given, intent) {
+fn describe_required_space(context: PlanContext<'_>, intent: &Intent) -> String {
+    match restored_bytes(context, intent) {
         0 => {
             format!("room for a copy of the database, and {} for etcd's log", Quantity::in_mebibytes(NEW_LOG))
         }

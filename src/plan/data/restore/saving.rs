@@ -17,7 +17,7 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code,
-        model::{facts::is_scaled_to_zero, given::Given},
+        model::{context::PlanContext, facts::is_scaled_to_zero},
         trust::lost_ca,
     },
     value::member::Role,
@@ -35,13 +35,13 @@ use crate::{
 ///
 /// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
 /// what it restores. The error explains why a recovery is not possible.
-pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
-    let Given { roster, intended, .. } = given;
+pub fn data_to_rescue(context: PlanContext<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
+    let PlanContext { roster, intended, .. } = context;
     // A learner refuses to send a snapshot.
     let can_send =
         |member: &&MemberFacts<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
     match source {
-        Source::Survivors => unsaved_recovery_data(given),
+        Source::Survivors => unsaved_recovery_data(context),
         // A rebuild reads the volumes in the step that restores their data.
         Source::Rebuild => Ok(Remains::default()),
         _ if !is_owed || roster.has_quorum() || lost_ca::locks_us_out(intended) => Ok(Remains::default()),
@@ -70,12 +70,12 @@ pub fn needs_new_snapshot(desired: &Desired, live: &Live) -> bool {
 /// A recovery restores the saved snapshot, so the interrupted run must have been a recovery too. Other restores reuse
 /// the snapshot if the members are already stopped. Independently of this function, a run that resumes with the same
 /// approval keeps its snapshot until it saves a new snapshot.
-pub fn reusable_snapshot(given: Given<'_>) -> Option<&Snapshot> {
-    let desired = given.desired;
-    let live = &given.observed.live;
+pub fn reusable_snapshot(context: PlanContext<'_>) -> Option<&Snapshot> {
+    let desired = context.desired;
+    let live = &context.observed.live;
     let (begun, saved) = interrupted_restore_with_snapshot(desired, live)?;
     let counts =
-        if given.restore?.is_recovery() { begun.is_recovery() } else { is_scaled_to_zero(desired, live) };
+        if context.restore?.is_recovery() { begun.is_recovery() } else { is_scaled_to_zero(desired, live) };
     counts.then_some(saved)
 }
 
@@ -84,14 +84,14 @@ pub fn reusable_snapshot(given: Given<'_>) -> Option<&Snapshot> {
 /// read twice.
 ///
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
-fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
-    let Given { desired, observed, roster, intended, .. } = given;
-    let saved = match reusable_snapshot(given) {
+fn unsaved_recovery_data(context: PlanContext<'_>) -> Result<Remains, Blocked> {
+    let PlanContext { desired, observed, roster, intended, .. } = context;
+    let saved = match reusable_snapshot(context) {
         Some(saved) if !roster.has_quorum() => saved,
-        _ => return recoverable_data_on_request(given),
+        _ => return recoverable_data_on_request(context),
     };
     let is_stopped = is_scaled_to_zero(desired, &observed.live);
-    let Remains { mut answering, mut volumes, stops_first } = match recoverable_data_on_request(given) {
+    let Remains { mut answering, mut volumes, stops_first } = match recoverable_data_on_request(context) {
         Err(reason) if reason.is(Code::DataGone) || is_stopped && !reason.is(Code::SnapshotIsNewer) => {
             Remains::default()
         }

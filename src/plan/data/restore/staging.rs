@@ -15,7 +15,7 @@ use crate::{
     plan::{
         Blocked, Code, Command, Intent, Restore, Warning, WarningCode,
         data::{keys, way_back},
-        model::{admission_help, facts::replicas, given::Given},
+        model::{admission_help, context::PlanContext, facts::replicas},
         objects::dry_runs::changed_cron_jobs,
     },
     value::{
@@ -46,13 +46,13 @@ pub struct Delivery {
 impl Delivery {
     /// Decides whether to upload the snapshot before stopping the members. That is only worthwhile if they appear to
     /// be serving clients.
-    pub fn of(given: Given<'_>, intent: &Intent) -> Self {
-        let Given { desired, observed, roster, .. } = given;
+    pub fn of(context: PlanContext<'_>, intent: &Intent) -> Self {
+        let PlanContext { desired, observed, roster, .. } = context;
         let serves = roster.has_quorum() || roster.serves_unseen();
         let is_snapshot =
-            given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
+            context.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
-            snapshot_staging_pod(desired, &observed.live, intent, given.intended.restored_backup())
+            snapshot_staging_pod(desired, &observed.live, intent, context.intended.restored_backup())
         } else {
             None
         };
@@ -74,9 +74,9 @@ impl Delivery {
 
     /// Warns if responding members will be stopped before a snapshot at a URL is downloaded. A corrupt snapshot would
     /// then only be detected once the cluster is down.
-    pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<Warning> {
-        let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
-        (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
+    pub fn unverified_download_warning(&self, context: PlanContext<'_>) -> Option<Warning> {
+        let Source::Snapshot { path, .. } = &context.restore?.source else { return None };
+        (self.staged.is_none() && path.contains("://") && context.roster.has_answers()).then(|| {
             WarningCode::SnapshotVerifiedLate.warning(message!(
                 "the snapshot will not be downloaded and verified until the members have stopped. To \
                  verify it before any downtime, run {drill}",
@@ -88,8 +88,8 @@ impl Delivery {
     /// Blocks the plan if the API server rejected a dry run of one of the restore's pods or PVCs. One pod only runs
     /// after the members stop. That pod is allowed to exceed a ResourceQuota if stopping the members frees the
     /// resource.
-    pub fn block_if_dry_run_rejected(&self, given: Given<'_>) -> Option<Blocked> {
-        let rejection = |key: &ObjectKey| match given.observed.proposals.get(key)? {
+    pub fn block_if_dry_run_rejected(&self, context: PlanContext<'_>) -> Option<Blocked> {
+        let rejection = |key: &ObjectKey| match context.observed.proposals.get(key)? {
             Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
             _ => None,
         };
@@ -107,10 +107,10 @@ impl Delivery {
             };
             return Some(Blocked { help: Some(format!("{help}. {STOP_FIRST_HINT}").into()), ..refused });
         }
-        let (key, message) = rejection(&restorer(&given.desired.names))?;
+        let (key, message) = rejection(&restorer(&context.desired.names))?;
         let is_disk = message.contains(DISK);
         // The members stop before the restore pod is created, which frees their share of the ResourceQuota.
-        let frees = !is_disk || given.desired.stack.resources.requests.contains_key(DISK);
+        let frees = !is_disk || context.desired.stack.resources.requests.contains_key(DISK);
         if admission_help::is_quota_exceeded(message) && frees {
             return None;
         }

@@ -8,7 +8,7 @@
 use jiff::{SignedDuration, Timestamp};
 
 use crate::{
-    plan::{Blocked, Code, model::given::Given},
+    plan::{Blocked, Code, model::context::PlanContext},
     world::roster::Roster,
 };
 
@@ -35,7 +35,7 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
 /// down. Returns `None` if all members are down but we cannot tell since when.
 ///
 /// This does not check the clock. Only call it before the time that `recoverable_from` returns.
-pub fn explain_premature_recovery(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn explain_premature_recovery(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Blocked> {
     let (reason, help) = match recoverable_from(roster) {
         Some(from) => (
             format!(

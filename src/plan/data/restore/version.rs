@@ -14,8 +14,8 @@ use crate::{
     plan::{
         Blocked, Code,
         model::{
+            context::PlanContext,
             facts::{configured_version, current_data_dir},
-            given::Given,
         },
     },
     value::version::Version,
@@ -55,12 +55,10 @@ fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, sourc
 
 /// Returns the earlier version if the stack file reverts an unfinished upgrade or downgrade while no member responds.
 /// Until the members start, we cannot tell whether the earlier version can still read the data.
-fn untested_rollback_version(given: Given<'_>) -> Option<Version> {
-    given
-        .observed
-        .live
-        .version_before()
-        .filter(|version| !given.roster.has_answers() && version.minor == given.desired.stack.version.minor)
+fn untested_rollback_version(context: PlanContext<'_>) -> Option<Version> {
+    context.observed.live.version_before().filter(|version| {
+        !context.roster.has_answers() && version.minor == context.desired.stack.version.minor
+    })
 }
 
 /// Returns the old data's etcd version, as recorded by an unfinished restore. Returns `None` once that restore has
@@ -71,14 +69,15 @@ fn version_of_replaced_data(desired: &Desired, live: &Live) -> Option<Version> {
 
 /// Returns the etcd version of the members' data, if this plan performs or abandons a restore. The StatefulSet may
 /// show a different version, because a restore updates the pod template first.
-pub fn old_version(given: Given<'_>) -> Option<Version> {
-    let desired = given.desired;
-    let live = &given.observed.live;
-    match given.restore {
+pub fn old_version(context: PlanContext<'_>) -> Option<Version> {
+    let desired = context.desired;
+    let live = &context.observed.live;
+    match context.restore {
         Some(restored) => restored.old_version.as_deref()?.parse().ok(),
         None => {
             version_of_replaced_data(desired, live)?;
-            untested_rollback_version(given).or_else(|| version_for_data(desired, live, given.roster.reading))
+            untested_rollback_version(context)
+                .or_else(|| version_for_data(desired, live, context.roster.reading))
         }
     }
 }
@@ -91,42 +90,42 @@ fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
 }
 
 /// Returns true if the restore changes etcd's minor version and is allowed to do so.
-pub fn changes_version(given: Given<'_>) -> bool {
-    let Some(Restored { source, .. }) = given.restore else { return false };
-    let desired = given.desired;
-    let live = &given.observed.live;
-    let wanted = given.desired.stack.version;
+pub fn changes_version(context: PlanContext<'_>) -> bool {
+    let Some(Restored { source, .. }) = context.restore else { return false };
+    let desired = context.desired;
+    let live = &context.observed.live;
+    let wanted = context.desired.stack.version;
     // If the restore began with this version, its first plan already allowed the change. We cannot repeat that check,
     // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
         && version_at_start(desired, live).is_some_and(|began| began.minor == wanted.minor);
-    let is_allowed = upgrades_to_3_5_for_restore(given)
+    let is_allowed = upgrades_to_3_5_for_restore(context)
         || was_allowed
-        || replaces_lost_data(desired, live, given.roster, source);
-    is_allowed && wanted.supported() && old_version(given).is_some_and(|old| old.minor != wanted.minor)
+        || replaces_lost_data(desired, live, context.roster, source);
+    is_allowed && wanted.supported() && old_version(context).is_some_and(|old| old.minor != wanted.minor)
 }
 
 /// Returns true if the restore switches to etcd 3.5 because the members' older version cannot restore a snapshot. No
 /// upgrade steps are needed, since the restored cluster does not use the old data.
-fn upgrades_to_3_5_for_restore(given: Given<'_>) -> bool {
-    let is_old = old_version(given).is_some_and(Version::is_before_3_5);
-    needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
+fn upgrades_to_3_5_for_restore(context: PlanContext<'_>) -> bool {
+    let is_old = old_version(context).is_some_and(Version::is_before_3_5);
+    needs_etcdutl(context) && context.desired.stack.version.minor == 5 && is_old
 }
 
 /// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except the
 /// first phase of `--restore previous`.
-pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
-    given.restore.is_some_and(|restored| !matches!(restored.source, Source::DataDir(_)))
+pub(super) fn needs_etcdutl(context: PlanContext<'_>) -> bool {
+    context.restore.is_some_and(|restored| !matches!(restored.source, Source::DataDir(_)))
 }
 
 /// Blocks the restore if it cannot use the etcd version in the stack file, and says which version to set.
-pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
-    let wanted = given.desired.stack.version;
-    let current = old_version(given).unwrap_or(wanted);
-    if changes_version(given) {
+pub(super) fn check_restore_version(context: PlanContext<'_>) -> Option<Blocked> {
+    let wanted = context.desired.stack.version;
+    let current = old_version(context).unwrap_or(wanted);
+    if changes_version(context) {
         return None;
     }
-    let (reason, help) = if needs_etcdutl(given) && current.is_before_3_5() {
+    let (reason, help) = if needs_etcdutl(context) && current.is_before_3_5() {
         (
             format!("etcd {current} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
@@ -136,7 +135,7 @@ pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
         )
     } else if current.minor == wanted.minor {
         return None;
-    } else if can_roll_back_version(given) {
+    } else if can_roll_back_version(context) {
         (
             format!(
                 "the upgrade or downgrade to etcd {current} is unfinished, and etcd {wanted} may no longer \
@@ -159,11 +158,11 @@ pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
 
 /// Returns true if a plan without `--restore` could roll back the unfinished upgrade or downgrade. If so, the error
 /// suggests trying that first.
-fn can_roll_back_version(given: Given<'_>) -> bool {
+fn can_roll_back_version(context: PlanContext<'_>) -> bool {
     // A cluster that needs a recovery has too few members left to start on either version.
-    let recovers = given.restore.is_some_and(Restored::is_recovery);
+    let recovers = context.restore.is_some_and(Restored::is_recovery);
     // A plan cannot change the version of stopped members, unless a restore stopped them.
-    let is_stopped = given.observed.members == Members::NotRunning
-        && version_of_replaced_data(given.desired, &given.observed.live).is_none();
-    untested_rollback_version(given).is_some() && !recovers && !is_stopped
+    let is_stopped = context.observed.members == Members::NotRunning
+        && version_of_replaced_data(context.desired, &context.observed.live).is_none();
+    untested_rollback_version(context).is_some() && !recovers && !is_stopped
 }

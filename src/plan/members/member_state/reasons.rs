@@ -8,7 +8,7 @@ use crate::{
     plan::{
         Blocked, Code, Ending, Help, Intent, Restore, Warning, WarningCode,
         members::{cluster_health, procedures::due_for_restart},
-        model::given::Given,
+        model::context::PlanContext,
         ownership::adopt_cluster,
     },
     value::{
@@ -42,8 +42,8 @@ pub fn block_if_cluster_id_differs(roster: &Roster<'_>, id: Id) -> Option<Blocke
 }
 
 /// Blocks the plan if the StatefulSet was deleted and we cannot tell how many members it had.
-pub fn block_if_member_count_unknown(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
-    let Given { desired, observed, .. } = given;
+pub fn block_if_member_count_unknown(context: PlanContext<'_>, id: Id, state: &State) -> Option<Blocked> {
+    let PlanContext { desired, observed, .. } = context;
     state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
     let pvcs = observed.live.pvcs.found().into_iter().flatten();
     let (annotated, others): (Vec<_>, Vec<_>) = pvcs.partition(|pvc| pvc.cluster_id == Some(id));
@@ -102,8 +102,8 @@ pub fn no_pods_reason(desired: &Desired, state: &State, id: Id) -> Blocked {
 }
 
 /// Blocks the plan for each member whose peer URL does not belong to this stack, unless that member is being removed.
-pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
-    let Given { desired, roster, intended, .. } = given;
+pub fn unknown_member_blockers(context: PlanContext<'_>) -> Vec<Blocked> {
+    let PlanContext { desired, roster, intended, .. } = context;
     roster
         .unknown()
         .filter(|member| !intended.remove.contains(&member.id))
@@ -154,11 +154,11 @@ pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
 
 /// Returns the voters that have lost their data, provided that this plan can restore quorum without them. Their
 /// pods will wait on empty volumes, because members of a sealed cluster cannot start without data.
-pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usize> {
-    let listed = super::listed_members(given);
-    let is_returning = given.intended.restore.is_some()
-        && given.observed.live.journal.found().is_some_and(Journal::is_restoring_previous);
-    let lost = given.ordinals_where(|member| match listed.get(&member.ordinal) {
+pub fn dispensable_lost_voters(context: PlanContext<'_>, state: &State) -> BTreeSet<usize> {
+    let listed = super::listed_members(context);
+    let is_returning = context.intended.restore.is_some()
+        && context.observed.live.journal.found().is_some_and(Journal::is_restoring_previous);
+    let lost = context.ordinals_where(|member| match listed.get(&member.ordinal) {
         None => false,
         Some(_) if member.pod.is_some() => member.cannot_start_again(),
         Some((super::UNKNOWN_ID, _)) => member.pvc.is_none(),
@@ -182,9 +182,9 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
 }
 
 /// Advises replacing each voter that has lost its data, once the others are running again.
-pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
+pub fn lost_data_warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     let warning = |ordinal: &usize| {
-        let member = given.desired.names.member(*ordinal);
+        let member = context.desired.names.member(*ordinal);
         WarningCode::MemberDataLost.warning(message!(
             "{member} cannot restart with its data: once the other members are running, {replace} \
              rebuilds it from their data",
@@ -196,14 +196,14 @@ pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
 }
 
 /// Blocks the plan for each member that has lost its PVC and is not being replaced or removed.
-pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
-    let names = &given.desired.names;
+pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked> {
+    let names = &context.desired.names;
     let is_leaving = |ordinal: &usize| {
         state.replace.contains_key(ordinal)
             || state.lost.contains(ordinal)
             || (state.quorum && *ordinal >= state.wanted)
     };
-    let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
+    let listed = || state.members.keys().filter_map(|ordinal| context.roster.at(*ordinal));
     // Skip members whose logs show the data loss, because the check of the crash logs reports them.
     let has_logged_loss = |member: &MemberFacts<'_>| {
         state.silent.contains(&member.ordinal) && member.describe_logged_data_loss().is_some()
@@ -242,7 +242,7 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
                         "if the PVC is empty, delete it so that the cluster can start without this member"
                             .into()
                     }
-                    _ => lost_data_advice(given.roster, state, member),
+                    _ => lost_data_advice(context.roster, state, member),
                 },
             ))
         });
@@ -298,7 +298,7 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message
 
 /// Blocks the plan if members must restart to reload their CAs, but would lose their data by restarting.
 pub fn block_if_restart_loses_data(
-    Given { desired, roster, .. }: Given<'_>,
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
     state: &State,
 ) -> Option<Blocked> {
     let loses_data =
@@ -353,7 +353,10 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
 }
 
 /// Blocks the plan if someone added or removed a member by hand, or if a `--replace` is impossible or pointless.
-pub fn invalid_membership_blockers(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
+pub fn invalid_membership_blockers(
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
+    state: &State,
+) -> Vec<Blocked> {
     let mut all = ordinal_gap_blockers(desired, roster, state);
     all.extend(unstarted_voter_blockers(desired, state));
     all.extend(block_replacing_only_member(desired, state));
@@ -444,8 +447,8 @@ fn block_replacing_departing_members(desired: &Desired, state: &State) -> Vec<Bl
 
 /// Blocks bootstrap if data may already exist. A PVC is only allowed if the bootstrap in progress created it, or if it
 /// holds nothing but data from before a restore.
-pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Pvc) -> bool) -> Vec<Blocked> {
-    let Given { desired, observed, roster, .. } = given;
+pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) -> bool) -> Vec<Blocked> {
+    let PlanContext { desired, observed, roster, .. } = context;
     let names = &desired.names;
     let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
     let Lookup::Found(pvcs) = &observed.live.pvcs else { return Vec::new() };
@@ -520,7 +523,10 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Pvc) -> bool) -
 
 /// Explains a lost quorum, naming the unresponsive members. Warns against restarting the remaining members, because
 /// without a quorum they would not respond after a restart.
-pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
+pub fn no_quorum_reason(
+    PlanContext { desired, roster, .. }: PlanContext<'_>,
+    reading: &EtcdReading,
+) -> Blocked {
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let mut answer = Vec::new();
     let mut silent = Vec::new();

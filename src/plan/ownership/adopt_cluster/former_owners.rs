@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use super::{is_adoption_unstarted, parent_charts, stateful_set_to_adopt};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
-    plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::given::Given},
+    plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::context::PlanContext},
     value::{
         command::Command,
         git_ops::{ARGO_INSTANCE, Applier, KEPT_FROM_FLUX, Mark, TRACKING_ID, is_written_by_argo},
@@ -50,7 +50,7 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
-pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
+pub fn warnings(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Vec<Warning> {
     let live = &observed.live;
     let Some(set) = stateful_set_to_adopt(desired, live, &intended.adopt) else { return Vec::new() };
     let is_release_missing = live.former_helm_release().is_none() && is_adoption_unstarted(desired, live);

@@ -6,7 +6,7 @@
 use super::stateful_set_to_adopt;
 use crate::{
     desired::Desired,
-    plan::{Warning, WarningCode, model::given::Given},
+    plan::{Warning, WarningCode, model::context::PlanContext},
     value::{object::Object, options::Refusal},
     world::observed::Live,
 };
@@ -41,7 +41,7 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 }
 
 /// Warns that the adoption changes the user.
-pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<Warning> {
+pub fn warning(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Option<Warning> {
     let live = &observed.live;
     let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
     let change = describe_user_change(desired, live, set)?;

@@ -19,7 +19,7 @@ use crate::{
 
 /// The inputs to planning: the desired state, the observed state and the requested operations.
 #[derive(Clone, Copy)]
-pub struct Given<'a> {
+pub struct PlanContext<'a> {
     /// The objects that the stack file describes.
     pub desired: &'a Desired,
     /// The live objects, etcd's status and the dry-run results.
@@ -39,7 +39,7 @@ pub struct Given<'a> {
     pub now: Timestamp,
 }
 
-impl<'a> Given<'a> {
+impl<'a> PlanContext<'a> {
     /// Creates inputs with no recorded cluster, no fields to remove and no restore.
     pub fn new(
         desired: &'a Desired,
@@ -48,7 +48,7 @@ impl<'a> Given<'a> {
         intended: &'a Intended,
         now: Timestamp,
     ) -> Self {
-        Given {
+        PlanContext {
             desired,
             observed,
             roster,
