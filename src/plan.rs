@@ -51,7 +51,7 @@ use crate::{
         put_back::KeyChanges,
     },
     world::observed::{
-        Intended, Inventory, Observed, Target, Unread,
+        Inventory, Observed, ResolvedIntent, Target, Unread,
         guard::GuardRecord,
         journal::{Account, Made, Snapshot},
     },
@@ -209,7 +209,8 @@ pub struct Draft {
     /// The etcd version that members run after the last step.
     pub version: String,
     /// The requested one-time operations, resolved to the exact members and objects that they affect.
-    pub intended: Intended,
+    #[serde(rename = "intended")]
+    pub resolved_intent: ResolvedIntent,
     /// A snapshot that an earlier run saved. This run keeps the snapshot's entry in the journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,

@@ -180,7 +180,7 @@ pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> Stri
     let numbers = format_counts(plan, plan.steps.len() + usize::from(made_namespace));
     format!(
         "{first}{numbers}{version}{}",
-        requested(&unfinished::describe_requested_operations(&plan.intended))
+        requested(&unfinished::describe_requested_operations(&plan.resolved_intent))
     )
 }
 

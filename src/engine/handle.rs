@@ -207,7 +207,7 @@ impl Handle {
             intent = resumed;
             planned = self.plan(file, &intent, &caller).await?;
         }
-        intent.pin_key_revision(&planned.plan.intended);
+        intent.pin_key_revision(&planned.plan.resolved_intent);
         Ok(Proposal { planned, file, intent, caller, approval })
     }
 }

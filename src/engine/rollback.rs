@@ -46,7 +46,7 @@ pub async fn execute<W: World>(
     let change = TemplateChange {
         record_at_start: (record != stored).then(|| record.clone()),
         resumed_from: if terms.is_some() { None } else { stored.trial.map(|trial| trial.previous_revision) },
-        record_at_end: (at_end != record && plan.intended.end.is_none()).then_some(at_end),
+        record_at_end: (at_end != record && plan.resolved_intent.end.is_none()).then_some(at_end),
         terms: terms.clone(),
     };
 

@@ -31,7 +31,7 @@ use crate::{
         object::{Object, ObjectKey},
     },
     world::{
-        observed::{Intended, Live},
+        observed::{Live, ResolvedIntent},
         roster::Roster,
     },
 };
@@ -59,7 +59,7 @@ pub struct Inputs<'a> {
     /// What is known about the members.
     pub roster: &'a Roster<'a>,
     /// The requested one-time operations.
-    pub intended: &'a Intended,
+    pub resolved_intent: &'a ResolvedIntent,
     /// The snapshot to take before members or data are deleted.
     pub snapshot: Snapshot,
     /// See [`PlanContext::planned_data_dir`].
@@ -71,7 +71,7 @@ pub struct Inputs<'a> {
 impl<'a> Inputs<'a> {
     /// Collects the inputs from the comparison of desired and live objects.
     pub fn of(context: PlanContext<'a>, comparison: &Comparison, snapshot: Snapshot) -> Self {
-        let PlanContext { desired, observed, roster, intended, removals, recorded, .. } = context;
+        let PlanContext { desired, observed, roster, resolved_intent, removals, recorded, .. } = context;
         // Foreign fields are removed in a separate step, so an object with no other changes needs no apply.
         let only_removes_fields = |change: &Change| {
             let is_removed = |path: &str| {
@@ -92,7 +92,7 @@ impl<'a> Inputs<'a> {
             recreated: comparison.recreated.clone(),
             cluster_id: recorded,
             roster,
-            intended,
+            resolved_intent,
             snapshot,
             data_dir: context.planned_data_dir(),
             starts_empty: context.starts_empty(),
@@ -107,7 +107,7 @@ pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Actio
         fill.push(Fill::Install);
     }
     let key = &object.key;
-    let take = field_owner::fields_to_take(inputs.live, inputs.intended, key);
+    let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, key);
     Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), fill, take }
 }
 
@@ -115,7 +115,7 @@ pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Actio
 pub fn issue(inputs: &Inputs<'_>, secret: &SecretRequest, reason: IssueReason, writes: Writes) -> Action {
     let SecretRequest { object, request, ca, copy_of } = secret.clone();
     let ca = ca.or(copy_of);
-    let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
+    let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, &object.key);
     Action::Issue {
         expects: expected_identity(inputs, &object.key),
         object,

@@ -95,7 +95,8 @@ pub fn compare(context: PlanContext<'_>) -> Comparison {
     }
     // A bad certificate only makes a member unreachable if the member has already loaded it. New pods start after the
     // certificates are issued, and members that await adoption do not use our certificates.
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.intended.adopt);
+    let theirs =
+        adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.resolved_intent.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     let has_bad_certificate = result
         .issues
@@ -226,7 +227,7 @@ impl Comparison {
             Some(Lookup::Absent) | None => None,
         };
         let adopts = |found: &&Object| {
-            adopt::is_pending(&context.intended.adopt, desired, &observed.live, object, found)
+            adopt::is_pending(&context.resolved_intent.adopt, desired, &observed.live, object, found)
         };
         let adopted = found.filter(adopts);
         if let (Some(found), None) = (found, adopted)
@@ -341,7 +342,8 @@ impl Comparison {
         // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
         let bootstrap = observed.live.journal.found().and_then(|journal| journal.bootstrap.as_ref());
         // Members that await adoption do not use our CAs.
-        let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.intended.adopt);
+        let theirs =
+            adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &context.resolved_intent.adopt);
         let is_ca_in_use = context.has_had_running_cluster()
             && theirs.is_none()
             && !adopt_cluster::was_deleted_early(desired, &observed.live)
@@ -351,7 +353,7 @@ impl Comparison {
         let judge = Judge {
             desired,
             live: &observed.live,
-            rotate: &context.intended.rotate,
+            rotate: &context.resolved_intent.rotate,
             bootstrapped: is_ca_in_use,
             now,
         };

@@ -159,7 +159,7 @@ impl Destination {
             return plan.warnings.push(WarningCode::SnapshotDestination.warning(message));
         }
         // A recovery restores the snapshot that it saves, so it cannot skip the snapshot.
-        let help = if plan.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery()) {
+        let help = if plan.resolved_intent.restore.as_ref().is_some_and(|restore| restore.is_recovery()) {
             keep.into()
         } else {
             let skip = command_without_snapshot(intent);
@@ -199,7 +199,7 @@ impl Destination {
     /// Blocks a plan whose snapshot cannot be saved. The run would otherwise fail partway, and a `destroy` would already
     /// have disconnected the clients.
     fn block_on_obstacles(&self, plan: &mut Draft, route: Route, obstacles: &Obstacles) {
-        let route = if plan.intended.end.is_some() { route.by_port_forward() } else { route };
+        let route = if plan.resolved_intent.end.is_some() { route.by_port_forward() } else { route };
         let dir_problem = match (&self.snapshot_dir, &obstacles.snapshot_dir) {
             (None, _) => Some("there is no folder to save the snapshot in".to_owned()),
             (Some(dir), Some(why)) => {
@@ -286,7 +286,7 @@ fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) 
     }
     let has_other_version =
         !desired.onward.is_empty() || versions.iter().any(|version| *version != desired.stack.version);
-    !plan.needs().data_loss.is_empty() || (has_other_version && plan.intended.end.is_none())
+    !plan.needs().data_loss.is_empty() || (has_other_version && plan.resolved_intent.end.is_none())
 }
 
 /// Returns true if the plan resumes a run that has already stopped the members. Blocking such a plan would only prolong

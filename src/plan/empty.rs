@@ -6,7 +6,7 @@ use super::{Basis, BeforeAfter, Draft, members::cluster_health, recorded_cluster
 use crate::{
     desired::Desired,
     world::{
-        observed::{Intended, Inventory, Observed, guard::GuardRecord},
+        observed::{Inventory, Observed, ResolvedIntent, guard::GuardRecord},
         roster::Roster,
     },
 };
@@ -38,7 +38,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         etcd: cluster_health::summary(desired, observed, roster, now),
         recorded: recorded_cluster(desired, live).ok().flatten(),
         version: desired.stack.version.to_string(),
-        intended: Intended::default(),
+        resolved_intent: ResolvedIntent::default(),
         saved: None,
         inventory: Inventory::default(),
         guard: guard_record(desired, observed),

@@ -90,7 +90,7 @@ impl<'a> FailedStart<'a> {
     pub fn is_addressed_by(&self, plan: &Draft) -> bool {
         let mut restarted = plan.steps.iter().flat_map(|step| step.rolling_restarts());
         restarted.any(|ordinal| self.includes(ordinal))
-            && (!plan.intended.restart.is_empty() || !self.has_tried_this_file())
+            && (!plan.resolved_intent.restart.is_empty() || !self.has_tried_this_file())
     }
 
     /// Whether an unfinished run of this stack file has given the members their current pods. A plan may still restart
@@ -251,7 +251,9 @@ pub(super) fn add_advice(
         }
         (None, None) => return,
     };
-    if failed.is_some_and(|failed| failed.has_errors()) && plan.is_applicable() && plan.intended.end.is_none()
+    if failed.is_some_and(|failed| failed.has_errors())
+        && plan.is_applicable()
+        && plan.resolved_intent.end.is_none()
     {
         plan.warnings.push(WarningCode::FailedStart.warning(help.clone()));
     }
@@ -293,7 +295,7 @@ fn restarting_member<'a>(
         }
     };
     let has_fault = member.silent_node().is_some() || member.certain_cause().is_some();
-    let only_restarts = run.intended.replace.is_empty() && run.intended.restore.is_none();
+    let only_restarts = run.resolved_intent.replace.is_empty() && run.resolved_intent.restore.is_none();
     (is_restarting && only_restarts && !has_fault && is_down_with_sound_volume(member))
         .then_some(member.name.as_str())
 }

@@ -133,7 +133,7 @@ fn add_live_findings(
     if !plan.is_applicable() || intent.end.is_some() {
         return;
     }
-    if plan.intended.restore.is_none() {
+    if plan.resolved_intent.restore.is_none() {
         plan.warnings.extend(renamed_stack::adopted_neighbour_warning(desired, live));
     }
     plan.warnings.extend(helm::warnings(file.path, file.text, &file.checked.stack, live));

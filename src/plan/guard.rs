@@ -118,7 +118,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     }
     let needs = proofs::needs(context, waits);
     let concerns = proofs::find_concerns(context);
-    let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
+    let mut begun = journal.unfinished().map(|run| run.resolved_intent.repairs.clone()).unwrap_or_default();
     waits.forget_cleared_faults(context, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());

@@ -21,7 +21,7 @@ use crate::{
         safeguard::Safeguard,
         shell::quoted,
     },
-    world::observed::{Intended, Live, Observed, template_record::HelmRevision},
+    world::observed::{Live, Observed, ResolvedIntent, template_record::HelmRevision},
 };
 
 /// How long after a rollback the Jobs of the same Helm revision refuse to try again. Under Argo CD, every sync has the
@@ -69,7 +69,7 @@ pub(super) fn block_repeated_attempt(
 ) {
     let Some(failure) = rollback::repeated_failure(desired, live) else { return };
     let is_same_upgrade = failure.helm == helm_revision(text) && now < failure.at + SAME_UPGRADE_TIME;
-    if file == IN_JOBS && is_same_upgrade && plan.intended.end.is_none() {
+    if file == IN_JOBS && is_same_upgrade && plan.resolved_intent.end.is_none() {
         let help = message!(
             "{next_step}. To try the same values again, start a new upgrade, or under Argo CD, sync in \
              {minutes} minutes",
@@ -85,7 +85,7 @@ pub(super) fn block_repeated_attempt(
 /// Returns the Helm release that supplied the last run's stack file. Returns `None` if that run was a `destroy` or
 /// `release`.
 pub fn last_release(live: &Live) -> Option<Release> {
-    Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?.stack)
+    Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?.stack)
 }
 
 /// Returns the allowances that a plan needs and that a token can grant, or `None` if it needs none of them. The only
@@ -252,7 +252,7 @@ pub(crate) fn describe_digest_mismatch(
 /// Explains why a Helm release cannot apply a plan that needs `--allow-rollback`, and what the user can run
 /// instead.
 pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) -> Message {
-    let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
+    let keys = || missing_keys::warning(desired, &observed.live, &ResolvedIntent::default());
     let restore_advice = served::restore_status_warning(desired, observed)
         .or_else(|| Some(keys()?.message))
         .map(|text| message!(": {text}", text))

@@ -178,8 +178,8 @@ fn plan_for_intent(
     }
     let plan_with = |snapshot: Snapshot| {
         let mut request = Request::resolve(desired, observed, intent, now);
-        request.intended.adopt.extend(pvcs.iter().cloned());
-        match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
+        request.resolved_intent.adopt.extend(pvcs.iter().cloned());
+        match (&intent.scope, restore::pending(desired, live, &request.resolved_intent).cloned()) {
             (Some(scope), _) => repairing::plan(request, scope, snapshot),
             (None, Some(restored)) => restoring::plan(&request, &restored, snapshot),
             (None, None) => changing::plan(request, snapshot),

@@ -25,10 +25,10 @@ pub fn renewed(
     live: &Live,
     intent: &Intent,
 ) -> Option<Desired> {
-    if kept.waiting.is_empty() || plan.intended.end.is_some() {
+    if kept.waiting.is_empty() || plan.resolved_intent.end.is_some() {
         return None;
     }
-    let restores = restore::pending(kept, live, &plan.intended).is_some();
+    let restores = restore::pending(kept, live, &plan.resolved_intent).is_some();
     (intent.restart || restores || deletes_every_pod(kept, plan, live))
         .then(|| settle_with_new_defaults(wanted, live))
 }

@@ -295,7 +295,7 @@ fn is_backup_deferred(inputs: &Inputs<'_>) -> bool {
 /// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from
 /// another cluster, where clients are pointed at the Service before any member starts.
 fn is_client_service_deferred(inputs: &Inputs<'_>) -> bool {
-    inputs.intended.move_source_id().is_none()
+    inputs.resolved_intent.move_source_id().is_none()
 }
 
 fn applied_key(action: &Action) -> Option<&ObjectKey> {

@@ -188,7 +188,7 @@ pub(crate) fn reads_due_at(
         AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
             let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
-                || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data_to_keep())
+                || intent.unfinished_run(live).is_some_and(|run| run.resolved_intent.chooses_data_to_keep())
                 || !restored::pvcs(desired, live).is_empty();
             (chooses_data || is_unexpectedly_without_quorum(desired, observed)) && intent.end.is_none()
         }

@@ -175,7 +175,8 @@ pub(crate) fn advice(
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
     let is_busy = live.lease.found().is_some_and(|holder| holder.holds_lock_at(now));
-    let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
+    let is_ending =
+        live.journal.found().and_then(|journal| journal.unfinished()?.resolved_intent.end).is_some();
     if is_busy
         || is_ending
         || desired.stack.hibernate
@@ -185,11 +186,11 @@ pub(crate) fn advice(
         return None;
     }
     let recorded = plain_plan.recorded;
-    let intended = &plain_plan.intended;
+    let resolved_intent = &plain_plan.resolved_intent;
     let context = PlanContext {
         bootstrapped: recorded.is_some(),
         recorded,
-        ..PlanContext::new(desired, observed, roster, intended, now)
+        ..PlanContext::new(desired, observed, roster, resolved_intent, now)
     };
     order::first_matching_advice(context, plain_plan)
 }
@@ -228,7 +229,7 @@ fn advise_adopting_restored_stack(context: PlanContext<'_>) -> Option<Advice> {
 /// can resume a restore or restart the members.
 fn advise_after_quorum_loss(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let PlanContext { desired, observed: Observed { live, .. }, roster, .. } = context;
-    let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
+    let is_restoring = restore::pending(desired, live, &plain_plan.resolved_intent).is_some();
     if roster.has_quorum() || roster.serves_unseen() || !context.bootstrapped || desired.names.data_in_pods {
         return None;
     }
@@ -307,7 +308,8 @@ fn advise_repair(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> 
     let replace = causes::members_to_replace(context);
     let maintain = causes::maintenance_frees_space(context);
     // A pending restore gives every member new data, and cannot be combined with `--replace` or `--maintain`.
-    let is_restoring = restore::pending(context.desired, &context.observed.live, context.intended).is_some();
+    let is_restoring =
+        restore::pending(context.desired, &context.observed.live, context.resolved_intent).is_some();
     if is_restoring && (maintain || !replace.is_empty()) {
         return None;
     }

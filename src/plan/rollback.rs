@@ -16,7 +16,7 @@ use super::{Action, Draft, Step};
 use crate::{
     desired::{Desired, desired, parse_applied_stack},
     value::{object::Object, version::Version},
-    world::observed::{Intended, Live, journal::Run},
+    world::observed::{Live, ResolvedIntent, journal::Run},
 };
 
 mod promise;
@@ -42,7 +42,7 @@ struct Previous<'a> {
 impl<'a> Previous<'a> {
     /// Reads the run from the journal. Returns `None` if the last run is unfinished, or its stack file is unknown.
     fn of(current: &Desired, live: &'a Live) -> Option<Self> {
-        let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?;
+        let run = live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?;
         if run.finished_at.is_none() && !record::is_complete_rollback_of_earlier_release(current, live) {
             return None;
         }
@@ -62,7 +62,7 @@ fn template(stateful_set: &Object) -> &Value {
 
 /// Whether the plan is more than an edit of a cluster that keeps its data.
 fn is_other_operation(plan: &Draft) -> bool {
-    let Intended { adopt, restore, end, repairs, .. } = &plan.intended;
+    let ResolvedIntent { adopt, restore, end, repairs, .. } = &plan.resolved_intent;
     !adopt.is_empty() || restore.is_some() || end.is_some() || !repairs.is_empty()
 }
 

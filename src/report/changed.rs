@@ -28,7 +28,7 @@ const RECENT_EVENT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 /// the last run was a completed apply.
 pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
     let journal = observed.live.journal.found()?;
-    let run = journal.run.as_ref().filter(|run| run.intended.end.is_none())?;
+    let run = journal.run.as_ref().filter(|run| run.resolved_intent.end.is_none())?;
     let since = run.finished_at?;
     let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
     let drift = plan::drift(desired, observed, since);

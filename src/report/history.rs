@@ -94,7 +94,7 @@ fn latest_run_entry(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
         summary: run.summary.clone(),
         audit: run.audit.clone(),
         snapshot: run.snapshot.clone(),
-        repairs: run.intended.repairs.clone(),
+        repairs: run.resolved_intent.repairs.clone(),
     }
 }
 

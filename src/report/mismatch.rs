@@ -111,7 +111,7 @@ fn diff_target(approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn diff_operations(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let operations = |plan: &Plan| match describe_requested_operations(&plan.intended).as_slice() {
+    let operations = |plan: &Plan| match describe_requested_operations(&plan.resolved_intent).as_slice() {
         [] => "nothing".to_owned(),
         all => all.join(", "),
     };

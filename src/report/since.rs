@@ -51,7 +51,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         let (what, help) = describe_unfinished_run(run);
         return Err((format!("{what} is unfinished, with {done} of {all} steps done"), help));
     };
-    let destroyed = run.intended.end == Some(Ending::Destroy);
+    let destroyed = run.resolved_intent.end == Some(Ending::Destroy);
     if run.stack.is_empty() && !destroyed {
         let reason = "the last apply did not record its stack file".to_owned();
         return Err((reason, "apply again with this version"));
@@ -66,7 +66,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
 }
 
 fn describe_unfinished_run(run: &Run) -> (&'static str, &'static str) {
-    match run.intended.end {
+    match run.resolved_intent.end {
         None => ("an apply", "`apply` resumes it; `plan` shows what is left"),
         Some(Ending::Destroy) => ("a destroy", "`destroy` resumes it; `plan --destroy` shows what is left"),
         Some(Ending::Release) => ("a release", "`release` resumes it; `plan --release` shows what is left"),
@@ -76,13 +76,13 @@ fn describe_unfinished_run(run: &Run) -> (&'static str, &'static str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::world::observed::{Intended, journal::StepCount};
+    use crate::world::observed::{ResolvedIntent, journal::StepCount};
 
     fn journal(end: Option<Ending>, finished_at: Option<Timestamp>) -> Lookup<(Journal, ())> {
-        let intended = Intended { end, ..Intended::default() };
+        let resolved_intent = ResolvedIntent { end, ..ResolvedIntent::default() };
         let steps = StepCount { all: 5, done: 2 };
         let stack = "[stack]".into();
-        let run = Run { finished_at, intended, steps, stack, ..Run::started(Timestamp::UNIX_EPOCH) };
+        let run = Run { finished_at, resolved_intent, steps, stack, ..Run::started(Timestamp::UNIX_EPOCH) };
         Lookup::Found((Journal { run: Some(run), ..Journal::default() }, ()))
     }
 

@@ -428,7 +428,7 @@ fn describe_deletion(key: &ObjectKey) -> String {
 
 fn describe_interrupted_run(live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
-    let asked = requested(&describe_requested_operations(&run.intended));
+    let asked = requested(&describe_requested_operations(&run.resolved_intent));
     Some(format!("the last run, by {}, did not finish{asked}", short_name(&run.who)))
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     plan::{OPERATIONS, Plan, action_hashes, resumes},
     world::observed::{
-        Intended, LeaseHolder, Live,
+        LeaseHolder, Live, ResolvedIntent,
         journal::{Ending, StepCount},
     },
 };
@@ -34,7 +34,7 @@ pub struct Unfinished {
 pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.finished_at.is_none())?;
     // Abandoning a restore and resuming it both start the members, so the steps alone cannot tell the two apart.
-    let abandons = run.intended.restore.is_some() && plan.intended.restore.is_none();
+    let abandons = run.resolved_intent.restore.is_some() && plan.resolved_intent.restore.is_none();
     if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {
         return None;
     }
@@ -44,7 +44,7 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
         started_at: run.started_at,
         digest: run.digest.clone(),
         steps: run.steps,
-        asked_for: describe_requested_operations(&run.intended),
+        asked_for: describe_requested_operations(&run.resolved_intent),
         holds_lock: live.lease.found().filter(holds).is_some(),
     })
 }
@@ -55,12 +55,14 @@ pub fn requested(asked: &[String]) -> String {
 }
 
 /// Describes each requested one-time operation.
-pub fn describe_requested_operations(intended: &Intended) -> Vec<String> {
-    let end = intended.end.map(|end| match end {
+pub fn describe_requested_operations(resolved_intent: &ResolvedIntent) -> Vec<String> {
+    let end = resolved_intent.end.map(|end| match end {
         Ending::Destroy => "destroy the stack".to_owned(),
         Ending::Release => "release the stack".to_owned(),
     });
-    end.into_iter().chain(OPERATIONS.iter().flat_map(|operation| (operation.describe)(intended))).collect()
+    end.into_iter()
+        .chain(OPERATIONS.iter().flat_map(|operation| (operation.describe)(resolved_intent)))
+        .collect()
 }
 
 /// Shortens a run's identity for display, for example to `ann@laptop/4711`. The dropped suffix only distinguishes

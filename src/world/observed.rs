@@ -59,7 +59,7 @@ pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
 pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
-pub use journal::{Intended, Journal};
+pub use journal::{Journal, ResolvedIntent};
 pub use members::{EtcdReading, Members};
 pub use mixup::Mixup;
 pub use neighbours::Neighbours;

@@ -29,7 +29,7 @@ pub fn blank() -> Draft {
         etcd: None,
         recorded: None,
         version: "3.6.16".into(),
-        intended: Default::default(),
+        resolved_intent: Default::default(),
         saved: None,
         guard: Default::default(),
         kept_accounts: None,

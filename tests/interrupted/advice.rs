@@ -349,7 +349,7 @@ impl OnCall {
         }
         {
             let mut state = self.world.state.borrow_mut();
-            state.rules.restores = plan.intended.restore.is_some();
+            state.rules.restores = plan.resolved_intent.restore.is_some();
             state.rules.downtime = flags.contains(&"--allow-downtime") || state.rules.restores;
         }
         if let Ended::Report(Report { outcome: Outcome::Stopped { title, reason, .. }, .. }) =

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Intent, Plan, action_hashes, is_left_of, resumes},
     report::{Outcome, Report},
     stack::parse_and_check,
-    world::observed::Intended,
+    world::observed::ResolvedIntent,
 };
 
 use crate::simulator::{Ended, Fault, Simulator};
@@ -126,12 +126,14 @@ impl Goal {
             asked = asked
                 || journal.and_then(|journal| journal.run).is_some_and(|run| {
                     // That has progressed since.
-                    let maintained = plan.intended.maintained.clone();
-                    let Intended { read, keys_are_back, .. } = plan.intended.clone();
+                    let maintained = plan.resolved_intent.maintained.clone();
+                    let ResolvedIntent { read, keys_are_back, .. } = plan.resolved_intent.clone();
                     // A cluster that is forgotten leaves only the keys of its restore.
-                    let forgotten = run.intended.put_back.as_ref().and(plan.intended.restore.clone());
-                    let restore = run.intended.restore.clone().or(forgotten);
-                    Intended { maintained, read, keys_are_back, restore, ..run.intended } == plan.intended
+                    let forgotten =
+                        run.resolved_intent.put_back.as_ref().and(plan.resolved_intent.restore.clone());
+                    let restore = run.resolved_intent.restore.clone().or(forgotten);
+                    ResolvedIntent { maintained, read, keys_are_back, restore, ..run.resolved_intent }
+                        == plan.resolved_intent
                 });
         }
         stopped.dedup();
@@ -174,7 +176,7 @@ impl Goal {
         let journal = world.read().journal.clone();
         let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished()) else { return Ok(()) };
         // A run goes on to its rebuild by itself, but a new run needs an approval for it.
-        let starts_rebuild = run.intended.owes_rebuild() && plan.intended.is_rebuild();
+        let starts_rebuild = run.resolved_intent.owes_rebuild() && plan.resolved_intent.is_rebuild();
         if self.undisturbed
             && !starts_rebuild
             && !resumes(&run.actions, &action_hashes(&plan.steps))

@@ -41,7 +41,7 @@ pub fn ended(world: &Simulator, intent: &Intent) -> Result<(), String> {
             return sound(world);
         }
         if let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished())
-            && run.intended.end == intent.end
+            && run.resolved_intent.end == intent.end
             && !resumes(&run.actions, &action_hashes(&plan.steps))
         {
             return Err(format!("the approval does not hold for the rest: {:?}", titles(&plan)));
@@ -53,7 +53,7 @@ pub fn ended(world: &Simulator, intent: &Intent) -> Result<(), String> {
         }
         let journal = world.read().journal.clone();
         let run = journal.as_ref().and_then(|journal| journal.run.as_ref());
-        asked = asked || run.is_some_and(|run| run.intended == plan.intended);
+        asked = asked || run.is_some_and(|run| run.resolved_intent == plan.resolved_intent);
     }
     Err(format!("not at an end after six runs: {:?}", titles(&world.plan_with(&again))))
 }

@@ -68,7 +68,7 @@ fn journal(world: &Simulator) -> Journal {
 /// The proofs in the journal for this repair, the oldest first.
 fn proofs(world: &Simulator, repair: Repair) -> Vec<String> {
     let Journal { history, run, .. } = journal(world);
-    let all = history.into_iter().map(|run| run.repairs).chain(run.map(|run| run.intended.repairs));
+    let all = history.into_iter().map(|run| run.repairs).chain(run.map(|run| run.resolved_intent.repairs));
     all.filter_map(|mut repairs| repairs.remove(&repair)).collect()
 }
 

@@ -139,7 +139,7 @@ impl State {
     /// A client deletes the last key that has come back, and writes one that may not have.
     pub fn meddle(&mut self) {
         let run = self.journal.as_ref().and_then(|journal| journal.unfinished());
-        let Some(asked) = run.and_then(|run| run.intended.put_back.as_ref()) else { return };
+        let Some(asked) = run.and_then(|run| run.resolved_intent.put_back.as_ref()) else { return };
         self.history.planned_at.get_or_insert(asked.planned_at);
         if self.found_by_clients && self.leader.is_some() {
             let back =

@@ -342,7 +342,7 @@ impl Simulator {
     /// Carries out a plan, until it ends or crashes.
     pub fn run(&self, plan: &Plan) -> Ended {
         // The rest of an interrupted destroy is approved with its own digest.
-        let own = plan.intended.end.and(plan.digest.as_ref()).map(|digest| digest.0.clone());
+        let own = plan.resolved_intent.end.and(plan.digest.as_ref()).map(|digest| digest.0.clone());
         self.run_as(plan, own.unwrap_or_else(|| "test".into()))
     }
 

@@ -10,7 +10,7 @@ use etcdctl_stack::{
         binding::Bound,
         object::{Kind, ObjectKey},
     },
-    world::observed::{Intended, LeaseHolder, Lookup, guard::Pause, journal::Run},
+    world::observed::{LeaseHolder, Lookup, ResolvedIntent, guard::Pause, journal::Run},
 };
 use jiff::SignedDuration;
 
@@ -45,7 +45,7 @@ impl Guard {
     }
 
     fn of(mut world: World) -> Guard {
-        world.journal().run = Some(Run { finished_at: Some(NOW), ..run(Intended::default(), None) });
+        world.journal().run = Some(Run { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
         Guard { world, waits: Waits::default() }
     }
 
@@ -111,7 +111,7 @@ fn guard_does_nothing_for_a_healthy_cluster() {
 
 #[test]
 fn guard_is_inactive_if_paused_or_a_run_is_unfinished_or_no_cluster_can_be_read() {
-    let interrupted = |world: &mut World| world.journal().run = Some(run(Intended::default(), None));
+    let interrupted = |world: &mut World| world.journal().run = Some(run(ResolvedIntent::default(), None));
     let running = |world: &mut World| {
         interrupted(world);
         world.live.lease = Lookup::Found(LeaseHolder { identity: "ada@laptop".into(), until: days(1) });

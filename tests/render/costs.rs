@@ -7,7 +7,7 @@ use etcdctl_stack::{
     plan::{Allowances, Cost, Draft, Which, action_hashes},
     report::{Unfinished, unfinished},
     world::observed::{
-        Intended, Journal, LeaseHolder, Live, Lookup,
+        Journal, LeaseHolder, Live, Lookup, ResolvedIntent,
         journal::{Replaced, Restored, Run, Source, StepCount},
     },
 };
@@ -288,9 +288,9 @@ fn killed(plan: &Draft, who: &str) -> Live {
         actions: action_hashes(&plan.steps),
         who: who.to_owned(),
         tool_version: "0.1.0".into(),
-        intended: Intended {
+        resolved_intent: ResolvedIntent {
             replace: BTreeMap::from([("orders-1".into(), replaced)]),
-            ..Intended::default()
+            ..ResolvedIntent::default()
         },
         steps: StepCount { all: 8, done: 2 },
         ..Run::started(NOW)
@@ -342,7 +342,8 @@ fn plan_does_not_resume_an_unrelated_or_finished_run() {
     // The steps that abandon a restore may also be among its own.
     let mut restoring = live.clone();
     let Lookup::Found(Journal { run: Some(run), .. }) = &mut restoring.journal else { panic!("no run") };
-    run.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+    run.resolved_intent.restore =
+        Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
     assert_eq!(unfinished(&finished(&world), &restoring, NOW), None);
     let mut over = live;
     if let Lookup::Found(Journal { run: Some(run), .. }) = &mut over.journal {

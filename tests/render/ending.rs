@@ -32,7 +32,7 @@ fn ends(end: Ending, verb: Verb) -> Draft {
         ];
         plan.voters.after = 0;
     }
-    plan.intended.end = Some(end);
+    plan.resolved_intent.end = Some(end);
     plan.unchanged = Vec::new();
     Draft { changes: vec![change], steps: vec![step], ..plan }
 }

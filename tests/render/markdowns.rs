@@ -150,7 +150,7 @@ fn destroy() -> Draft {
         Cost::DataLoss { pvc: "data-orders-0".into() },
         Cost::Deletion { object: "Secret/orders-peer-ca".parse().expect("an object") },
     ];
-    plan.intended.end = Some(Ending::Destroy);
+    plan.resolved_intent.end = Some(Ending::Destroy);
     plan.voters.after = 0;
     let goes = Change { verb: Verb::Delete, ..made(key(Kind::StatefulSet, "orders"), json!(null)) };
     let steps = vec![
@@ -162,7 +162,7 @@ fn destroy() -> Draft {
 
 fn release() -> Draft {
     let mut plan = worlds::unchanged();
-    plan.intended.end = Some(Ending::Release);
+    plan.resolved_intent.end = Some(Ending::Release);
     let released = Change { verb: Verb::Release, ..made(key(Kind::StatefulSet, "orders"), json!({})) };
     let steps = vec![step("release StatefulSet/etcd-orders/orders", None)];
     Draft { changes: vec![released], steps, unchanged: Vec::new(), ..plan }

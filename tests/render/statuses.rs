@@ -466,7 +466,7 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
         (State::Unhealthy, Some(CLUSTER), vec!["it has no pods".to_owned()], Some(Next::Plan))
     );
     let mut run = Run { finished_at: Some(NOW), ..crate::histories::run() };
-    run.intended.end = Some(Ending::Destroy);
+    run.resolved_intent.end = Some(Ending::Destroy);
     observed.live.journal = Lookup::Found(Journal { run: Some(run), ..Journal::default() });
     assert!(self::told(&observed).problems[0].text().starts_with("it was destroyed by"));
 }

@@ -147,7 +147,7 @@ async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, 
     let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
     Ok(StackState {
         last_file: run.map(|run| run.stack.clone()),
-        is_running: !stateful_set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
+        is_running: !stateful_set.is_absent() || run.is_some_and(|run| run.resolved_intent.end.is_none()),
     })
 }
 

@@ -111,7 +111,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     let objects = missing.deleted_objects();
     let objects = (!objects.is_empty()).then(|| join_names(&objects));
     let deletions: Vec<String> = data.into_iter().chain(objects).collect();
-    let (question, expected_answer) = if let Some(end) = plan.intended.end {
+    let (question, expected_answer) = if let Some(end) = plan.resolved_intent.end {
         (destroy_or_release_prompt(end, &deletions, &plan.stack), plan.stack.as_str())
     } else if deletions.is_empty() && missing.rollback {
         (rollback_prompt(plan), plan.stack.as_str())

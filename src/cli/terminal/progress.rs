@@ -212,7 +212,7 @@ impl Progress {
         clients: Option<Clients>,
     ) {
         let is_finished = report.outcome == Outcome::Completed && report.left.is_empty();
-        let clients = if is_finished && plan.intended.end.is_none() { clients } else { None };
+        let clients = if is_finished && plan.resolved_intent.end.is_none() { clients } else { None };
         let report = &mut report.clone();
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
             details.iter_mut().chain([reason]).for_each(|text| text.set_target(target));
@@ -233,7 +233,7 @@ impl Progress {
                     self.say(message!("To test the connection from a pod: {command}", command));
                 }
             }
-            self.say_rendered(&render::report(report, plan.intended.end, target, flags, style));
+            self.say_rendered(&render::report(report, plan.resolved_intent.end, target, flags, style));
             if let Some(warning) = self.rolled_back.take().and_then(|event| render::event(&event, style)) {
                 self.say_rendered(&warning);
             }

@@ -141,7 +141,7 @@ impl<'a> Locked<'a> {
         let options = Options { approved: digest.to_owned(), ..self.options.clone() };
 
         self.report_steps_before_lock(events);
-        if plan.intended.restore.is_none() && plan.intended.put_back.is_none() {
+        if plan.resolved_intent.restore.is_none() && plan.resolved_intent.put_back.is_none() {
             // The pod that has listed the backups must not keep their PVC, or a member's place in a quota.
             self.world.end_relay_pod().await;
         }
@@ -152,7 +152,7 @@ impl<'a> Locked<'a> {
             return report;
         }
 
-        let mut report = if plan.intended.owes_rebuild() && report.outcome == Outcome::Completed {
+        let mut report = if plan.resolved_intent.owes_rebuild() && report.outcome == Outcome::Completed {
             Box::pin(self.rebuild_and_verify(report.done, &options, stop, events)).await
         } else {
             self.finish_and_verify(planned, report, &options, stop, events).await
@@ -250,7 +250,7 @@ impl<'a> Locked<'a> {
         let has_succeeded = report.outcome == Outcome::Completed && report.left.is_empty();
         if has_new_settings
             && has_succeeded
-            && planned.plan.intended.end.is_none()
+            && planned.plan.resolved_intent.end.is_none()
             && let Err(failure) = forget_settings_before(&self.world).await
         {
             let title = "record that the run has succeeded".to_owned();
@@ -263,7 +263,7 @@ impl<'a> Locked<'a> {
     /// failed because of another run's changes. `destroy` and `release` delete the lock themselves.
     async fn blame_lost_lock(&self, plan: &Plan, report: &mut Report) {
         if matches!(report.outcome, Outcome::Stopped { .. })
-            && plan.intended.end.is_none()
+            && plan.resolved_intent.end.is_none()
             && let Err(Failure::LockLost(reason)) = self.world.hold_lock().await
         {
             report.outcome = Outcome::LockLost(reason);
@@ -307,7 +307,7 @@ impl<'a> Locked<'a> {
         }
         let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
         let must_pass =
-            backup_test::must_pass(&planned.desired, &planned.observed.live, &planned.plan.intended);
+            backup_test::must_pass(&planned.desired, &planned.observed.live, &planned.plan.resolved_intent);
         let warning = |text| Event::Warning { code: "apply::backup_test".to_owned(), text };
         match Box::pin(self.world.test_backup(stop, say_waiting)).await {
             Verdict::Failed(text) if must_pass => {
@@ -343,7 +343,7 @@ impl<'a> Locked<'a> {
         let Planned { plan, desired, observed } = planned;
         let is_served = steps_until_restored_data_is_served(plan, &desired.names)
             .is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(warning) = client_restart_warning(desired, observed, &plan.intended)
+        if let Some(warning) = client_restart_warning(desired, observed, &plan.resolved_intent)
             && is_served
         {
             events(Event::Warning { code: "apply::restart_clients".to_owned(), text: warning.message });

@@ -28,7 +28,7 @@ pub(super) async fn check_source_stays_stopped(
 ) {
     let has_moved =
         report.done >= steps && matches!(report.outcome, Outcome::Completed | Outcome::Stopped { .. });
-    let Some(cluster) = planned.plan.intended.move_source_id() else { return };
+    let Some(cluster) = planned.plan.resolved_intent.move_source_id() else { return };
     if !has_moved {
         return;
     }

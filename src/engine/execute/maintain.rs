@@ -73,7 +73,7 @@ impl<W: World> Run<'_, W> {
     /// compaction is done.
     async fn record_maintenance_progress(&mut self, member: Option<&str>) -> Result<(), Halt> {
         if let Some(run) = &mut self.journal.run {
-            run.intended.maintained.get_or_insert_default().extend(member.map(str::to_owned));
+            run.resolved_intent.maintained.get_or_insert_default().extend(member.map(str::to_owned));
         }
         self.write_journal().await
     }

@@ -26,7 +26,8 @@ impl<W: World> Run<'_, W> {
     /// directory. If this restore or an earlier restore has switched directories, the suggestion is
     /// `--restore previous`. For other runs, the only suggestion is to revert a wrong image.
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
-        let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
+        let instead_of =
+            plan.resolved_intent.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
         let step = if self.has_begun { plan.steps.get(done) } else { None };
         let returning = match step {
@@ -52,7 +53,7 @@ impl<W: World> Run<'_, W> {
         let way_back = match instead_of {
             None => lacks_image.then_some(WayBack::Revert),
             // `--restore previous` would resume this run.
-            Some(_) if has_switched && plan.intended.is_rebuild() => None,
+            Some(_) if has_switched && plan.resolved_intent.is_rebuild() => None,
             Some(_) if has_switched || has_left_served_data => {
                 self.journal.previous().map(|_| WayBack::Previous)
             }

@@ -49,8 +49,8 @@ impl<W: World> Run<'_, W> {
         let SnapshotFile { sha256, path } = self.snapshot_to_restore()?;
         let origin = Origin::Snapshot { sha256, path };
         if let Some(run) = &mut self.journal.run {
-            run.intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
-            run.intended.restore = None;
+            run.resolved_intent.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
+            run.resolved_intent.restore = None;
         }
 
         self.journal = std::mem::take(&mut self.journal).without_cluster_records();
@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
         // A recovery is planned before its snapshot is saved, so the plan cannot name the snapshot. By now,
         // `forget_cluster` has recorded the snapshot in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
-        let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
+        let recorded = self.journal.run.as_ref().and_then(|run| run.resolved_intent.put_back.clone());
         let keys = match &recorded {
             Some(recorded) if lacks_snapshot => recorded,
             _ => planned,
@@ -87,7 +87,7 @@ impl<W: World> Run<'_, W> {
             self.clear_missing_keys_annotation().await?;
         }
         if let Some(run) = &mut self.journal.run {
-            run.intended.keys_are_back = true;
+            run.resolved_intent.keys_are_back = true;
         }
         self.write_journal().await
     }

@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
         let cluster = self.journal.cluster_id.unwrap_or(Id(0));
         let saved = self.journal.run.as_ref().and_then(|run| run.snapshot.clone());
         let mut best = if after_survivors { saved } else { None };
-        let is_rebuild = self.journal.unfinished().is_some_and(|run| run.intended.is_rebuild());
+        let is_rebuild = self.journal.unfinished().is_some_and(|run| run.resolved_intent.is_rebuild());
         // An empty database is of no use to a recovery, but a rebuild takes the data as it is.
         let too_old = if is_rebuild { i64::MIN } else { EMPTY_REVISION };
         let mut read = BTreeMap::new();
@@ -76,7 +76,7 @@ impl<W: World> Run<'_, W> {
             read.insert(name.clone(), revision);
         }
         if let Some(run) = &mut self.journal.run {
-            run.intended.read.extend(read);
+            run.resolved_intent.read.extend(read);
             run.snapshot.clone_from(&best);
         }
         self.write_journal().await?;

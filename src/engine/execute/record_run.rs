@@ -44,7 +44,7 @@ impl<W: World> Run<'_, W> {
     /// the current one. Also deletes the helper pods that an interrupted run has left.
     pub(super) async fn record_run_start(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
-        self.is_repair = !plan.intended.repairs.is_empty();
+        self.is_repair = !plan.resolved_intent.repairs.is_empty();
         self.reconcile_data_dirs().await?;
         // The previous run's journal entry is about to be replaced, and may be the only record of missing keys.
         self.annotate_missing_keys().await?;
@@ -77,7 +77,7 @@ impl<W: World> Run<'_, W> {
             started_at: self.world.now(),
             finished_at: None,
             earliest_start: None,
-            intended: plan.intended.clone(),
+            resolved_intent: plan.resolved_intent.clone(),
             summary,
             audit: self.build_audit_record(plan).await,
             steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
@@ -159,7 +159,7 @@ impl<W: World> Run<'_, W> {
         // If the stack is destroyed before it has served the data from `--move-in`, members must never start on that
         // data later.
         let is_destroyed =
-            self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
+            self.journal.run.as_ref().is_some_and(|run| run.resolved_intent.end == Some(Ending::Destroy));
         if is_destroyed && self.journal.moving.is_some() {
             self.discard_unused_copy().await?;
         }
@@ -307,9 +307,9 @@ fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
         // The two phases of `--restore previous` share a digest, but each has its own actions and snapshot.
-        let is_same_phase = last.intended.is_rebuild() == run.intended.is_rebuild();
+        let is_same_phase = last.resolved_intent.is_rebuild() == run.resolved_intent.is_rebuild();
         let resumes = last.finished_at.is_none() && last.digest == run.digest && is_same_phase;
-        if resumes && run.intended.end != Some(Ending::Destroy) {
+        if resumes && run.resolved_intent.end != Some(Ending::Destroy) {
             run.snapshot.clone_from(&last.snapshot);
         }
         // The resumed plan only has the remaining steps, so keep the original approval.
@@ -346,7 +346,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         started_at,
         finished_at,
         earliest_start: _,
-        intended,
+        resolved_intent,
         summary,
         audit,
         steps,
@@ -364,7 +364,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         audit,
         steps,
         snapshot,
-        repairs: intended.repairs,
+        repairs: resolved_intent.repairs,
     }
 }
 
@@ -377,7 +377,7 @@ mod tests {
     use crate::{
         engine::execute::fake::Fake,
         value::member::{Id, Role},
-        world::observed::{Intended, journal::Snapshot},
+        world::observed::{ResolvedIntent, journal::Snapshot},
     };
 
     fn run(digest: &str, seconds: i64) -> journal::Run {
@@ -465,8 +465,8 @@ mod tests {
 
     #[test]
     fn resumed_destroy_uses_the_snapshot_from_its_plan() {
-        let intended = Intended { end: Some(Ending::Destroy), ..Intended::default() };
-        let last = journal::Run { snapshot: saved_snapshot(), intended, ..run("a", 1) };
+        let resolved_intent = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
+        let last = journal::Run { snapshot: saved_snapshot(), resolved_intent, ..run("a", 1) };
         for named in [None, saved_snapshot()] {
             let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
             set_current_run(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });

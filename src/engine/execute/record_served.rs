@@ -121,7 +121,7 @@ impl<W: World> Run<'_, W> {
         let switched = |restored: &Restored| restored.instead_of.as_deref() != Some(self.active_data_dir());
         let last = self.journal.unfinished_restore();
         let is_dropped =
-            last.is_some_and(|last| switched(last) && plan.intended.restore.as_ref() != Some(last));
+            last.is_some_and(|last| switched(last) && plan.resolved_intent.restore.as_ref() != Some(last));
         if has_switched_dirs || is_dropped { self.record_choice().await } else { Ok(()) }
     }
 
@@ -183,7 +183,8 @@ impl<W: World> Run<'_, W> {
         let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // Skip runs that explicitly choose the cluster's data, such as a restore. They record the user's choice
         // themselves.
-        let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data_to_keep());
+        let restores =
+            self.journal.run.as_ref().is_some_and(|run| run.resolved_intent.chooses_data_to_keep());
         if has_switched_dirs && !restores { self.record_choice().await } else { Ok(()) }
     }
 
@@ -238,6 +239,6 @@ impl<W: World> Run<'_, W> {
 fn stops_the_cluster(plan: &Plan) -> bool {
     let stops = |action: &Action| matches!(action, Action::StopMembers { .. });
     let restores =
-        plan.intended.restore.is_some() && plan.steps.iter().flat_map(|step| &step.actions).any(stops);
-    restores || plan.intended.end == Some(Ending::Destroy)
+        plan.resolved_intent.restore.is_some() && plan.steps.iter().flat_map(|step| &step.actions).any(stops);
+    restores || plan.resolved_intent.end == Some(Ending::Destroy)
 }

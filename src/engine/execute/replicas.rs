@@ -164,7 +164,7 @@ impl<W: World> Run<'_, W> {
             let is_replaced = self
                 .journal
                 .unfinished()
-                .is_some_and(|run| run.intended.replace.contains_key(&self.names.member(ordinal)));
+                .is_some_and(|run| run.resolved_intent.replace.contains_key(&self.names.member(ordinal)));
             match self.why_pvc_not_trusted(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}

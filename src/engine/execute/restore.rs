@@ -50,7 +50,7 @@ impl<W: World> Run<'_, W> {
         // restore deletes the pods with a short grace period. This must happen before scaling down, because the
         // kubelet uses the first grace period that it is given. A rebuild reads the members' databases, so it gives
         // etcd the time to write everything to them.
-        let restore = self.journal.run.as_ref().and_then(|run| run.intended.restore.as_ref());
+        let restore = self.journal.run.as_ref().and_then(|run| run.resolved_intent.restore.as_ref());
         if restore.is_some_and(|restore| !restore.is_rebuild()) {
             self.read_expected_object(object, expects).await?;
             drop(self.world.hurry_members().await);
@@ -142,7 +142,7 @@ impl<W: World> Run<'_, W> {
     pub(super) fn snapshot_to_restore(&self) -> Result<SnapshotFile, Halt> {
         let run = self.journal.run.as_ref();
         match (
-            run.and_then(|run| Some(run.intended.restore.clone()?.source)),
+            run.and_then(|run| Some(run.resolved_intent.restore.clone()?.source)),
             run.and_then(|run| run.snapshot.clone()),
         ) {
             (Some(Source::Snapshot { sha256, path, .. }), _) | (_, Some(Snapshot { sha256, path, .. })) => {

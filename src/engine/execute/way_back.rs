@@ -49,9 +49,14 @@ impl<W: World> Run<'_, W> {
     /// more question later, which does not justify failing a restore.
     pub(super) async fn record_choice(&mut self) -> Result<(), Halt> {
         let source = self.journal.run.as_ref().and_then(|run| {
-            let is_recovery = run.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery());
-            let saved = if is_recovery || run.intended.is_rebuild() { run.snapshot.as_ref() } else { None };
-            run.intended.restored_backup().or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
+            let is_recovery =
+                run.resolved_intent.restore.as_ref().is_some_and(|restore| restore.is_recovery());
+            let saved =
+                if is_recovery || run.resolved_intent.is_rebuild() { run.snapshot.as_ref() } else { None };
+            run.resolved_intent
+                .restored_backup()
+                .or(saved.map(|saved| saved.path.as_str()))
+                .map(str::to_owned)
         });
         let via = self.answered.unwrap_or(0);
         match self.world.record_choice(via, source).await {

@@ -220,7 +220,7 @@ async fn was_pod_deleted_externally<W: World>(
         let has_lost_data =
             now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_data_loss);
         // The run itself deletes the pod of a member that it replaces.
-        let is_replaced = plan.intended.replace.contains_key(&names.member(*ordinal));
+        let is_replaced = plan.resolved_intent.replace.contains_key(&names.member(*ordinal));
         if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && has_lost_data) {
             return true;
         }

@@ -98,7 +98,7 @@ pub fn summarize_impact(plan: &Plan) -> String {
     };
     let restarts = match plan.restarts().len() {
         _ if plan.shuts_down() => "Shuts down the cluster.".to_owned(),
-        _ if plan.intended.end == Some(Ending::Release) => match &plan.etcd {
+        _ if plan.resolved_intent.end == Some(Ending::Release) => match &plan.etcd {
             Some(etcd) if etcd.has_quorum => "The cluster keeps running.".to_owned(),
             _ => "No member is stopped or started.".to_owned(),
         },
@@ -120,7 +120,7 @@ pub fn summarize_impact(plan: &Plan) -> String {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
         0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)
-            && plan.intended.put_back.is_some()
+            && plan.resolved_intent.put_back.is_some()
             && plan.needs().rollback =>
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))

@@ -40,7 +40,7 @@ impl Danger {
                 Danger::Loss
             }
             _ if !plan.needs().at_risk.is_empty() || !needed(plan).safeguards().is_empty() => Danger::Loss,
-            _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
+            _ if plan.resolved_intent.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,
             _ if plan.is_empty() => Danger::None,

@@ -65,7 +65,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         complete: plan.unread.is_empty() && plan.complete,
         errored: !plan.unread.is_empty(),
         summary: Some(summary(plan, &deleted)),
-        end: plan.intended.end,
+        end: plan.resolved_intent.end,
         goes_on_with: unfinished.cloned(),
         resource_changes: change::list_resource_changes(plan, &deleted),
         access_changes: plan.access.iter().map(access::change).collect(),

@@ -79,7 +79,7 @@ pub enum Hint<'a> {
 
 /// Returns a label and a sentence that explain what happens after an incomplete plan is applied.
 fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
-    if plan.intended.owes_rebuild() {
+    if plan.resolved_intent.owes_rebuild() {
         return [
             "Afterwards: ",
             "`apply` raises the revision, so that clients' watches fail instead of missing changes. To do so, \
@@ -87,7 +87,7 @@ fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
              That loses no writes, and the cluster gets a new ID.",
         ];
     }
-    match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
+    match plan.resolved_intent.restore.is_some() && plan.resolved_intent.rotate.is_empty() {
         true => [
             "Afterwards: ",
             "`apply` updates etcd's users and roles to match the stack file. If that takes read access away \
@@ -145,8 +145,8 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
         plan.against.as_ref().map_or_else(|| format!("context {}", escaped(&plan.target.context)), recording),
         format!("namespace {}{}", escaped(&plan.namespace), namespace_suffix(plan)),
     ];
-    if plan.intended.end.is_some() && plan.blocked.is_empty() {
-        parts.push(style.bad(report::command(plan.intended.end)));
+    if plan.resolved_intent.end.is_some() && plan.blocked.is_empty() {
+        parts.push(style.bad(report::command(plan.resolved_intent.end)));
     }
     parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", escaped(digest.short()))));
     let mut text = format!("{}\n", style.join(2, &parts));
@@ -235,7 +235,7 @@ fn format_database_size(etcd: &Etcd) -> String {
 }
 
 fn render_empty_plan(plan: &Plan, view: View<'_>, style: Style) -> String {
-    match plan.intended.end {
+    match plan.resolved_intent.end {
         Some(Ending::Destroy) => return format!("{}\n", style.good("Nothing left to destroy.")),
         Some(Ending::Release) => return format!("{}\n", style.good("Nothing left to release.")),
         None => {}
@@ -393,7 +393,7 @@ fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
 
 /// Returns the label for the command that applies a plan, such as `Apply it:`.
 pub fn apply_label(plan: &Plan) -> &'static str {
-    match plan.intended.end {
+    match plan.resolved_intent.end {
         Some(Ending::Destroy) => "Destroy it:",
         Some(Ending::Release) => "Release it:",
         None => "Apply it:",
@@ -402,7 +402,7 @@ pub fn apply_label(plan: &Plan) -> &'static str {
 
 /// Returns the command that applies exactly this plan. `flags` must already be quoted for a shell.
 pub fn apply_command(plan: &Plan, digest: &str, target: &Target, flags: Vec<String>) -> Command {
-    let command = Command::tool(report::command(plan.intended.end));
+    let command = Command::tool(report::command(plan.resolved_intent.end));
     command.quoted_args(flags).args(["--expect", digest]).with_target(target)
 }
 

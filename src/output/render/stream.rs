@@ -398,7 +398,7 @@ pub fn event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Ti
 /// Returns the final lines of a run: the error or the final totals, if there are any, and then `apply_summary`.
 pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let Report { outcome, done, left } = report.clone();
-    let end = plan.intended.end;
+    let end = plan.resolved_intent.end;
     let is_complete = outcome == Outcome::Completed && left.is_empty();
     let (level, how) = match &outcome {
         Outcome::Completed => ("info", run_wording(end).done.to_lowercase().into()),

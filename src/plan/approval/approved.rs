@@ -101,7 +101,7 @@ impl Approval {
         let is_approved_run = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or dropped after the approval.
-            let has_same_operations = plan.intended.is_same(&run.intended)
+            let has_same_operations = plan.resolved_intent.is_same(&run.resolved_intent)
                 || (plan.is_empty() && self.requests_same_operations(intent, run));
             unfinished
                 && has_same_operations
@@ -119,7 +119,7 @@ impl Approval {
 
     /// Returns true if the command-line flags request the same operations as `run`. Always true for a saved plan.
     fn requests_same_operations(&self, requested: &Intent, run: &Run) -> bool {
-        self.saved.is_some() || requested.repeats(&run.intended)
+        self.saved.is_some() || requested.repeats(&run.resolved_intent)
     }
 }
 
@@ -140,7 +140,7 @@ fn find_completed_run<'a>(
 
 /// Returns true if the user gave a different snapshot path from the one that `run` recorded.
 fn has_different_snapshot_path(requested: &Restore, run: &Run) -> bool {
-    match (requested, run.intended.restore.as_ref().map(|restored| &restored.source)) {
+    match (requested, run.resolved_intent.restore.as_ref().map(|restored| &restored.source)) {
         (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,
         _ => false,
     }

@@ -19,7 +19,7 @@ use crate::{
         object::{Kind, ObjectKey},
         version::PLAN_SEMANTICS,
     },
-    world::observed::{Intended, Live, Lookup, Members, Observed, Proposal, Pvc},
+    world::observed::{Live, Lookup, Members, Observed, Proposal, Pvc, ResolvedIntent},
 };
 
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
@@ -60,7 +60,7 @@ pub fn basis(plan: &Draft, desired: &Desired, observed: &Observed, dry_runs: &[C
         let set: Vec<Value> = on_object.map(foreign_field_input).collect();
         (!set.is_empty()).then(|| (key.clone(), sha256(&json!(set))))
     };
-    let mut operations = operations_input(&plan.intended, &observed.live);
+    let mut operations = operations_input(&plan.resolved_intent, &observed.live);
     if let Some(accounts) = &plan.adopted_accounts {
         operations["adopted_accounts"] = json!(accounts);
     }
@@ -128,12 +128,12 @@ fn is_unaltered_role_binding(plan: &Draft, key: &ObjectKey, proposal: &Proposal)
 /// The UIDs of the pods to restart are left out, because a pod that is recreated in the meantime should still be
 /// restarted. If the latest run has finished, we hash its start time instead. This ensures that one approval covers
 /// only one restart.
-fn operations_input(intended: &Intended, live: &Live) -> Value {
-    let mut value = json!(intended);
+fn operations_input(resolved_intent: &ResolvedIntent, live: &Live) -> Value {
+    let mut value = json!(resolved_intent);
     let runs = live.journal.found().into_iter().flat_map(|journal| &journal.run);
     let last = runs.filter(|run| run.finished_at.is_some()).map(|run| run.started_at).next();
-    let since = if intended.restart.is_empty() { None } else { last };
-    value["restart"] = json!([intended.restart.keys().collect::<Vec<_>>(), since]);
+    let since = if resolved_intent.restart.is_empty() { None } else { last };
+    value["restart"] = json!([resolved_intent.restart.keys().collect::<Vec<_>>(), since]);
     // The snapshot may have a different path on another machine.
     for pointer in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
         value.pointer_mut(pointer).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));

@@ -13,7 +13,7 @@ impl Draft {
     ///
     /// The requirement is turned on in the first step and off in the last, so it also holds if the run fails halfway.
     pub(in crate::plan) fn add_expect_requirement(&mut self, require_expect: bool, live: &Live) {
-        if !self.is_applicable() || self.intended.end.is_some() {
+        if !self.is_applicable() || self.resolved_intent.end.is_some() {
             return;
         }
         match (require_expect, live.journal.found().and_then(|journal| journal.expect_required_since)) {

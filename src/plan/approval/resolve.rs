@@ -30,7 +30,7 @@ use crate::{
         repair::Repair,
     },
     world::{
-        observed::{Intended, Live, Observed, journal::Replaced},
+        observed::{Live, Observed, ResolvedIntent, journal::Replaced},
         roster::{MemberFacts, Roster},
     },
 };
@@ -38,7 +38,7 @@ use crate::{
 /// The result of resolving the requested operations.
 pub struct Resolved {
     /// The resolved operations, including any from an unfinished run.
-    pub intended: Intended,
+    pub resolved_intent: ResolvedIntent,
     /// The problems that prevent requests from being resolved.
     pub unresolved: Vec<Blocked>,
     /// Warnings about cancelled replacements, and about a restored database that would be full.
@@ -54,42 +54,45 @@ pub fn resolve(
     now: Timestamp,
 ) -> Resolved {
     let live = &observed.live;
-    let mut intended = intent.unfinished_run(live).map(|run| run.intended.clone()).unwrap_or_default();
+    let mut resolved_intent =
+        intent.unfinished_run(live).map(|run| run.resolved_intent.clone()).unwrap_or_default();
     // When a user resumes the guard's repair, the run no longer counts as a repair. Members that respond again do not
     // need to be replaced.
-    if !std::mem::take(&mut intended.repairs).is_empty() {
+    if !std::mem::take(&mut resolved_intent.repairs).is_empty() {
         let is_back =
             |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(MemberFacts::answer).is_some();
-        intended.replace.retain(|_, old| !is_back(old));
+        resolved_intent.replace.retain(|_, old| !is_back(old));
     }
-    let cancelled = reverted::cancel_replacements(desired, live, roster, intent, &mut intended.replace);
-    let mut unresolved = resolve_replacements(desired, observed, roster, intent, &mut intended.replace);
+    let cancelled =
+        reverted::cancel_replacements(desired, live, roster, intent, &mut resolved_intent.replace);
+    let mut unresolved =
+        resolve_replacements(desired, observed, roster, intent, &mut resolved_intent.replace);
     let every_pod = pod_uids_by_name(live);
-    let left = every_pod.iter().any(|(name, uid)| intended.restart.get(name) == Some(uid));
+    let left = every_pod.iter().any(|(name, uid)| resolved_intent.restart.get(name) == Some(uid));
     if intent.restart && !left {
-        intended.restart = every_pod;
+        resolved_intent.restart = every_pod;
     }
-    for id in &intent.remove - &intended.remove {
+    for id in &intent.remove - &resolved_intent.remove {
         match require_unknown_member(desired, roster, id) {
-            Ok(()) => drop(intended.remove.insert(id)),
+            Ok(()) => drop(resolved_intent.remove.insert(id)),
             Err(reason) => unresolved.push(reason),
         }
     }
     if intent.maintain {
         // A second `--maintain` starts over, because there may be more space to free by now.
-        (intended.maintain, intended.maintained) = (true, None);
+        (resolved_intent.maintain, resolved_intent.maintained) = (true, None);
     }
-    unresolved.extend(resolve_fields_to_take(desired, observed, intent, foreign, &mut intended.take));
-    unresolved.extend(adopt::resolve(desired, live, intent, &mut intended.adopt));
-    unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
-    lost_ca::resolve(desired, live, intent, &mut intended, now);
-    unresolved.extend(keys::resolve(desired, observed, intent, &mut intended));
+    unresolved.extend(resolve_fields_to_take(desired, observed, intent, foreign, &mut resolved_intent.take));
+    unresolved.extend(adopt::resolve(desired, live, intent, &mut resolved_intent.adopt));
+    unresolved.extend(rotation::resolve(desired, live, intent, &mut resolved_intent));
+    lost_ca::resolve(desired, live, intent, &mut resolved_intent, now);
+    unresolved.extend(keys::resolve(desired, observed, intent, &mut resolved_intent));
     let restore = if keys::is_key_restore_requested(desired, intent) { None } else { intent.restore.clone() };
     let intent = &Intent { restore, ..intent.clone() };
-    unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
+    unresolved.extend(restore::resolve(desired, live, roster, intent, &mut resolved_intent));
     let full =
         if unresolved.is_empty() { restore::full_database_warning(desired, roster, intent) } else { None };
-    Resolved { intended, unresolved, warnings: cancelled.into_iter().chain(full).collect() }
+    Resolved { resolved_intent, unresolved, warnings: cancelled.into_iter().chain(full).collect() }
 }
 
 /// Adds the members named by `--replace` to `replace`. Also adds adopted members that have no volume yet, and members

@@ -14,7 +14,7 @@ use crate::{
         object::{Kind, ObjectKey},
         put_back::{Origin, PutBack},
     },
-    world::observed::{Intended, Journal, Live, journal::Run},
+    world::observed::{Journal, Live, ResolvedIntent, journal::Run},
 };
 
 /// Returns the content hash of every action in `steps`, in order.
@@ -48,7 +48,7 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 /// the plan must not skip that snapshot. A plan skips it with `--skip-snapshot`, or if a restore has no member left
 /// to take the snapshot from.
 pub fn is_left_of(run: &Run, plan: &Draft, skips_snapshot: bool) -> bool {
-    let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
+    let cannot_save = plan.resolved_intent.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
         && [&plan.steps, &without_saved_checksum(run, &plan.steps)]
             .iter()
@@ -91,8 +91,12 @@ fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
 
 /// Returns true if the current plan removes a member or replaces a data directory that the earlier plan did not.
 /// This happens when another run has completed the same request in the meantime.
-pub(crate) fn destroys_different_data(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
-    let replaced = |intended: &Intended| Some(intended.restore.as_ref()?.instead_of.clone());
+pub(crate) fn destroys_different_data(
+    earlier: (&[Step], &ResolvedIntent),
+    now: (&[Step], &ResolvedIntent),
+) -> bool {
+    let replaced =
+        |resolved_intent: &ResolvedIntent| Some(resolved_intent.restore.as_ref()?.instead_of.clone());
     removed(now.0).any(|id| !removed(earlier.0).any(|shown| shown == id))
         || replaced(now.1).is_some_and(|data_dir| Some(data_dir) != replaced(earlier.1))
 }
@@ -347,11 +351,11 @@ mod tests {
                 vec![Action::RemoveMember { name, peer_url, id: Some(Id(id)), hand_over: vec![] }],
             )]
         };
-        let restores = |data_dir: &str| -> Intended {
+        let restores = |data_dir: &str| -> ResolvedIntent {
             serde_json::from_value(json!({ "restore": { "source": "survivors", "instead_of": data_dir } }))
                 .unwrap()
         };
-        let nothing = Intended::default();
+        let nothing = ResolvedIntent::default();
         assert!(destroys_different_data((&replaces(1), &nothing), (&replaces(2), &nothing)));
         assert!(!destroys_different_data((&replaces(1), &nothing), (&replaces(1), &nothing)));
         assert!(destroys_different_data((&[], &restores("a")), (&[], &restores("b"))));

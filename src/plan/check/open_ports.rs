@@ -23,7 +23,7 @@ use crate::{
 pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let key = desired.names.network_policy();
     let Some(policy) = live.object(&key) else { return };
-    if plan.intended.end.is_some() {
+    if plan.resolved_intent.end.is_some() {
         return;
     }
     let changes_policy = |action: &Action| match action {

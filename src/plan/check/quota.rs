@@ -53,7 +53,7 @@ fn replacement_storage(context: PlanContext<'_>) -> Vec<(Option<String>, Quantit
     }
     let storage = &context.desired.stack.storage;
     let members =
-        context.roster.members().filter(|member| context.intended.replace.contains_key(&member.name));
+        context.roster.members().filter(|member| context.resolved_intent.replace.contains_key(&member.name));
     let changes = members.filter_map(|member| {
         let old = member.pvc?;
         let class = storage.class.clone().or_else(|| old.class.clone());

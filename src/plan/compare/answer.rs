@@ -22,18 +22,19 @@ impl Comparison {
         context: PlanContext<'_>,
         object: &Object,
     ) -> Option<(Confidence, Value)> {
-        let PlanContext { desired, observed, intended, .. } = context;
+        let PlanContext { desired, observed, resolved_intent, .. } = context;
         let key = &object.key;
         // `status` plans an adoption from ordinary dry runs, which conflict with the managers that give up their fields.
-        let is_adopted =
-            |found: &&Object| adopt::is_pending(&intended.adopt, desired, &observed.live, object, found);
+        let is_adopted = |found: &&Object| {
+            adopt::is_pending(&resolved_intent.adopt, desired, &observed.live, object, found)
+        };
         let predecessors = observed
             .live
             .object(key)
             .filter(is_adopted)
             .map_or_else(Vec::new, |found| adopt::predecessors(desired, &observed.live, object, found));
         let is_unresolved = |conflict: &&Conflict| {
-            !field_owner::is_taken(&intended.take, key, conflict)
+            !field_owner::is_taken(&resolved_intent.take, key, conflict)
                 && !predecessors
                     .iter()
                     .any(|predecessor| predecessor.sets(&conflict.field, &conflict.manager))

@@ -40,7 +40,7 @@ impl Comparison {
         let theirs = adopt_cluster::stateful_set_to_adopt(
             context.desired,
             &context.observed.live,
-            &context.intended.adopt,
+            &context.resolved_intent.adopt,
         );
         if let Some(loaded) = theirs.and(context.observed.client_cas()) {
             before.remove(&Shows::Tls);

@@ -21,7 +21,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
     let configures_backup = is_due(desired, live, plan)
         && live.failed_backup_test.is_none()
         && !is_resumed
-        && plan.intended.restore.is_none();
+        && plan.resolved_intent.restore.is_none();
     let refuse = |reason: String, help: &str| {
         Blocked::because(Code::BackupPvc, reason, help).with_stack_key("backup.claim")
     };
@@ -31,7 +31,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live) {
         .iter()
         .flat_map(|backup| &backup.schedule)
         .any(|schedule| schedule.keep.is_some());
-    if prunes && plan.intended.restore.is_some() && !is_resumed {
+    if prunes && plan.resolved_intent.restore.is_some() && !is_resumed {
         plan.warnings.push(WarningCode::OldSnapshotsNeverPruned.warning(message!(
             "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC \
              `{name}` forever. If the PVC has no room for them, delete them with {delete}",

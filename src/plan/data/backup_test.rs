@@ -17,7 +17,7 @@ use crate::{
         streamer::is_rolled_out,
     },
     world::{
-        observed::{FailedTest, Intended, Live, Lookup},
+        observed::{FailedTest, Live, Lookup, ResolvedIntent},
         rules::{policies::isolates, restorer::OLDER_IMAGE},
     },
 };
@@ -29,9 +29,9 @@ use crate::{
 /// then counts as changed. A plan that destroys or releases the stack never tests the backup.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Draft) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
-    let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
+    let last_run = last_run.filter(|run| run.finished_at.is_some() && run.resolved_intent.end.is_none());
     let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);
-    plan.intended.end.is_none()
+    plan.resolved_intent.end.is_none()
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
 }
 
@@ -50,11 +50,14 @@ pub enum Verdict {
 ///
 /// A key that is known to be wrong always fails the test. It does not fail the run, because the plans that rely on the
 /// key need consent, and all others must go ahead.
-pub fn must_pass(desired: &Desired, live: &Live, intended: &Intended) -> bool {
+pub fn must_pass(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> bool {
     let Some(backup) = &desired.stack.backup else { return false };
     let keys = live.backup_keys.as_ref().and_then(Lookup::found);
     let has_wrong_key = keys.is_some_and(|keys| keys.contradicts(&backup.encrypt_to));
-    backup.schedule.is_some() && !has_wrong_key && intended.restore.is_none() && intended.put_back.is_none()
+    backup.schedule.is_some()
+        && !has_wrong_key
+        && resolved_intent.restore.is_none()
+        && resolved_intent.put_back.is_none()
 }
 
 /// Returns the last backup test's failure, unless the CronJob has since saved a backup or the streamer has since
@@ -223,11 +226,15 @@ mod tests {
     #[test]
     fn failed_test_fails_the_run_only_with_a_schedule_and_without_a_restore() {
         let mut desired = with_backup("");
-        assert!(must_pass(&desired, &Live::unread(), &Intended::default()));
+        assert!(must_pass(&desired, &Live::unread(), &ResolvedIntent::default()));
         let restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
-        assert!(!must_pass(&desired, &Live::unread(), &Intended { restore, ..Intended::default() }));
+        assert!(!must_pass(
+            &desired,
+            &Live::unread(),
+            &ResolvedIntent { restore, ..ResolvedIntent::default() }
+        ));
         desired.stack.backup.as_mut().unwrap().schedule = None;
-        assert!(!must_pass(&desired, &Live::unread(), &Intended::default()));
+        assert!(!must_pass(&desired, &Live::unread(), &ResolvedIntent::default()));
     }
 
     #[test]

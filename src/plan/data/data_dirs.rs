@@ -102,7 +102,8 @@ pub fn would_replace_used_data(desired: &Desired, live: &Live) -> bool {
     let has_served = !reconciled_volume_record(desired, live).is_ok_and(|record| record.served.is_nothing());
     // Moves and restores into a new stack create the first PVC themselves.
     let has_created_pvc = |journal: &Journal| {
-        journal.moving.is_some() || journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some())
+        journal.moving.is_some()
+            || journal.run.as_ref().is_some_and(|run| run.resolved_intent.restore.is_some())
     };
     let is_explained = |pvc: &Pvc| pvc.record.is_some() || live.journal.found().is_some_and(has_created_pvc);
     has_served

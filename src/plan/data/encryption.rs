@@ -23,7 +23,7 @@ const OLDER_BACKUPS: &str = "Older backups are not changed, so keep the private 
 /// `release` that saves no snapshot.
 pub fn check_removal(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) {
     let is_unencrypted = desired.stack.backup.is_some() && !desired.stack.encrypts_backups();
-    let makes_backups = plan.intended.end.is_none() || plan.steps.iter().any(Step::saves_snapshot);
+    let makes_backups = plan.resolved_intent.end.is_none() || plan.steps.iter().any(Step::saves_snapshot);
     if !is_unencrypted || !makes_backups || intent.scope.is_some() {
         return;
     }
@@ -91,14 +91,15 @@ pub fn depends_on_private_keys(plan: &Draft, desired: &Desired, live: &Live, int
 /// Returns the index of the step that applies a new `backup.encrypt_to`, or else of the first step that deletes data.
 /// Returns `None` for a restore and for the guard's repairs, which must not be held up during an outage.
 fn step_that_relies_on_keys(plan: &Draft, desired: &Desired, live: &Live, intent: &Intent) -> Option<usize> {
-    let restores =
-        intent.restore.is_some() || plan.intended.restore.is_some() || plan.intended.put_back.is_some();
+    let restores = intent.restore.is_some()
+        || plan.resolved_intent.restore.is_some()
+        || plan.resolved_intent.put_back.is_some();
     if restores || intent.scope.is_some() || plan.steps.is_empty() {
         return None;
     }
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
     let is_unchanged = last_applied_settings(live).is_some_and(|settings| settings.encrypt_to == *wanted);
-    if !is_unchanged && plan.intended.end.is_none() {
+    if !is_unchanged && plan.resolved_intent.end.is_none() {
         // Without a schedule, no object has the keys, and the whole run uses them.
         return Some(plan.step_that_applies(&desired.names.backup()).unwrap_or(0));
     }

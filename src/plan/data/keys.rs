@@ -29,7 +29,7 @@ use crate::{
         quantity::{Quantity, count},
     },
     world::{
-        observed::{EMPTY_REVISION, Intended, Members, Observed, journal::Run},
+        observed::{EMPTY_REVISION, Members, Observed, ResolvedIntent, journal::Run},
         roster::MemberFacts,
     },
 };
@@ -57,7 +57,7 @@ struct KeyRestore {
 /// Returns the key restore that the command line or an unfinished run requests. If the user repeats that run's
 /// command, the run's `planned_at` is kept.
 fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> KeyRestore {
-    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
+    let run = intent.unfinished_run(&observed.live).map(|run| &run.resolved_intent);
     let unfinished = run.and_then(|run| run.put_back.clone());
     let is_done = run.is_some_and(|run| run.keys_are_back);
     let from_flags = if is_key_restore_requested(desired, intent) {
@@ -120,16 +120,16 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
     (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
 }
 
-/// Stores the requested key restore in `intended`, and rejects invalid combinations of flags.
+/// Stores the requested key restore in `resolved_intent`, and rejects invalid combinations of flags.
 pub fn resolve(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
-    intended: &mut Intended,
+    resolved_intent: &mut ResolvedIntent,
 ) -> Option<Blocked> {
     let KeyRestore { request, is_done } = requested_key_restore(desired, observed, intent);
-    intended.put_back = request;
-    intended.keys_are_back = is_done;
+    resolved_intent.put_back = request;
+    resolved_intent.keys_are_back = is_done;
     let (reason, help) = match &intent.restore {
         _ if is_key_restore_requested(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
@@ -161,11 +161,11 @@ pub struct Planned {
 ///
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
 pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
-    let PlanContext { observed, intended, .. } = context;
-    if intended.keys_are_back {
+    let PlanContext { observed, resolved_intent, .. } = context;
+    if resolved_intent.keys_are_back {
         return Planned::default();
     }
-    let Some(request) = intended.put_back.as_ref() else {
+    let Some(request) = resolved_intent.put_back.as_ref() else {
         return Planned::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
@@ -283,7 +283,7 @@ fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Bl
     let is_stopped = context.bootstrapped && observed.members == Members::NotRunning;
     if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
-        let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
+        let help = if run.is_some_and(|run| run.resolved_intent.put_back.is_some()) {
             message!(
                 "run {abandon} to discard the unfinished run. Once the cluster has a quorum, restore the \
                  keys again",
@@ -355,7 +355,7 @@ fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Bl
 fn comparison_error(context: PlanContext<'_>, request: &PutBack, why: &NotCompared) -> Blocked {
     let PutBack { prefix, overwrite, origin, planned_at, .. } = request;
     let run = context.observed.live.journal.found().and_then(|journal| journal.unfinished());
-    let run = run.filter(|run| run.intended.put_back.as_ref() == Some(request));
+    let run = run.filter(|run| run.resolved_intent.put_back.as_ref() == Some(request));
     let plan_again = |from: &str| {
         let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
         Command::plan(Intent {

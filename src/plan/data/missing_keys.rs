@@ -8,7 +8,7 @@ use crate::{
     desired::{Desired, MISSING_KEYS},
     plan::{Command, Warning, WarningCode},
     value::{message::message, put_back::PutBack},
-    world::observed::{Intended, Journal, Live},
+    world::observed::{Journal, Live, ResolvedIntent},
 };
 
 /// If a snapshot's keys might still be missing, returns the `--restore` argument for that snapshot. Returns `None`
@@ -30,8 +30,8 @@ fn unfinished_key_restore(live: &Live) -> Option<&PutBack> {
     live.journal.found().and_then(Journal::keys_to_restore_into_new_cluster)
 }
 
-/// Returns the command that restores the missing keys, or `None` if none are missing or `intended` restores them.
-pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Command> {
+/// Returns the command that restores the missing keys, or `None` if none are missing or `resolved_intent` restores them.
+pub fn command(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> Option<Command> {
     let origin = snapshot_argument(desired, live)?;
     // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.
     let unfinished = unfinished_key_restore(live)
@@ -43,18 +43,20 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
         }
         None => keys.origin.argument_and_identity().0 == origin && keys.prefix.0.is_empty(),
     };
-    if intended.restore.is_some() || intended.put_back.as_ref().is_some_and(restores_missing_keys) {
+    if resolved_intent.restore.is_some()
+        || resolved_intent.put_back.as_ref().is_some_and(restores_missing_keys)
+    {
         return None;
     }
     Some(if unfinished.is_some() { Command::plain_apply() } else { Command::restore(&origin) })
 }
 
 /// Warns if a plan lets clients connect without first restoring the missing keys.
-pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
+pub fn warning(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> Option<Warning> {
     Some(WarningCode::KeyRestoreUnfinished.warning(message!(
         "this plan lets clients into a new cluster that may be missing keys from {snapshot}, because the \
          restore was interrupted. To restore those keys first, run {restore}",
         snapshot = snapshot_argument(desired, live)?,
-        restore = command(desired, live, intended)?,
+        restore = command(desired, live, resolved_intent)?,
     )))
 }

@@ -30,7 +30,7 @@ use crate::{
         source::{Demands, Moving, Phase, SourceError, SourceReading},
     },
     world::{
-        observed::{Intended, Journal, Live, Observed},
+        observed::{Journal, Live, Observed, ResolvedIntent},
         rules::source::{Unfit, find_endpoint_mismatch, find_move_blocker},
     },
 };
@@ -55,7 +55,7 @@ fn has_unfinished_move_run(live: &Live) -> bool {
     live.journal
         .found()
         .and_then(Journal::unfinished)
-        .is_some_and(|run| run.intended.move_source_id().is_some())
+        .is_some_and(|run| run.resolved_intent.move_source_id().is_some())
 }
 
 /// Returns true if the user passed `--move-in`, or if the plan resumes an interrupted move.
@@ -234,13 +234,17 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
 /// Warns if the plan starts members on copied data that could be stale. This applies if the journal no longer has the
 /// run that copied the data, and the source does not respond. We then cannot check whether the source has accepted
 /// writes since the copy.
-pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<Warning> {
+pub fn stale_copy_warning(
+    desired: &Desired,
+    observed: &Observed,
+    resolved_intent: &ResolvedIntent,
+) -> Option<Warning> {
     let unfinished = Unfinished::of(desired, observed)?;
     if has_unfinished_move_run(&observed.live) {
         return None;
     }
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
-    let id = intended.move_source_id()?;
+    let id = resolved_intent.move_source_id()?;
     let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
         WarningCode::StaleMoveCopy.warning(format!(
@@ -254,8 +258,8 @@ pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Int
 /// Returns the parts of the move that must still run before any member starts. The list is empty if the plan is not a
 /// move. A resumed move fences and copies the source again, unless the user has already been asked to stop the
 /// source.
-pub fn parts(PlanContext { observed, intended, .. }: PlanContext<'_>) -> Vec<MovePart> {
-    match intended.move_source_id().map(|_| recorded_phase(&observed.live)) {
+pub fn parts(PlanContext { observed, resolved_intent, .. }: PlanContext<'_>) -> Vec<MovePart> {
+    match resolved_intent.move_source_id().map(|_| recorded_phase(&observed.live)) {
         Some(Phase::Fenced) if has_unfinished_move_run(&observed.live) => {
             vec![MovePart::Fence, MovePart::Copy, MovePart::Stop]
         }
@@ -268,7 +272,7 @@ pub fn parts(PlanContext { observed, intended, .. }: PlanContext<'_>) -> Vec<Mov
 }
 
 /// Builds the step for one part of a move. Fencing counts as downtime, because writes to the source then fail.
-pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
+pub fn step(desired: &Desired, resolved_intent: &ResolvedIntent, part: MovePart) -> Step {
     let first = desired.names.member(0);
     let pod = move_in_restore_pod(&desired.stack, &desired.names);
     let title = match part {
@@ -285,7 +289,7 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
             "wait for you to stop the source: after that, the move cannot be abandoned".to_owned()
         }
     };
-    let action = intended.move_source_id().zip(desired.pvc_of(0));
+    let action = resolved_intent.move_source_id().zip(desired.pvc_of(0));
     Step::new(title, Vec::from_iter(action.map(|(source, pvc)| Action::MoveIn { part, source, pvc, pod })))
         .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
 }
@@ -293,7 +297,7 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 /// Returns the warnings for a move: which cluster is the source, what its clients need, and how the stack differs
 /// from the source. A source that is stopping or stopped might not respond. The only warning is then that the source
 /// cannot be compared with the copied data.
-pub fn warnings(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Vec<Warning> {
+pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Vec<Warning> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
         (recorded_phase(&observed.live), &observed.live.source)
     {
@@ -303,7 +307,8 @@ pub fn warnings(PlanContext { desired, observed, intended, .. }: PlanContext<'_>
              Otherwise, any writes made after the alarm was disarmed will be lost"
         ))];
     }
-    let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
+    let Some((id, source)) = resolved_intent.move_source_id().zip(require_source_status(&observed.live).ok())
+    else {
         return Vec::new();
     };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();

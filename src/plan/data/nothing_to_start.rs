@@ -57,7 +57,7 @@ fn recovery_help(PlanContext { desired, observed, .. }: PlanContext<'_>, journal
             undo = Command::apply(intent),
         );
     }
-    if journal.unfinished().is_some_and(|run| run.intended.move_source_id().is_some()) {
+    if journal.unfinished().is_some_and(|run| run.resolved_intent.move_source_id().is_some()) {
         return move_in::lost_copy_advice(move_in::CopyWrites::Possible);
     }
     way_back::help(desired, &observed.live).unwrap_or_else(|| {

@@ -237,7 +237,7 @@ fn switch_to_configmap_data_dir(journal: &mut Journal, served: &mut Served, data
         }
         // The unfinished restore was approved for a different data directory, so it must not resume.
         if let Some(run) = &mut journal.run {
-            run.intended.restore = None;
+            run.resolved_intent.restore = None;
         }
     }
     // A move only switches data directories after its source has stopped, so the phase must be `Stopped`. An older

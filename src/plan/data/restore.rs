@@ -38,7 +38,7 @@ use crate::{
     },
     world::{
         observed::{
-            Intended, Live, Observed, Pvc,
+            Live, Observed, Pvc, ResolvedIntent,
             journal::{Restored, Run, Source},
         },
         roster::{MemberFacts, Roster},
@@ -72,36 +72,46 @@ pub use staging::{Delivery, recovering_pod, snapshot_objects_to_dry_run};
 pub use version::{changes_version, old_version};
 use version::{check_restore_version, version_for_data};
 
-/// The revision that `Intended::read` stores for a volume with another cluster's data. No real database has revision
+/// The revision that `ResolvedIntent::read` stores for a volume with another cluster's data. No real database has revision
 /// 0.
 const FOREIGN_DATA_REVISION: Option<i64> = Some(0);
 
-/// Stores the requested restore in `intended`, and returns any problems that block it. If the restore is pending,
-/// also removes the operations on the old cluster's members from `intended`.
+/// Stores the requested restore in `resolved_intent`, and returns any problems that block it. If the restore is pending,
+/// also removes the operations on the old cluster's members from `resolved_intent`.
 pub fn resolve(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
     intent: &Intent,
-    intended: &mut Intended,
+    resolved_intent: &mut ResolvedIntent,
 ) -> Vec<Blocked> {
     if intent.restore.is_some() {
         // If the user repeats the restore command, read the volumes again: one of them may have been repaired.
-        intended.read.retain(|_, revision| *revision == FOREIGN_DATA_REVISION);
+        resolved_intent.read.retain(|_, revision| *revision == FOREIGN_DATA_REVISION);
     }
     let mut blocked;
-    (intended.restore, blocked) = requested_restore(desired, live, roster, intent);
-    rebuild::resolve(desired, live, roster, intent, intended);
+    (resolved_intent.restore, blocked) = requested_restore(desired, live, roster, intent);
+    rebuild::resolve(desired, live, roster, intent, resolved_intent);
     // Record which volumes hold another cluster's data. Once the pods are gone, a recovery has no other way to tell.
-    if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
+    if pending(desired, live, resolved_intent).is_some_and(|restored| restored.is_recovery()) {
         let foreign = roster.members().filter(|member| member.has_other_cluster_data());
-        intended.read.extend(foreign.map(|member| (member.name.clone(), FOREIGN_DATA_REVISION)));
+        resolved_intent.read.extend(foreign.map(|member| (member.name.clone(), FOREIGN_DATA_REVISION)));
     }
-    if pending(desired, live, intended).is_some() {
+    if pending(desired, live, resolved_intent).is_some() {
         blocked.extend(check_conflicting_flags(intent));
         // The other operations apply to members that will not exist in the restored cluster.
-        let Intended { rotate, take, adopt, restore, undone, read, reissue, .. } = std::mem::take(intended);
-        *intended = Intended { rotate, take, adopt, restore, undone, read, reissue, ..Intended::default() };
+        let ResolvedIntent { rotate, take, adopt, restore, undone, read, reissue, .. } =
+            std::mem::take(resolved_intent);
+        *resolved_intent = ResolvedIntent {
+            rotate,
+            take,
+            adopt,
+            restore,
+            undone,
+            read,
+            reissue,
+            ..ResolvedIntent::default()
+        };
     }
     blocked
 }
@@ -114,7 +124,7 @@ fn requested_restore(
     roster: &Roster<'_>,
     intent: &Intent,
 ) -> (Option<Restored>, Vec<Blocked>) {
-    let begun = intent.unfinished_run(live).and_then(|run| run.intended.restore.clone());
+    let begun = intent.unfinished_run(live).and_then(|run| run.resolved_intent.restore.clone());
     let is_returning = begun.as_ref().is_some_and(Restored::is_undo);
     let mut blocked = Vec::new();
     let source = match &intent.restore {
@@ -122,13 +132,13 @@ fn requested_restore(
             // The stack file might have changed, so recheck the snapshot's compatibility until a member has started
             // on its data.
             let needs_recheck = |run: &&Run| {
-                pending(desired, live, &run.intended).is_some()
+                pending(desired, live, &run.resolved_intent).is_some()
                     || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
             };
             let left = intent
                 .unfinished_run(live)
                 .filter(needs_recheck)
-                .and_then(|run| run.intended.restore.as_ref());
+                .and_then(|run| run.resolved_intent.restore.as_ref());
             if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
                 blocked.extend(check_snapshot_compatibility(desired, *contents));
             }
@@ -256,8 +266,12 @@ pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &In
 }
 
 /// Returns the intended restore, unless the members have already been switched to the restored data directory.
-pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
-    intended.restore.as_ref().filter(|restored| restored.instead_of == active_data_dir(desired, live))
+pub fn pending<'a>(
+    desired: &Desired,
+    live: &Live,
+    resolved_intent: &'a ResolvedIntent,
+) -> Option<&'a Restored> {
+    resolved_intent.restore.as_ref().filter(|restored| restored.instead_of == active_data_dir(desired, live))
 }
 
 /// Returns the members' data directory, or `None` if the stack has never had a cluster. A destroyed cluster still

@@ -131,7 +131,7 @@ pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<
 /// directories yet, and their current directory is not known to be outdated.
 pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
     let run = live.journal.found().and_then(Journal::unfinished);
-    let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.intended).is_some());
+    let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.resolved_intent).is_some());
     is_pending
         && !reconciled_volume_record(desired, live)
             .is_ok_and(|record| record.served.has_last_served_elsewhere(&current_data_dir(desired, live)))
@@ -146,29 +146,26 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
     if plan.replaces_lost_cluster() {
         return Some("creates an empty cluster, without the data in the backups".to_owned());
     }
-    let writes =
-        match (plan.intended.restore.as_ref().map(|restore| &restore.source), &plan.intended.put_back) {
-            (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
-            (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
-            (Some(Source::Cluster(_)), _) => {
-                "any writes that were not copied from the source cluster".to_owned()
-            }
-            (Some(Source::DataDir(_) | Source::Rebuild), _) => {
-                format!(
-                    "any writes that are only in the data directory `{}`",
-                    current_data_dir(desired, live)
-                )
-            }
-            _ if missing_keys::snapshot_argument(desired, live).is_some() => {
-                "the keys that have not been restored yet (the snapshot still has them)".to_owned()
-            }
-            (None, Some(keys)) => {
-                format!("the newer values of the keys{}", keys.prefix.under_prefix_phrase())
-            }
-            (None, None) => {
-                format!("any writes that are only in {}", describe_other_served_data_dirs(desired, live))
-            }
-        };
+    let writes = match (
+        plan.resolved_intent.restore.as_ref().map(|restore| &restore.source),
+        &plan.resolved_intent.put_back,
+    ) {
+        (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
+        (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
+        (Some(Source::Cluster(_)), _) => "any writes that were not copied from the source cluster".to_owned(),
+        (Some(Source::DataDir(_) | Source::Rebuild), _) => {
+            format!("any writes that are only in the data directory `{}`", current_data_dir(desired, live))
+        }
+        _ if missing_keys::snapshot_argument(desired, live).is_some() => {
+            "the keys that have not been restored yet (the snapshot still has them)".to_owned()
+        }
+        (None, Some(keys)) => {
+            format!("the newer values of the keys{}", keys.prefix.under_prefix_phrase())
+        }
+        (None, None) => {
+            format!("any writes that are only in {}", describe_other_served_data_dirs(desired, live))
+        }
+    };
     Some(format!("discards {writes}"))
 }
 
@@ -224,16 +221,16 @@ fn describe_data_dir_contents(journal: &Journal, record: &VolumeRecord, data_dir
 /// A pending restore never starts members on the current directory, so it only gets a warning about the newer data.
 pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Intent) {
     let live = &observed.live;
-    if plan.intended.end.is_some() {
+    if plan.resolved_intent.end.is_some() {
         return;
     }
-    let is_restoring = restore::pending(desired, live, &plan.intended).is_some();
-    let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
+    let is_restoring = restore::pending(desired, live, &plan.resolved_intent).is_some();
+    let resumes = intent.unfinished_run(live).is_some_and(|run| run.resolved_intent.restore.is_some());
     let missing_writes = if is_restoring || resumes { None } else { find_missing_writes(desired, observed) };
     let warning = missing_writes
         .map(|gap| WarningCode::StartsOlderData.warning(gap.of("this plan starts")))
-        .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.intended))
-        .or_else(|| missing_keys::warning(desired, live, &plan.intended));
+        .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.resolved_intent))
+        .or_else(|| missing_keys::warning(desired, live, &plan.resolved_intent));
     if let Some(warning) = warning
         && let Some(step) = plan.steps.iter_mut().find(|step| lets_clients_in(desired, step))
     {
@@ -322,7 +319,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 fn omitted_data_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<Warning> {
     let journal = live.journal.found()?;
     let record = reconciled_volume_record(desired, live).ok()?;
-    let started = match &plan.intended.restore.as_ref()?.source {
+    let started = match &plan.resolved_intent.restore.as_ref()?.source {
         Source::DataDir(data_dir) => data_dir.as_str(),
         _ => "",
     };

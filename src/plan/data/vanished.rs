@@ -45,7 +45,7 @@ fn has_bootstrap_begun(live: &Live) -> bool {
 
 /// Returns true if the plan begins the bootstrap of a cluster, and restores no data into it.
 pub fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
-    let restores = plan.intended.restore.is_some() || plan.intended.put_back.is_some();
+    let restores = plan.resolved_intent.restore.is_some() || plan.resolved_intent.put_back.is_some();
     plan.steps.iter().any(Step::begins_bootstrap) && !restores && !has_bootstrap_begun(live)
 }
 
@@ -130,6 +130,7 @@ pub fn first_step_after_data_is_destroyed(plan: &Draft) -> Option<usize> {
             .iter()
             .any(|action| matches!(action, Action::DeleteRecords | Action::DeleteNamespace { .. }))
     };
-    let deletes_data = plan.intended.end == Some(Ending::Destroy) && !plan.needs().data_loss.is_empty();
+    let deletes_data =
+        plan.resolved_intent.end == Some(Ending::Destroy) && !plan.needs().data_loss.is_empty();
     if deletes_data { plan.steps.iter().position(ends_install) } else { None }
 }

@@ -122,8 +122,10 @@ pub fn backups_of_lost_data(live: &Live) -> Snapshots {
 /// rollback even if the stack has no data left.
 ///
 /// Returns false for a file that is not among the stack's backups, because nothing shows that it is the older one.
-pub fn leaves_out_later_writes(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> bool {
-    let Some(path) = intended.restored_backup() else { return false };
+pub fn leaves_out_later_writes(
+    PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
+) -> bool {
+    let Some(path) = resolved_intent.restored_backup() else { return false };
     let judge = judge(desired, &observed.live);
     let Some((_, restored)) = judge.locate(path) else { return false };
     let lost = backups_of_lost_data(&observed.live).found;
@@ -137,14 +139,14 @@ pub fn leaves_out_later_writes(PlanContext { desired, observed, intended, .. }: 
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
 pub fn newer_backup_warnings(
-    context @ PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+    context @ PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
 ) -> Vec<Warning> {
-    if !intended.chooses_data_to_keep() {
+    if !resolved_intent.chooses_data_to_keep() {
         return Vec::new();
     }
     let judge = judge(desired, &observed.live);
     let beyond = backups_ahead_of_members(context);
-    let left_out = match (intended.restored_backup(), &intended.restore) {
+    let left_out = match (resolved_intent.restored_backup(), &resolved_intent.restore) {
         (Some(path), _) => judge.candidates_not_contained_in(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
         _ => beyond.iter().collect(),
@@ -157,7 +159,7 @@ pub fn newer_backup_warnings(
             backups = Command::tool("backups"),
         ))
     });
-    let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
+    let accepts = if resolved_intent.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
         ". `--allow-rollback` accepts that risk"
     } else {
         ""
@@ -195,7 +197,7 @@ pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Obje
 pub fn steps_until_restored_data_is_served(plan: &Draft, names: &Names) -> Option<usize> {
     let serves = |action: &Action| serves_restored_data(action, names);
     let last = plan.steps.iter().rposition(|step| step.actions.iter().any(serves));
-    (plan.intended.chooses_data_to_keep() && plan.intended.end.is_none())
+    (plan.resolved_intent.chooses_data_to_keep() && plan.resolved_intent.end.is_none())
         .then(|| last.map_or(plan.steps.len(), |last| last + 1))
 }
 

@@ -29,7 +29,7 @@ use crate::{
         object::{Kind, Named, ObjectKey},
     },
     world::{
-        observed::{Intended, Journal, Live, Lookup, Members, Observed, Pvc, journal::Ending},
+        observed::{Journal, Live, Lookup, Members, Observed, Pvc, ResolvedIntent, journal::Ending},
         roster::Roster,
     },
 };
@@ -54,7 +54,7 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
     };
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
-    plan.intended = resolve_delete_requests(plan, desired, live, intent);
+    plan.resolved_intent = resolve_delete_requests(plan, desired, live, intent);
     if facts::is_namespace_terminating(desired, live) {
         plan.warnings.push(
             WarningCode::NamespaceTerminating
@@ -157,9 +157,14 @@ fn pods_to_stop(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<us
 
 /// Resolves the names given with `--delete` to their current UIDs. The result also includes the objects that an
 /// interrupted destroy was asked to delete.
-fn resolve_delete_requests(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
-    let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
-    let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
+fn resolve_delete_requests(
+    plan: &mut Draft,
+    desired: &Desired,
+    live: &Live,
+    intent: &Intent,
+) -> ResolvedIntent {
+    let begun = intent.unfinished_run(live).filter(|run| run.resolved_intent.end == Some(Ending::Destroy));
+    let mut delete = begun.map(|run| run.resolved_intent.delete.clone()).unwrap_or_default();
     for named in &intent.delete {
         match find_key_and_uid(desired, live, named) {
             Some((key, uid)) => drop(delete.record(&key, &uid)),
@@ -173,7 +178,7 @@ fn resolve_delete_requests(plan: &mut Draft, desired: &Desired, live: &Live, int
             )),
         }
     }
-    Intended { end: Some(Ending::Destroy), delete, ..Intended::default() }
+    ResolvedIntent { end: Some(Ending::Destroy), delete, ..ResolvedIntent::default() }
 }
 
 /// Whether a stack could ever have an object with this name.
@@ -208,7 +213,7 @@ fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deleti
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
         let key = &object.key;
-        let is_named = plan.intended.delete.uid(key) == object.uid();
+        let is_named = plan.resolved_intent.delete.uid(key) == object.uid();
         if is_ca_secret(desired, key) && !is_named {
             continue;
         }
@@ -243,7 +248,7 @@ fn pvcs_to_delete(plan: &Draft, desired: &Desired, live: &Live) -> Vec<(Target, 
     let pvcs = live.pvcs.found().into_iter().flatten();
     let targets = pvcs.filter_map(|pvc| {
         let key = pvc_key(desired, pvc);
-        let why = if plan.intended.delete.uid(&key) == Some(&pvc.uid) {
+        let why = if plan.resolved_intent.delete.uid(&key) == Some(&pvc.uid) {
             "requested with `--delete`"
         } else if deletes_by_default && holds_cluster_data(plan, live, pvc) {
             "`storage.on_destroy` is `delete`"

@@ -34,7 +34,7 @@ pub fn plan_destroy_or_release(
     intent: &Intent,
     now: Timestamp,
 ) -> Option<Draft> {
-    let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
+    let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.resolved_intent.end?)));
     if begun.is_none() && intent.end.is_none() {
         return None;
     }
@@ -42,7 +42,7 @@ pub fn plan_destroy_or_release(
     match (begun, intent.end) {
         (Some((run, begun)), asked) if asked != Some(begun) => {
             plan.blocked.push(unfinished_run_reason(&plan, run, begun));
-            plan.intended = run.intended.clone();
+            plan.resolved_intent = run.resolved_intent.clone();
         }
         (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, intent),
         (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
@@ -60,7 +60,7 @@ pub fn plan_blocked_by(
     now: Timestamp,
 ) -> Draft {
     let mut plan = plan_without_steps(desired, observed, now);
-    plan.intended.end = intent.end;
+    plan.resolved_intent.end = intent.end;
     plan.blocked.extend(reasons);
     plan
 }

@@ -15,13 +15,13 @@ use crate::{
         ownership::{inventory::recorded_inventory, prune::delete},
     },
     value::{message::message, object::Kind, version::minor_of},
-    world::observed::{Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
+    world::observed::{Journal, Live, Lookup, Members, Observed, ResolvedIntent, journal::Ending},
 };
 
 /// Adds the steps and warnings for releasing the stack to `plan`.
 pub fn release(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     let live = &observed.live;
-    plan.intended = Intended { end: Some(Ending::Release), ..Intended::default() };
+    plan.resolved_intent = ResolvedIntent { end: Some(Ending::Release), ..ResolvedIntent::default() };
     let mut targets = Vec::new();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {

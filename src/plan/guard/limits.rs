@@ -47,7 +47,9 @@ pub fn counter_entry_for(context: GuardContext<'_>, need: &Need) -> Option<Count
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
     let is_new = match identity.as_str() {
         _ if need.is_exempt_from_limits => false,
-        "" => context.journal.unfinished().is_none_or(|run| !run.intended.repairs.contains_key(repair)),
+        "" => {
+            context.journal.unfinished().is_none_or(|run| !run.resolved_intent.repairs.contains_key(repair))
+        }
         _ => !context.journal.guard.repairs_within(DAY, context.now).any(is_same_repair),
     };
     is_new.then(|| Counted {

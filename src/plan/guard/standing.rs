@@ -86,7 +86,7 @@ pub fn inactive_reason(
         );
         return Some((Inactive::RunUnfinished, Some(message)));
     }
-    let has_ended = journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
+    let has_ended = journal.run.as_ref().is_none_or(|run| run.resolved_intent.end.is_some());
     if desired.stack.hibernate || has_ended || journal.cluster_id.is_none() {
         return Some((Inactive::NoCluster, None));
     }

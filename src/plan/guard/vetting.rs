@@ -84,7 +84,7 @@ fn repair_allows(
     let names = &desired.names;
     let joins = repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes);
     let is_replaced = |ordinal: usize| {
-        joins && repair != Repair::Sizes && plan.intended.replace.contains_key(&names.member(ordinal))
+        joins && repair != Repair::Sizes && plan.resolved_intent.replace.contains_key(&names.member(ordinal))
     };
     let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|member| member.record.is_none());
     match action {

@@ -31,13 +31,13 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     let Request { desired, observed, intent, .. } = request;
     let live = &observed.live;
     let recorded = recorded_cluster(desired, live).map(|recorded| {
-        recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
+        recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.resolved_intent.adopt))
     });
     let bootstrapped = !matches!(recorded, Ok(None));
     let cluster = if bootstrapped { access::Cluster::Existing } else { access::Cluster::New };
     let mut access = access::changes(desired, observed, intent, cluster);
     if access.restarts {
-        request.intended.restart = resolve::pod_uids_by_name(live);
+        request.resolved_intent.restart = resolve::pod_uids_by_name(live);
     }
     let context = request.context(Cluster { bootstrapped, recorded: recorded.ok().flatten(), restore: None });
     let mut comparison = request.compare(context);

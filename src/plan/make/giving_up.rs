@@ -25,7 +25,7 @@ use crate::{
 
 /// Returns the unfinished run if it is a restore, a recovery or a `--move-in`.
 fn unfinished_restore(observed: &Observed) -> Option<&Run> {
-    observed.live.journal.found()?.unfinished().filter(|run| run.intended.restore.is_some())
+    observed.live.journal.found()?.unfinished().filter(|run| run.resolved_intent.restore.is_some())
 }
 
 /// Blocks `--abandon` or `release` if an unfinished restore or `--move-in` makes the command unsafe. Two
@@ -69,13 +69,13 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
     let (reason, way_on) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
         Some(moving) => (moving.describe(), moving.finish_or_abandon_advice().message()),
-        None if run.intended.move_source_id().is_some()
+        None if run.resolved_intent.move_source_id().is_some()
             || Roster::of(&desired.names, observed).has_quorum() =>
         {
             return None;
         }
         None => {
-            let is_pending = restore::pending(desired, &observed.live, &run.intended).is_some();
+            let is_pending = restore::pending(desired, &observed.live, &run.resolved_intent).is_some();
             let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
             let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.way_back);
             let undo = undo.map(|intent| message!(", or undo it with {undo}", undo = Command::apply(intent)));
@@ -114,7 +114,7 @@ pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, in
         (Some(_), _) if plan.is_empty() => {}
         (Some(ending), _) => {
             let requested_run =
-                run.filter(|run| run.intended.end.is_none() && !describe_operations(run).is_empty());
+                run.filter(|run| run.resolved_intent.end.is_none() && !describe_operations(run).is_empty());
             plan.warnings.extend(
                 moving
                     .map(|moving| WarningCode::MoveUnfinished.warning(moving.after(ending)))
@@ -144,7 +144,7 @@ const NOTHING_TO_ABANDON: &str = "`--abandon` has no effect on this plan, becaus
 
 /// Describes each one-time operation that `run` was asked to perform.
 fn describe_operations(run: &Run) -> Vec<String> {
-    OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.intended)).collect()
+    OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.resolved_intent)).collect()
 }
 
 /// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.

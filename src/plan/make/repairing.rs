@@ -61,27 +61,27 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
         plan.guard.size = journal.and_then(|journal| journal.guard.size);
     }
     // Certificates may be renewed in the middle of another repair, which stays unfinished.
-    plan.complete &= context.intended.repairs.keys().all(|repair| scope.has(*repair));
+    plan.complete &= context.resolved_intent.repairs.keys().all(|repair| scope.has(*repair));
     let Comparison { changes, blocked, unread, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
-    Draft { changes, blocked, unread, inventory, intended: context.intended.clone(), ..plan }
+    Draft { changes, blocked, unread, inventory, resolved_intent: context.resolved_intent.clone(), ..plan }
 }
 
 /// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
 /// repair is only kept if it has started or is still needed. This keeps the guard from acting on stale evidence.
 fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
-    let Request { desired, observed, intent, roster, intended, .. } = request;
-    let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
-    intended.repairs = begun.unwrap_or_default();
-    intended.repairs.remove(&Repair::Certificates);
-    intended.repairs.extend(scope.repairs.clone());
+    let Request { desired, observed, intent, roster, resolved_intent, .. } = request;
+    let begun = intent.unfinished_run(&observed.live).map(|run| run.resolved_intent.repairs.clone());
+    resolved_intent.repairs = begun.unwrap_or_default();
+    resolved_intent.repairs.remove(&Repair::Certificates);
+    resolved_intent.repairs.extend(scope.repairs.clone());
     if !scope.involves_members() {
         return;
     }
     // If etcd still lists a member, replacing that member requires fresh evidence. For a member that kept its data in
     // its pod, the loss of the pod is evidence enough.
     let is_still_listed = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
-    intended.replace.retain(|name, old| {
+    resolved_intent.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_still_listed(old)
     });
     // Two kinds of out-of-scope repair stay in the journal to be finished later. One is a repair that has already
@@ -92,14 +92,14 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     };
     let must_finish_later = |repair: Repair| match repair {
         Repair::Sizes => !has_tripped_breaker(repair),
-        _ => repair.replaces() && !intended.replace.is_empty(),
+        _ => repair.replaces() && !resolved_intent.replace.is_empty(),
     };
-    intended.repairs.retain(|repair, _| scope.has(*repair) || must_finish_later(*repair));
+    resolved_intent.repairs.retain(|repair, _| scope.has(*repair) || must_finish_later(*repair));
     let is_full = roster.has_space_alarm();
-    intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
-    if intended.maintain && !scope.has(Repair::History) {
+    resolved_intent.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
+    if resolved_intent.maintain && !scope.has(Repair::History) {
         // `space` defragments without deleting history.
-        intended.mark_compaction_done();
+        resolved_intent.mark_compaction_done();
     }
 }
 
@@ -234,14 +234,14 @@ fn ordinals_with_unused_pvcs(context: PlanContext<'_>) -> BTreeSet<usize> {
 /// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
 /// Adding them has to wait, because a learner that cannot start prevents every other member from joining.
 fn members_awaiting_pods(
-    context @ PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+    context @ PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
 ) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |member: &MemberFacts<'_>| {
         let is_out =
             |old: &Replaced| member.listed.is_none_or(|entry| old.is_still(entry.id, !entry.name.is_empty()));
         let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
-        desired.names.data_in_pods && !runs && intended.replace.get(&member.name).is_some_and(is_out)
+        desired.names.data_in_pods && !runs && resolved_intent.replace.get(&member.name).is_some_and(is_out)
     };
     context.ordinals_where(|member| member.ordinal < replica_count && waits(member))
 }
@@ -250,7 +250,7 @@ fn members_awaiting_pods(
 /// while the preceding snapshot was being saved.
 fn add_still_down_precondition(context: PlanContext<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
-        Action::RemoveMember { name, .. } if context.intended.replace.contains_key(name) => {
+        Action::RemoveMember { name, .. } if context.resolved_intent.replace.contains_key(name) => {
             context.desired.names.ordinal_named(name)
         }
         _ => None,

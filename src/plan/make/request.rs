@@ -25,19 +25,19 @@ use crate::{
     },
     value::{member::Id, object::ObjectKey},
     world::{
-        observed::{Intended, Observed, Unread, journal::Restored},
+        observed::{Observed, ResolvedIntent, Unread, journal::Restored},
         roster::Roster,
     },
 };
 
-/// The input to a planner. `intent` holds the operations as the user typed them, and `intended` holds them resolved
+/// The input to a planner. `intent` holds the operations as the user typed them, and `resolved_intent` holds them resolved
 /// to member IDs and object UIDs.
 pub struct Request<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,
     pub intent: &'a Intent,
     pub roster: Roster<'a>,
-    pub intended: Intended,
+    pub resolved_intent: ResolvedIntent,
     /// Errors from resolving `intent`. Each one blocks the plan.
     unresolved: Vec<Blocked>,
     /// The warnings from resolving `intent`.
@@ -62,21 +62,32 @@ impl<'a> Request<'a> {
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::find_foreign_fields(desired, &observed.live);
-        let Resolved { intended, unresolved, warnings } =
+        let Resolved { resolved_intent, unresolved, warnings } =
             resolve::resolve(desired, observed, &roster, intent, &foreign, now);
-        let (removals, foreign) = foreign::partition_removals(foreign, &intended.take);
-        Request { desired, observed, intent, roster, intended, unresolved, warnings, removals, foreign, now }
+        let (removals, foreign) = foreign::partition_removals(foreign, &resolved_intent.take);
+        Request {
+            desired,
+            observed,
+            intent,
+            roster,
+            resolved_intent,
+            unresolved,
+            warnings,
+            removals,
+            foreign,
+            now,
+        }
     }
 
     /// Returns the inputs for planning changes to `cluster`.
     pub fn context<'b>(&'b self, cluster: Cluster<'b>) -> PlanContext<'b> {
         let Cluster { bootstrapped, recorded, restore } = cluster;
-        let Request { desired, observed, roster, intended, removals, now, .. } = self;
+        let Request { desired, observed, roster, resolved_intent, removals, now, .. } = self;
         PlanContext {
             desired,
             observed,
             roster,
-            intended,
+            resolved_intent,
             removals,
             bootstrapped,
             recorded,
@@ -114,17 +125,19 @@ impl<'a> Request<'a> {
     /// Returns the foreign fields to show in the plan. Also records problems in `comparison`: dangerous foreign
     /// fields, objects of other stacks, and kinds that the API server does not know.
     pub fn foreign_fields(&self, comparison: &mut Comparison) -> Vec<Foreign> {
-        let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
+        let Request { desired, observed: Observed { live, .. }, resolved_intent, .. } = self;
         let mut foreign = self.foreign.clone();
         // Objects that belong to others or are being adopted are reported as a whole, not field by field.
-        foreign.retain(|field| !adopt::is_foreign_or_unadopted(desired, live, &intended.adopt, &field.key));
+        foreign.retain(|field| {
+            !adopt::is_foreign_or_unadopted(desired, live, &resolved_intent.adopt, &field.key)
+        });
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
         foreign.retain(|field| {
             field.lost || field.blocks() || !is_dropped_by_server(field, &comparison.changes)
         });
         // A journal copied from another namespace does not block a restore. The restore starts a new cluster and
         // records only this namespace.
-        let is_restoring = restore::pending(desired, live, intended).is_some();
+        let is_restoring = restore::pending(desired, live, resolved_intent).is_some();
         if !is_restoring {
             comparison.blocked.extend(inventory::copied_journal_blocker(desired, live));
         }
@@ -162,7 +175,7 @@ impl Parts<'_> {
     /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings.
     pub fn into_plan(self) -> Draft {
         let Parts { context, inputs, found, foreign, access, members, around } = self;
-        let PlanContext { desired, observed, roster, intended, .. } = context;
+        let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
         let Moves { voters, can_lose, complete, .. } = members;
         let steps = order::steps(&inputs, &access, around, &members.moves);
         let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, template, .. } =
@@ -185,7 +198,7 @@ impl Parts<'_> {
         warnings.extend(plaintext_stage::warning(desired));
         warnings.extend(protect::unprotected_pods_warning(&inputs));
         warnings.extend(way_back::newer_backup_warnings(context));
-        warnings.extend(after_restore::client_restart_warning(desired, observed, intended));
+        warnings.extend(after_restore::client_restart_warning(desired, observed, resolved_intent));
         warnings.extend(encryption::warning(context));
         warnings.extend(new_defaults::data_loss_warnings(desired));
         warnings.extend(new_defaults::waiting(desired));
@@ -206,9 +219,12 @@ impl Parts<'_> {
             blocked,
             warnings,
             checks,
-            intended: intended.clone(),
+            resolved_intent: resolved_intent.clone(),
             inventory: inventory::inventory(desired, &observed.live),
-            complete: complete && !access.later && !intended.owes_rebuild() && !desired.postpones_peer_tls,
+            complete: complete
+                && !access.later
+                && !resolved_intent.owes_rebuild()
+                && !desired.postpones_peer_tls,
             voters,
             can_lose,
             unread,

@@ -43,7 +43,7 @@ use crate::{
 
 /// Plans the switch to the data in `restored`. Changes to users and roles are left to the next plan.
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Draft {
-    let Request { desired, observed, intended, intent, .. } = request;
+    let Request { desired, observed, resolved_intent, intent, .. } = request;
     let recorded = restore::cluster_id_after_restore(&observed.live, restored);
     let context = request.context(Cluster { bootstrapped: false, recorded, restore: Some(restored) });
     let mut comparison = request.compare(context);
@@ -78,7 +78,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     super::onward::add_later_versions(&mut plan, context, None, snapshot);
     plan.saved = restore::reusable_snapshot(context).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
-    plan.complete &= intended.rotate.is_empty();
+    plan.complete &= resolved_intent.rotate.is_empty();
     plan
 }
 
@@ -95,7 +95,7 @@ fn plan_membership(
     let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
     let draft = DraftMoves::new(context, state, inputs, comparison, is_data_gone);
     let has_new_ca = lost_ca::creates_client_ca(context.desired, &comparison.issues)
-        || lost_ca::locks_clients_out(context.intended, &comparison.issues);
+        || lost_ca::locks_clients_out(context.resolved_intent, &comparison.issues);
     let saves_snapshot = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
@@ -103,7 +103,7 @@ fn plan_membership(
     let recreate = inputs.recreated.contains_key(&context.desired.names.stateful_set());
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
-        (has_new_ca && context.desired.uses_tls() && context.intended.move_source_id().is_none())
+        (has_new_ca && context.desired.uses_tls() && context.resolved_intent.move_source_id().is_none())
             .then(|| lost_ca::new_client_ca_warning(context.desired)),
         if state.known().is_some() { restore::required_space_warning(context, intent) } else { None },
         draft.revert_advice(),

@@ -61,9 +61,9 @@ fn only_revokes_and_restarts(plan: &Draft, desired: &Desired) -> bool {
             _ => false,
         })
     };
-    !plan.intended.restart.is_empty()
-        && plan.intended.replace.is_empty()
-        && plan.intended.restore.is_none()
+    !plan.resolved_intent.restart.is_empty()
+        && plan.resolved_intent.replace.is_empty()
+        && plan.resolved_intent.restore.is_none()
         && plan.changes.iter().all(|change| change.key.kind == Kind::Secret || is_guard(&change.key))
         && plan.steps.iter().any(changes_users)
         && plan.steps.iter().all(|step| changes_users(step) || leaves_members_alone(step) || is_restart(step))

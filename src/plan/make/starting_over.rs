@@ -30,7 +30,7 @@ use crate::{
     value::{limit, member::Role, message::message, object::ObjectKey},
     world::{
         observed::{
-            Intended, Journal, Lookup, Members, Observed,
+            Journal, Lookup, Members, Observed, ResolvedIntent,
             journal::{Restored, Source},
         },
         roster::{MemberFacts, Roster},
@@ -59,11 +59,17 @@ pub fn requested_recovery(
     if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
     }
-    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
+    let run = intent.unfinished_run(&observed.live).map(|run| &run.resolved_intent);
     let roster = Roster::of(&desired.names, observed);
     let is_lost = || {
         !roster.has_quorum()
-            && may_discard_cluster(PlanContext::new(desired, observed, &roster, &Intended::default(), now))
+            && may_discard_cluster(PlanContext::new(
+                desired,
+                observed,
+                &roster,
+                &ResolvedIntent::default(),
+                now,
+            ))
     };
     match intent.restore.clone() {
         None => return Some(Recovery::Due(run?.restore.clone()?.source)),
@@ -75,7 +81,7 @@ pub fn requested_recovery(
     }
     // Check whether the unfinished run is already filling the new cluster. If that cluster loses its quorum after
     // receiving the keys, it needs another recovery.
-    let is_filling_new_cluster = |run: &Intended| {
+    let is_filling_new_cluster = |run: &ResolvedIntent| {
         run.restore.is_none()
             && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
             && (!run.keys_are_back || roster.has_quorum())
@@ -105,10 +111,11 @@ pub fn plan(
     let new_stack_intent = Intent { restore, ..intent.clone() };
     let mut plan =
         changing::plan(Request::resolve(desired, &emptied, &new_stack_intent, now), Snapshot::Skipped);
-    plan.intended.restore = Some(Restored { source, instead_of: None, old_version: None });
-    let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
+    plan.resolved_intent.restore = Some(Restored { source, instead_of: None, old_version: None });
+    let run =
+        intent.unfinished_run(live).filter(|run| run.resolved_intent.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
-    let context = PlanContext::new(desired, observed, roster, &plan.intended, now);
+    let context = PlanContext::new(desired, observed, roster, &plan.resolved_intent, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
     let refusal = block_unsafe_recovery(context).or_else(|| block_if_survivors_unsuitable(context, saved));
     let teardown = teardown_steps(context, saved);
@@ -186,10 +193,10 @@ fn may_discard_cluster(context: PlanContext<'_>) -> bool {
 ///
 /// `saved` is the revision of the snapshot that an interrupted run has saved.
 fn block_if_survivors_unsuitable(
-    context @ PlanContext { roster, intended, .. }: PlanContext<'_>,
+    context @ PlanContext { roster, resolved_intent, .. }: PlanContext<'_>,
     saved: Option<i64>,
 ) -> Option<Blocked> {
-    if !intended.restore.as_ref()?.is_recovery() {
+    if !resolved_intent.restore.as_ref()?.is_recovery() {
         return None;
     }
     let answers =
@@ -224,7 +231,7 @@ fn block_if_survivors_unsuitable(
 /// revision `saved`. The second deletes the client Service and stops the members. The third removes the cluster
 /// from the journal. The first two are omitted if there is nothing left to save or stop.
 fn teardown_steps(
-    context @ PlanContext { desired, observed, roster, intended, .. }: PlanContext<'_>,
+    context @ PlanContext { desired, observed, roster, resolved_intent, .. }: PlanContext<'_>,
     saved: Option<i64>,
 ) -> Vec<Step> {
     let live = &observed.live;
@@ -241,7 +248,7 @@ fn teardown_steps(
     };
     let ordinals = Vec::from_iter(context.ordinals_where(can_send));
     if !ordinals.is_empty() {
-        let then = if intended.restored_backup().is_some() { "verify it" } else { "use the newest" };
+        let then = if resolved_intent.restored_backup().is_some() { "verify it" } else { "use the newest" };
         let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }
@@ -251,7 +258,7 @@ fn teardown_steps(
             Some(uid) => Action::StopMembers {
                 object: with_replicas(&with_live_membership(desired, live, &desired.stateful_set), 0),
                 expects: Expects::Uid(uid.to_owned()),
-                take: field_owner::fields_to_take(live, intended, &set),
+                take: field_owner::fields_to_take(live, resolved_intent, &set),
             },
             None => Action::EndPods { ordinals: pods.clone() },
         };

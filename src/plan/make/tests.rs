@@ -42,7 +42,7 @@ impl Scene {
         live.objects.insert(scene.desired.names.stateful_set(), Lookup::Absent);
         let Lookup::Found(journal) = &mut live.journal else { panic!("the recording has a journal") };
         let run = journal.run.as_mut().unwrap();
-        run.intended.end = Some(Ending::Destroy);
+        run.resolved_intent.end = Some(Ending::Destroy);
         let path = "pvc://backups/final.db".to_owned();
         run.snapshot =
             Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });

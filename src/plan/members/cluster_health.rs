@@ -169,7 +169,7 @@ pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked
     // `--maintain` cannot make room for a lower quota in the same plan, because we cannot predict how much space it
     // frees.
     let lowers_quota_too_early =
-        context.intended.maintain && database_space(context) == Space::Full && lowers_quota(context);
+        context.resolved_intent.maintain && database_space(context) == Space::Full && lowers_quota(context);
     let full = (is_full || lowers_quota_too_early).then(|| {
         let (reason, help) = describe_full_database(context.desired, reading);
         let help = if lowers_quota_too_early {
@@ -301,7 +301,7 @@ fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Block
 }
 
 fn blocked_by_unhealthy_voters(
-    PlanContext { roster, intended, .. }: PlanContext<'_>,
+    PlanContext { roster, resolved_intent, .. }: PlanContext<'_>,
     few: &TooFew,
     health: &Health,
 ) -> Blocked {
@@ -321,7 +321,7 @@ fn blocked_by_unhealthy_voters(
         TRY_AGAIN.to_owned()
     } else if pod_problems.is_empty() && !cuts.is_empty() {
         format!("first fix the network ({})", cuts.join("; "))
-    } else if intended.maintain && (pod_problems.is_empty() || !intended.replace.is_empty()) {
+    } else if resolved_intent.maintain && (pod_problems.is_empty() || !resolved_intent.replace.is_empty()) {
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
          `--maintain`"
             .to_owned()

@@ -70,7 +70,7 @@ impl MemberState {
 
 /// Determines the members' state for any plan other than a restore.
 pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapshot) -> MemberState {
-    let PlanContext { desired, observed, roster, intended, now, .. } = context;
+    let PlanContext { desired, observed, roster, resolved_intent, now, .. } = context;
     let live = &observed.live;
     let recorded = match recorded_cluster(desired, live) {
         Ok(recorded) => recorded.or(context.recorded),
@@ -79,7 +79,7 @@ pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapsh
     if let Some(reason) = nothing_to_start::check_startable_data(context) {
         return MemberState::Blocked(vec![reason]);
     }
-    let mut outlived = loaded_cas::outlived(desired, observed, &intended.rotate, now);
+    let mut outlived = loaded_cas::outlived(desired, observed, &resolved_intent.rotate, now);
     outlived.refusing.extend(members_with_lost_ca(context));
     let mut base = State { snapshot, ..objects(context) };
     base.recreate.is_due = comparison.recreated.contains_key(&desired.names.stateful_set());
@@ -169,7 +169,7 @@ fn bootstrapped_state(
     outlived: Outlived,
     base: State,
 ) -> State {
-    let PlanContext { desired, observed, roster, intended, .. } = context;
+    let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
     let quorum = roster.has_quorum();
     let ids = listed_members(context);
     let members: BTreeMap<usize, Listed> =
@@ -185,7 +185,8 @@ fn bootstrapped_state(
         let recorded = member.record.is_some();
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
-    let is_theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &intended.adopt).is_some();
+    let is_theirs =
+        adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &resolved_intent.adopt).is_some();
     let mut state = skip_restarts_that_lose_data(State {
         recorded: true,
         quorum,
@@ -204,7 +205,7 @@ fn bootstrapped_state(
             && (upgrade::is_downgrade(context) || peer_urls::is_switch_in_progress(context)),
         recreate: Recreation { gone: deleted_stateful_set(context, &members), is_theirs, ..base.recreate },
         shrink: Shrinking { recorded_only: context.ordinals_where(has_left), ..base.shrink },
-        maintain: intended.maintain.then(|| remaining_maintenance(context, &members)),
+        maintain: resolved_intent.maintain.then(|| remaining_maintenance(context, &members)),
         members,
         replace,
         sick,
@@ -237,7 +238,7 @@ fn pending_rollout(
         may_retire_client_ca: rotation::is_retiring_client_ca(
             context.desired,
             &context.observed.live,
-            context.intended,
+            context.resolved_intent,
         ),
         resizing: volumes::awaiting_resize_restart(context, &small),
         remounting: volumes::expecting_resize_restart(context, &small),
@@ -267,10 +268,10 @@ fn remaining_maintenance(context: PlanContext<'_>, members: &BTreeMap<usize, Lis
     // A learner refuses to defragment.
     let is_due = |member: &MemberFacts<'_>| {
         members.get(&member.ordinal) == Some(&Listed::Voter)
-            && !context.intended.has_defragmented(&member.name)
+            && !context.resolved_intent.has_defragmented(&member.name)
     };
     Maintenance {
-        is_compacted: context.intended.is_past_compaction(),
+        is_compacted: context.resolved_intent.is_past_compaction(),
         members: context.ordinals_where(is_due),
     }
 }
@@ -305,7 +306,7 @@ fn listed_members(context: PlanContext<'_>) -> BTreeMap<usize, (Id, Listed)> {
         member.record.is_none()
             && Some(member.ordinal) < highest_recorded
             && member.may_hold_data()
-            && !context.intended.replace.contains_key(&member.name)
+            && !context.resolved_intent.replace.contains_key(&member.name)
     };
     let listed = |member: &MemberFacts<'_>| match &observed.members {
         Members::Read(_) => member.listed.map(|entry| (entry.id, listed_state(entry))),
@@ -388,7 +389,7 @@ fn listed_state(member: &Member) -> Listed {
 }
 
 fn unknown_member_roles(context: PlanContext<'_>) -> BTreeMap<Id, Role> {
-    let asked = context.roster.unknown().filter(|member| context.intended.remove.contains(&member.id));
+    let asked = context.roster.unknown().filter(|member| context.resolved_intent.remove.contains(&member.id));
     asked.map(|member| (member.id, member.role)).collect()
 }
 
@@ -408,7 +409,7 @@ fn pending_replacements(
             None => (ordinal < context.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
         }
     };
-    context.intended.replace.iter().filter_map(progress).collect()
+    context.resolved_intent.replace.iter().filter_map(progress).collect()
 }
 
 /// Returns the voters that must be recorded. A voter qualifies if its journal entry is missing or has a different ID or
@@ -446,11 +447,11 @@ pub fn classify_unused_pvc(member: &MemberFacts<'_>) -> (usize, Volume) {
 }
 
 fn classify_pvcs(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
-    let PlanContext { roster, intended, .. } = context;
+    let PlanContext { roster, resolved_intent, .. } = context;
     let classify = |member: &MemberFacts<'_>| {
         let pvc = member.pvc?;
         let is_recorded = member.record.is_some_and(|record| record.pvc_uid == pvc.uid);
-        let replaced = intended.replace.get(&member.name);
+        let replaced = resolved_intent.replace.get(&member.name);
         if context.desired.names.data_in_pods {
             let is_new = |old: &Replaced| old.pvc_uid.as_deref() != Some(pvc.uid.as_str());
             return Some(match members.contains_key(&member.ordinal) {
@@ -473,7 +474,7 @@ fn classify_pvcs(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) ->
     let started = |ordinal: &usize| members.get(ordinal).is_some_and(|listed| listed.has_started());
     let is_replaced = |ordinal: usize| {
         let uid = roster.at(ordinal).and_then(|member| member.pvc).map(|pvc| &pvc.uid);
-        intended.replace.values().any(|old| old.pvc_uid.as_ref() == uid)
+        resolved_intent.replace.values().any(|old| old.pvc_uid.as_ref() == uid)
     };
     let elsewhere = pvcs_with_only_pre_restore_data(context)
         .filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
@@ -485,9 +486,9 @@ fn classify_pvcs(context: PlanContext<'_>, members: &BTreeMap<usize, Listed>) ->
 /// changes, members without pods are included too, because the old template could be the reason that their pods are
 /// missing.
 pub fn outdated_members(context: PlanContext<'_>, template: &Template) -> BTreeSet<usize> {
-    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
+    let PlanContext { desired, observed: Observed { live, .. }, roster, resolved_intent, .. } = context;
     let stateful_set = live.object(&desired.names.stateful_set());
-    let is_restart_requested = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);
+    let is_restart_requested = |pod: &Pod| resolved_intent.restart.get(&pod.name) == Some(&pod.uid);
     if *template != Template::Stays {
         let reused_revision = stateful_set.and_then(|set| template.revision(live, set));
         let has_reused_revision =

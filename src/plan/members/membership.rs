@@ -66,7 +66,7 @@ pub fn plan_member_changes(
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = context.bootstrapped && !found.cut_off && !is_emergency;
     let draft = DraftMoves::new(context, state, inputs, found, must_answer);
-    let is_locked_out = lost_ca::locks_clients_out(context.intended, &found.issues);
+    let is_locked_out = lost_ca::locks_clients_out(context.resolved_intent, &found.issues);
     let warnings = [
         cluster_health::first_member_down_warning(context),
         is_locked_out.then(|| lost_ca::new_client_ca_warning(context.desired)),
@@ -198,7 +198,7 @@ impl<'a> DraftMoves<'a> {
             warnings.extend(rotation::rotation_in_progress_warning(
                 desired,
                 &observed.live,
-                context.intended,
+                context.resolved_intent,
             ));
         }
         warnings.extend(volumes::mismatch_warnings(context, state));

@@ -13,20 +13,23 @@ use crate::{
 /// Blocks the plan unless it replaces each affected member, restores the cluster or destroys or releases the stack.
 /// Otherwise a restart could let such a member serve the wrong data again.
 pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
-    let intended = &plan.intended;
+    let resolved_intent = &plan.resolved_intent;
     let mut reasons = Vec::new();
     for member in roster.members() {
         let Some(what) = member.describe_mixup().map(|what| format!("{} {what}", member.name)) else {
             continue;
         };
-        let restores = intended
+        let restores = resolved_intent
             .restore
             .as_ref()
             .is_some_and(|restore| !restore.is_recovery() || member.mixup_that_caused_stop().is_some());
         // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
         // needed to bring the other members back.
         let is_harmless = member.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
-        if !is_harmless && !restores && intended.end.is_none() && !intended.replace.contains_key(&member.name)
+        if !is_harmless
+            && !restores
+            && resolved_intent.end.is_none()
+            && !resolved_intent.replace.contains_key(&member.name)
         {
             reasons.push(Blocked::because(
                 Code::OtherCluster,
@@ -37,7 +40,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
             plan.warnings.push(WarningCode::MismatchedPvcDeleted.warning(format!(
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
             )));
-        } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
+        } else if resolved_intent.restore.as_ref().is_some_and(Restored::is_recovery)
             && member.mixup() == Some(&Mixup::Unseen)
         {
             plan.warnings.push(WarningCode::MismatchedVolumeIgnored.warning(format!(

@@ -44,7 +44,7 @@ pub fn plan_peer_url_updates(
         let title = format!("register a single peer URL, {how}, for each member");
         let step = set_peer_urls_step(context, title, wanted, |member, urls| member.peer_urls != urls)?;
         // Do not require healthy voters during a replacement, or a lost member could never be replaced.
-        let replaces = !context.intended.replace.is_empty();
+        let replaces = !context.resolved_intent.replace.is_empty();
         Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
     };
     let is_sick = moves.first().is_some_and(|moved| !moved.before.sick.is_empty());
@@ -111,9 +111,11 @@ pub fn is_switch_in_progress(context: PlanContext<'_>) -> bool {
 
 /// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode, so
 /// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
-fn is_adopting_peer_auto_tls(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> bool {
+fn is_adopting_peer_auto_tls(
+    PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
+) -> bool {
     let live = &observed.live;
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt);
     theirs.is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
         && !adopt_cluster::is_adoption_unstarted(desired, live)
         && adopt_cluster::missing_volume_blocker(desired, live).is_none()

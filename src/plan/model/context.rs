@@ -10,7 +10,7 @@ use crate::{
     value::{member::Id, options::port_of},
     world::{
         observed::{
-            Intended, Observed,
+            Observed, ResolvedIntent,
             journal::{Restored, Source},
         },
         roster::{MemberFacts, Roster},
@@ -27,7 +27,7 @@ pub struct PlanContext<'a> {
     /// The members, with everything known about them.
     pub roster: &'a Roster<'a>,
     /// The requested one-time operations.
-    pub intended: &'a Intended,
+    pub resolved_intent: &'a ResolvedIntent,
     /// Foreign fields to remove.
     pub removals: &'a [Removal],
     /// Whether a cluster is recorded.
@@ -45,14 +45,14 @@ impl<'a> PlanContext<'a> {
         desired: &'a Desired,
         observed: &'a Observed,
         roster: &'a Roster<'a>,
-        intended: &'a Intended,
+        resolved_intent: &'a ResolvedIntent,
         now: Timestamp,
     ) -> Self {
         PlanContext {
             desired,
             observed,
             roster,
-            intended,
+            resolved_intent,
             removals: &[],
             bootstrapped: false,
             recorded: None,

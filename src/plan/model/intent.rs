@@ -4,7 +4,7 @@ pub use crate::value::intent::{Intent, Restore, Scope};
 use crate::{
     value::put_back::Origin,
     world::observed::{
-        Intended, Journal, Live,
+        Journal, Live, ResolvedIntent,
         journal::{Run, Source},
     },
 };
@@ -12,7 +12,7 @@ use crate::{
 impl Intent {
     /// Makes later plans compare keys at the same revision as `planned`, even if clients keep writing. Also turns
     /// off `show_keys`.
-    pub(crate) fn pin_key_revision(&mut self, planned: &Intended) {
+    pub(crate) fn pin_key_revision(&mut self, planned: &ResolvedIntent) {
         let keys =
             self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
         self.planned_at = self.planned_at.or(keys.map(|keys| keys.planned_at));
@@ -69,7 +69,7 @@ mod tests {
             contents: Contents::default(),
         };
         let restore = Some(Restored { source, instead_of: None, old_version: None });
-        let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
+        let run = ResolvedIntent { restore, remove: [Id(1)].into(), ..ResolvedIntent::default() };
         let snapshot = |sha256: &str| {
             Some(Restore::Snapshot {
                 path: "/there".into(),
@@ -98,7 +98,7 @@ mod tests {
     #[test]
     fn destroy_with_abandon_resumes_only_if_deletions_are_repeated() {
         let pvc = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
-        let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+        let mut run = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
         let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };
         assert!(destroy.repeats(&run) && !Intent { end: None, ..destroy.clone() }.repeats(&run));
         run.delete.record(&pvc, "uid");

@@ -212,7 +212,7 @@ impl Draft {
     pub fn shuts_down(&self) -> bool {
         let stops = self.steps.iter().any(Step::stops_all_members);
         let deletes = self.changes.iter().any(|change| change.key.kind == Kind::StatefulSet);
-        self.intended.end == Some(Ending::Destroy) && (stops || deletes)
+        self.resolved_intent.end == Some(Ending::Destroy) && (stops || deletes)
     }
 
     /// Describes any downtime that is not caused by a restart. The text completes "the cluster is unavailable ...".
@@ -225,7 +225,7 @@ impl Draft {
             return None;
         }
         step.actions.iter().find_map(|action| match action {
-            Action::StopMembers { .. } if !self.needs().rollback && !self.intended.is_rebuild() => {
+            Action::StopMembers { .. } if !self.needs().rollback && !self.resolved_intent.is_rebuild() => {
                 Some("until you wake it")
             }
             Action::MoveIn { .. } => Some(

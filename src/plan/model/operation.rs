@@ -9,7 +9,7 @@ use crate::{
         put_back::PutBack,
         shell::quoted,
     },
-    world::observed::{Intended, journal::Source},
+    world::observed::{ResolvedIntent, journal::Source},
 };
 
 /// A one-time operation that is requested with a flag, such as `--restart`.
@@ -23,9 +23,9 @@ pub struct Operation {
     /// Returns each occurrence of the flag in an intent.
     pub typed: fn(&Intent) -> Vec<Typed>,
     /// Returns each occurrence of the flag that a run has recorded, in the format of [`Typed::identity`].
-    recorded: fn(&Intended) -> Vec<String>,
+    recorded: fn(&ResolvedIntent) -> Vec<String>,
     /// Describes the operation for the user, if the run has recorded it.
-    pub describe: fn(&Intended) -> Vec<String>,
+    pub describe: fn(&ResolvedIntent) -> Vec<String>,
 }
 
 /// One flag as it was typed.
@@ -253,7 +253,7 @@ impl Intent {
 
     /// Returns true if `run` already includes every operation in this intent. With `--abandon`, the operations must
     /// match exactly, because the plan drops every operation that the intent does not repeat.
-    pub fn repeats(&self, run: &Intended) -> bool {
+    pub fn repeats(&self, run: &ResolvedIntent) -> bool {
         let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
         let has_same_ending = !self.abandon || (self.end == run.end && deletes_all);
         has_same_ending
@@ -266,11 +266,11 @@ impl Intent {
     }
 }
 
-fn restore_source(run: &Intended) -> Option<&Source> {
+fn restore_source(run: &ResolvedIntent) -> Option<&Source> {
     run.restore.as_ref().map(|restored| &restored.source)
 }
 
-fn overwrites_keys(run: &Intended) -> bool {
+fn overwrites_keys(run: &ResolvedIntent) -> bool {
     run.put_back.as_ref().is_some_and(|keys| keys.overwrite)
 }
 

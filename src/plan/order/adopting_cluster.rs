@@ -10,9 +10,9 @@ use crate::{
 };
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
-    let Inputs { desired, live, intended, cluster_id, .. } = inputs;
+    let Inputs { desired, live, resolved_intent, cluster_id, .. } = inputs;
     let is_new = adopt_cluster::is_adoption_unstarted(desired, live);
-    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &resolved_intent.adopt);
     let mut steps =
         if theirs.is_some() { addresses::update_peer_url_steps(live, inputs.roster) } else { Vec::new() };
     if theirs.is_some()

@@ -27,11 +27,11 @@ use crate::{
 
 /// Returns the desired state of each object to adopt, for a dry run. Objects that must be recreated are left out.
 pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
-    let intended = requested(desired, live, intent);
+    let requested = requested(desired, live, intent);
     let pending = |object: &&Object| {
         let found = live.object(&object.key);
         found.is_some_and(|found| {
-            is_pending(&intended, desired, live, object, found)
+            is_pending(&requested, desired, live, object, found)
                 && !immutable::is_recreated_on_adoption(object, found)
         })
     };
@@ -45,7 +45,8 @@ pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object>
 
 /// Returns the objects that `intent` asks to adopt, plus the objects that an unfinished run was adopting.
 pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
-    let mut adopt = intent.unfinished_run(live).map(|run| run.intended.adopt.clone()).unwrap_or_default();
+    let mut adopt =
+        intent.unfinished_run(live).map(|run| run.resolved_intent.adopt.clone()).unwrap_or_default();
     resolve(desired, live, intent, &mut adopt);
     adopt
 }

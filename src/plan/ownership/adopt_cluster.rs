@@ -98,7 +98,7 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
 pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let key = desired.names.stateful_set();
     let run = live.journal.found()?.unfinished()?;
-    (live.object(&key).is_none() && run.intended.adopt.iter().any(|adopted| adopted.object == key))
+    (live.object(&key).is_none() && run.resolved_intent.adopt.iter().any(|adopted| adopted.object == key))
         .then_some(run)
 }
 
@@ -121,8 +121,9 @@ pub fn is_adoption_unstarted(desired: &Desired, live: &Live) -> bool {
 
 /// Returns true if the plan starts an adoption, and so first saves a snapshot and records the cluster.
 pub fn starts_adoption(context: PlanContext<'_>) -> bool {
-    let PlanContext { desired, observed: Observed { live, .. }, intended, .. } = context;
-    stateful_set_to_adopt(desired, live, &intended.adopt).is_some() && is_adoption_unstarted(desired, live)
+    let PlanContext { desired, observed: Observed { live, .. }, resolved_intent, .. } = context;
+    stateful_set_to_adopt(desired, live, &resolved_intent.adopt).is_some()
+        && is_adoption_unstarted(desired, live)
 }
 
 /// Returns true if an adopted member has no PVC, which is the case with some older charts. A restart would lose the
@@ -212,7 +213,8 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
 /// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
 /// show these losses, because the StatefulSet is recreated.
 pub fn dropped_pod_settings_warning(context: PlanContext<'_>) -> Option<Warning> {
-    let found = stateful_set_to_adopt(context.desired, &context.observed.live, &context.intended.adopt)?;
+    let found =
+        stateful_set_to_adopt(context.desired, &context.observed.live, &context.resolved_intent.adopt)?;
     let found = context.observed.live.as_started(found);
     let old = &found.body["spec"]["template"]["spec"];
     let limits = running_options::dropped_access_limits(context.desired, &found).into_iter();
@@ -226,9 +228,9 @@ pub fn dropped_pod_settings_warning(context: PlanContext<'_>) -> Option<Warning>
 
 /// Warns about the ports that the client Service loses.
 pub fn dropped_ports_warning(
-    PlanContext { desired, observed, intended, .. }: PlanContext<'_>,
+    PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
 ) -> Option<Warning> {
-    stateful_set_to_adopt(desired, &observed.live, &intended.adopt)?;
+    stateful_set_to_adopt(desired, &observed.live, &resolved_intent.adopt)?;
     let service = observed.live.object(&desired.client_service.key)?;
     let ports =
         service_ports::describe_extra_ports(&service.body, Some(desired.names.ports.client)).join(", ");
@@ -243,7 +245,8 @@ pub fn dropped_ports_warning(
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
 pub fn unchecked_data_dir_warning(context: PlanContext<'_>) -> Option<Warning> {
-    let found = stateful_set_to_adopt(context.desired, &context.observed.live, &context.intended.adopt)?;
+    let found =
+        stateful_set_to_adopt(context.desired, &context.observed.live, &context.resolved_intent.adopt)?;
     let found = &*context.observed.live.as_started(found);
     (found.pvc_template().is_some() && data_dir_of(found).is_none()).then(|| {
         WarningCode::DataDirectoryUnchecked.warning(format!(

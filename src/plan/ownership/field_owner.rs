@@ -13,7 +13,7 @@ use crate::{
         message::Message,
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
     },
-    world::observed::{Conflict, Intended, Live},
+    world::observed::{Conflict, Live, ResolvedIntent},
 };
 
 /// Returns the owners of a field, excluding this tool.
@@ -23,7 +23,7 @@ fn other_owners(object: &Object, field: &Path) -> Vec<Owner> {
 }
 
 /// Returns the fields of an object that the user asked to take, and that the named manager still owns.
-pub fn fields_to_take(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
+pub fn fields_to_take(live: &Live, resolved_intent: &ResolvedIntent, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
     let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
     let is_still_owned = |take: &&Owned| {
@@ -31,7 +31,7 @@ pub fn fields_to_take(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<
         let owns_field = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
         owners.iter().filter(owner).any(owns_field)
     };
-    let take = intended.take.iter().filter(|take| take.is_of(key)).filter(is_still_owned);
+    let take = resolved_intent.take.iter().filter(|take| take.is_of(key)).filter(is_still_owned);
     take.map(|take| Conflict { field: take.field.clone(), manager: take.manager.clone() }).collect()
 }
 
@@ -77,7 +77,7 @@ pub fn field_conflict_blockers(
     live: &Object,
     fields: &[Path],
 ) -> Vec<Blocked> {
-    let Intended { take, adopt, .. } = context.intended;
+    let ResolvedIntent { take, adopt, .. } = context.resolved_intent;
     let is_adopted = adopt::is_pending(adopt, context.desired, &context.observed.live, wanted, live);
     let conflicts = fields.iter().flat_map(|field| {
         let owners =

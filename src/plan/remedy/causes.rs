@@ -304,13 +304,13 @@ pub fn maintenance_frees_space(context: PlanContext<'_>) -> bool {
 ///
 /// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
 pub fn members_to_replace(context: PlanContext<'_>) -> BTreeSet<String> {
-    let PlanContext { desired, roster, intended, .. } = context;
+    let PlanContext { desired, roster, resolved_intent, .. } = context;
     if desired.names.data_in_pods {
         return BTreeSet::new();
     }
     let highest = roster.highest_listed_ordinal();
     let is_due = |facts: &&MemberFacts<'_>| {
-        let begun = intended.replace.get(&facts.name);
+        let begun = resolved_intent.replace.get(&facts.name);
         let Some(member) = facts.listed else { return begun.is_none() && Some(facts.ordinal) < highest };
         match (member.role, facts.has_started()) {
             (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,

@@ -119,7 +119,7 @@ pub(super) fn first_matching_advice(context: PlanContext<'_>, plain_plan: &Plan)
 
 /// Skips a rule during an unfinished restore, which has already chosen the data to continue with.
 fn unless_restoring<T>(context: PlanContext<'_>, advice: impl FnOnce() -> Option<T>) -> Option<T> {
-    if context.intended.restore.is_none() { advice() } else { None }
+    if context.resolved_intent.restore.is_none() { advice() } else { None }
 }
 
 fn advise_on_unfinished_move(context: PlanContext<'_>, _: &Plan) -> Option<Advice> {
@@ -157,7 +157,7 @@ fn advise_recreating_unbound_pvc(context: PlanContext<'_>, plain_plan: &Plan) ->
 }
 
 fn advise_restoring_missing_keys(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let command = missing_keys::command(context.desired, &context.observed.live, context.intended)?;
+    let command = missing_keys::command(context.desired, &context.observed.live, context.resolved_intent)?;
     let what = message!(
         "{command} puts back any keys that are still missing from the new cluster, and then lets \
              clients connect",
@@ -169,8 +169,9 @@ fn advise_restoring_missing_keys(context: PlanContext<'_>, plain_plan: &Plan) ->
 /// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
 /// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
 fn advise_on_mixed_up_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let PlanContext { roster, intended, .. } = context;
-    let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
+    let PlanContext { roster, resolved_intent, .. } = context;
+    let is_at_rest =
+        roster.has_quorum() && resolved_intent.replace.is_empty() && resolved_intent.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
     if is_at_rest || blocks { identity::advise_on_mixups(context) } else { None }
 }

@@ -73,7 +73,7 @@ pub(crate) fn record_at_start(
 /// Returns the record for a run that has completed this plan.
 pub(crate) fn record_at_end(plan: &Plan, desired: &Desired, record: &TemplateRecord) -> TemplateRecord {
     let has_healthy_members = !plan.restarts().is_empty() || are_all_members_healthy(plan);
-    if !plan.complete || !has_healthy_members || !plan.intended.repairs.is_empty() {
+    if !plan.complete || !has_healthy_members || !plan.resolved_intent.repairs.is_empty() {
         return record.clone();
     }
     let failure = record.failure.clone().filter(|failure| failure.template != template_hash(desired));

@@ -159,7 +159,7 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
         trial.previous_stack = Some(stack_hash(&recorded));
         trial.grows_volumes = grown_size(performed).is_some();
     }
-    let has_taken_fields = !run.plan.intended.take.is_empty();
+    let has_taken_fields = !run.plan.resolved_intent.take.is_empty();
     Some(RollbackPlan {
         terms: run.terms.clone(),
         record,

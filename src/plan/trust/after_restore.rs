@@ -4,7 +4,7 @@ use crate::{
     desired::Desired,
     plan::{Action, Cost, Draft, RestartReason, Warning, WarningCode},
     value::access::Change,
-    world::observed::{Intended, Members, Observed, journal::Source},
+    world::observed::{Members, Observed, ResolvedIntent, journal::Source},
 };
 
 /// Warns that clients that log in with a password must be restarted after a restore.
@@ -15,10 +15,10 @@ use crate::{
 pub fn client_restart_warning(
     desired: &Desired,
     observed: &Observed,
-    intended: &Intended,
+    resolved_intent: &ResolvedIntent,
 ) -> Option<Warning> {
-    let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
-    if intended.restore.is_none() && !is_new_cluster {
+    let is_new_cluster = resolved_intent.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
+    if resolved_intent.restore.is_none() && !is_new_cluster {
         return None;
     }
     let wanted = desired.stack.auth.clone().filter(|auth| auth.enabled).unwrap_or_default();
@@ -30,7 +30,7 @@ pub fn client_restart_warning(
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
     let names =
         ours.chain(others).map(|name| format!("`{name}`")).reduce(|list, name| format!("{list} or {name}"));
-    let source = intended.restore.as_ref().map(|restored| &restored.source);
+    let source = resolved_intent.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);
     Some(WarningCode::AuthTokensInvalid.warning(format!(
@@ -50,7 +50,7 @@ pub fn only_sets_users(remaining: &Draft) -> bool {
             || matches!(action, Action::Bind { .. } | Action::Restart { why: RestartReason::Asked, .. })
     };
     let is_announced = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
-    remaining.intended.restore.is_some()
+    remaining.resolved_intent.restore.is_some()
         && remaining.is_applicable()
         && !remaining.is_empty()
         && remaining

@@ -118,7 +118,7 @@ pub fn add(plan: &mut Draft, desired: &Desired, live: &Live) {
     let stop = applications::index_after_source_stops(&plan.steps);
     let mut delayed = Vec::new();
     // Never block a restore or an unfinished move: the cluster may be down, or the source may be rejecting writes.
-    let is_urgent = plan.intended.restore.is_some() && !applications::starts_move_in(&plan.steps);
+    let is_urgent = plan.resolved_intent.restore.is_some() && !applications::starts_move_in(&plan.steps);
     for (user, binding) in desired.bindings() {
         let found = require_writable(&binding, live);
         plan.blocked.extend(premature_ca_retirement(plan, desired, live, &binding));
@@ -344,7 +344,7 @@ fn premature_ca_retirement(
     let next = rotation::incoming_ca(live, &desired.names.client_ca())?;
     let has_new_ca =
         live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
-    (rotation::is_retiring_client_ca(desired, live, &plan.intended) && !has_new_ca).then(|| {
+    (rotation::is_retiring_client_ca(desired, live, &plan.resolved_intent) && !has_new_ca).then(|| {
         Blocked::because(
             Code::ClientsHaveNotMoved,
             format!(

@@ -18,7 +18,7 @@ use crate::{
         model::{context::PlanContext, facts::recorded_cluster},
     },
     value::{certificate::Side, object::ObjectKey},
-    world::observed::{Intended, Live},
+    world::observed::{Live, ResolvedIntent},
 };
 
 /// Returns true if `--allow-new-certificates` overrides this reason for blocking the plan.
@@ -39,29 +39,36 @@ fn side_of_secret(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
 }
 
 /// Resolves `--allow-new-certificates` to the sides whose CA is lost. The flag has no effect if no CA is lost.
-pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended, now: Timestamp) {
+pub fn resolve(
+    desired: &Desired,
+    live: &Live,
+    intent: &Intent,
+    resolved_intent: &mut ResolvedIntent,
+    now: Timestamp,
+) {
     let has_begun = live.journal.found().is_some_and(|journal| journal.bootstrap.is_some())
         || live.object(&desired.names.bootstrap()).is_some();
     if intent.allow_new_certificates && (has_begun || !matches!(recorded_cluster(desired, live), Ok(None))) {
-        intended.reissue.extend(sides_with_lost_ca(desired, live, now));
+        resolved_intent.reissue.extend(sides_with_lost_ca(desired, live, now));
     }
 }
 
 /// Returns true if the user has allowed reissuing this certificate from a CA that the members have not loaded.
 pub fn may_reissue_from_new_ca(context: PlanContext<'_>, secret: &SecretRequest) -> bool {
-    side_of_secret(context.desired, secret).is_some_and(|side| context.intended.reissue.contains(&side))
+    side_of_secret(context.desired, secret)
+        .is_some_and(|side| context.resolved_intent.reissue.contains(&side))
 }
 
 /// Returns true if replacing a lost CA was allowed, but its certificates have not all been reissued yet.
 pub fn is_pending(context: PlanContext<'_>) -> bool {
-    let reissue = &context.intended.reissue;
+    let reissue = &context.resolved_intent.reissue;
     !reissue.is_empty()
         && !reissue.is_disjoint(&sides_with_lost_ca(context.desired, &context.observed.live, context.now))
 }
 
 /// Returns true if a lost client CA is being replaced, so members will reject this tool until they restart.
-pub fn locks_us_out(intended: &Intended) -> bool {
-    intended.reissue.contains(&Side::Client)
+pub fn locks_us_out(resolved_intent: &ResolvedIntent) -> bool {
+    resolved_intent.reissue.contains(&Side::Client)
 }
 
 /// Returns true if the plan generates a missing client CA.
@@ -76,8 +83,11 @@ pub fn is_client_ca_generated(desired: &Desired) -> bool {
 }
 
 /// Returns true if the plan issues certificates from a new CA that clients do not trust yet.
-pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
-    locks_us_out(intended) && !issues.is_empty()
+pub fn locks_clients_out(
+    resolved_intent: &ResolvedIntent,
+    issues: &BTreeMap<ObjectKey, IssueReason>,
+) -> bool {
+    locks_us_out(resolved_intent) && !issues.is_empty()
 }
 
 /// Returns the warning that existing clients need new certificates because the client CA is new.

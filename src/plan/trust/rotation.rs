@@ -28,7 +28,7 @@ use crate::{
         message::message,
         object::ObjectKey,
     },
-    world::observed::{Intended, Live},
+    world::observed::{Live, ResolvedIntent},
 };
 
 /// The stage that a rotation of the client or peer CA has reached.
@@ -118,14 +118,19 @@ pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, ca: &ObjectKey) -> b
 }
 
 /// Returns true if `--retire-ca` was requested for the client CA that is still in use.
-pub fn is_retiring_client_ca(desired: &Desired, live: &Live, intended: &Intended) -> bool {
+pub fn is_retiring_client_ca(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> bool {
     certificate_in(live, &desired.names.ca(Side::Client))
-        .is_some_and(|current| intended.retire.as_ref() == Some(&current.key_sha256))
+        .is_some_and(|current| resolved_intent.retire.as_ref() == Some(&current.key_sha256))
 }
 
 /// Resolves `--rotate-ca` and `--retire-ca` to the key hashes of the affected CAs, and stores those in
-/// `intended`. Returns a reason to block the plan for each request that cannot be met.
-pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended) -> Vec<Blocked> {
+/// `resolved_intent`. Returns a reason to block the plan for each request that cannot be met.
+pub fn resolve(
+    desired: &Desired,
+    live: &Live,
+    intent: &Intent,
+    resolved_intent: &mut ResolvedIntent,
+) -> Vec<Blocked> {
     let names = &desired.names;
     let mut blocked = Vec::new();
     for side in &intent.rotate {
@@ -137,7 +142,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
                 "replace the CA in the source Secret, and apply without `--rotate-ca client`",
             )),
             Some(facts) => {
-                intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone());
+                resolved_intent.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone());
             }
             None => blocked.push(Blocked::because(
                 Code::NoCa,
@@ -147,7 +152,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             )),
         }
     }
-    if intent.retire && intended.retire.is_none() {
+    if intent.retire && resolved_intent.retire.is_none() {
         let key = names.client_ca();
         let current = certificate_in(live, &key);
         let next = incoming_ca(live, &key);
@@ -155,7 +160,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };
         match (current, next.filter(signed_all_clients)) {
-            (Some(current), Some(_)) => intended.retire = Some(current.key_sha256.clone()),
+            (Some(current), Some(_)) => resolved_intent.retire = Some(current.key_sha256.clone()),
             _ if next.is_some() => blocked.push(Blocked::because(
                 Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
@@ -174,9 +179,13 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 
 /// Warns that repeating `--rotate-ca client` during a rotation does not create a third CA. Certificates from
 /// the new CA therefore stay valid.
-pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
+pub fn rotation_in_progress_warning(
+    desired: &Desired,
+    live: &Live,
+    resolved_intent: &ResolvedIntent,
+) -> Option<Warning> {
     let next = incoming_ca(live, &desired.names.client_ca())?;
-    intended.rotate.contains_key(&Side::Client).then(|| {
+    resolved_intent.rotate.contains_key(&Side::Client).then(|| {
         WarningCode::CaRotationInProgress.warning(format!(
             "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
              too, finish with `--retire-ca client`, then rotate again",

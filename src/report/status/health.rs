@@ -94,8 +94,8 @@ pub fn cluster_wide_problems(
             let known = stateful_set.is_some_and(|lookup| lookup.found().is_some())
                 || has_cluster_record_or_data(desired, &observed.live);
             let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-            let destroyed =
-                last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
+            let destroyed = last
+                .filter(|run| run.finished_at.is_some() && run.resolved_intent.end == Some(Ending::Destroy));
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
                 let is_plain = plan::served::find_missing_writes(desired, observed).is_none()
                     && plan::move_in::Unfinished::of(desired, observed).is_none();

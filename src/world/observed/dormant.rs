@@ -68,11 +68,11 @@ impl Journal {
     /// Once the members serve a rebuilt cluster, points `--restore previous` at the data that the undo left. The
     /// directory that was copied has nothing that the rebuilt cluster lacks.
     pub(crate) fn set_previous_to_undone_directory(&mut self) {
-        let Some(intended) = self.unfinished().map(|run| &run.intended) else { return };
+        let Some(resolved_intent) = self.unfinished().map(|run| &run.resolved_intent) else { return };
         let has_switched =
-            intended.restore.as_ref().is_some_and(|restore| restore.instead_of != self.data_dir);
-        if intended.is_rebuild() && has_switched {
-            self.before = intended.undone.clone();
+            resolved_intent.restore.as_ref().is_some_and(|restore| restore.instead_of != self.data_dir);
+        if resolved_intent.is_rebuild() && has_switched {
+            self.before = resolved_intent.undone.clone();
         }
     }
 

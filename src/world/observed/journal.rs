@@ -46,7 +46,7 @@ pub use accounts::{Account, AccountRecord};
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
 pub const FORMAT_VERSION: &str = "1.8";
 
-/// The last format without [`Intended::undone`] and revoked clients.
+/// The last format without [`ResolvedIntent::undone`] and revoked clients.
 pub(crate) const EIGHTH_FORMAT: &str = "1.7";
 
 /// The last format without [`Journal::expect_required_since`].
@@ -58,7 +58,7 @@ pub(crate) const SIXTH_FORMAT: &str = "1.5";
 /// The last format without moves and snapshots on PVCs.
 pub(crate) const FIFTH_FORMAT: &str = "1.4";
 
-/// The last format without [`Intended::put_back`] and point-in-time restores.
+/// The last format without [`ResolvedIntent::put_back`] and point-in-time restores.
 pub(crate) const FOURTH_FORMAT: &str = "1.3";
 
 /// The last format without the guard.
@@ -67,7 +67,7 @@ pub const THIRD_FORMAT: &str = "1.2";
 /// The last format without [`DataPlace::log`].
 pub const SECOND_FORMAT: &str = "1.1";
 
-/// The last format without [`Intended::read`] and [`Intended::reissue`].
+/// The last format without [`ResolvedIntent::read`] and [`ResolvedIntent::reissue`].
 pub const FIRST_FORMAT: &str = "1.0";
 
 /// The journal of one stack.
@@ -161,28 +161,28 @@ impl Journal {
     /// stack for as long as possible.
     pub fn format(&self) -> &'static str {
         let reads_volumes_or_reissues =
-            |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
+            |run: &Run| !run.resolved_intent.read.is_empty() || !run.resolved_intent.reissue.is_empty();
         let restores_point_or_keys =
-            |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source) {
+            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restored| &restored.source) {
                 Some(Source::Snapshot { path, .. }) => point::split_url_and_revision(path).is_some(),
-                _ => run.intended.put_back.is_some(),
+                _ => run.resolved_intent.put_back.is_some(),
             };
-        let moves_or_uses_pvc = |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source)
-        {
-            Some(Source::Cluster(_)) => true,
-            Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
-            _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
-        };
+        let moves_or_uses_pvc =
+            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
+                Some(Source::Cluster(_)) => true,
+                Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
+                _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
+            };
         // An older release would report a compressed snapshot as damaged, possibly while the members are stopped.
         let uses_compressed_snapshot =
-            |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source) {
+            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
                 Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
             };
         // An older release would delete the revocation list, and let the revoked clients back in.
         let is_revocation_list =
             |key: &ObjectKey| key.kind == Kind::ConfigMap && key.name.ends_with(LIST_SUFFIX);
-        if self.run.as_ref().is_some_and(|run| run.intended.undone.is_some())
+        if self.run.as_ref().is_some_and(|run| run.resolved_intent.undone.is_some())
             || self.inventory.keys().any(is_revocation_list)
         {
             FORMAT_VERSION
@@ -206,7 +206,7 @@ impl Journal {
     }
 
     fn has_guard_state(&self) -> bool {
-        let deleted = self.run.iter().flat_map(|run| run.intended.delete.keys());
+        let deleted = self.run.iter().flat_map(|run| run.resolved_intent.delete.keys());
         !self.guard.is_empty()
             || self.inventory.keys().chain(deleted).any(|key| key.kind.is_guard_kind())
             || self.run.as_ref().is_some_and(Run::is_repair)
@@ -224,14 +224,14 @@ impl Journal {
     /// Returns when the unfinished restore was first attempted. If the restore took a snapshot of the members' data, it
     /// did so at or after this time.
     pub(crate) fn restore_started_at(&self) -> Option<Timestamp> {
-        let run = self.unfinished().filter(|run| run.intended.restore.is_some())?;
+        let run = self.unfinished().filter(|run| run.resolved_intent.restore.is_some())?;
         // Round down, because the timestamps in snapshot names are in whole seconds.
         Timestamp::from_second(run.changing_since().as_second()).ok()
     }
 
     /// What the unfinished run restores, if it is a restore, a recovery or a move.
     pub(crate) fn unfinished_restore(&self) -> Option<&Restored> {
-        self.unfinished()?.intended.restore.as_ref()
+        self.unfinished()?.resolved_intent.restore.as_ref()
     }
 
     /// Whether the unfinished run is a `--restore previous`.
@@ -242,8 +242,11 @@ impl Journal {
     /// If the unfinished run creates a cluster and then restores keys into it, returns those keys. Returns `None` once
     /// they have been restored.
     pub(crate) fn keys_to_restore_into_new_cluster(&self) -> Option<&PutBack> {
-        let intended = &self.unfinished()?.intended;
-        intended.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !intended.keys_are_back)
+        let resolved_intent = &self.unfinished()?.resolved_intent;
+        resolved_intent
+            .put_back
+            .as_ref()
+            .filter(|keys| keys.cluster_id.is_none() && !resolved_intent.keys_are_back)
     }
 
     /// The run that has started but not finished its plan.
@@ -309,8 +312,8 @@ pub struct Run {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earliest_start: Option<Timestamp>,
     /// The one-time operations that were requested.
-    #[serde(default)]
-    pub intended: Intended,
+    #[serde(rename = "intended", default)]
+    pub resolved_intent: ResolvedIntent,
     /// The plan's change counts, as text.
     #[serde(default)]
     pub summary: String,
@@ -340,8 +343,8 @@ impl Run {
     /// Marks the run as finished. A finished rebuild is forgotten, so that an older guard can read the journal again.
     pub fn finish(&mut self, now: Timestamp) {
         self.finished_at = Some(now);
-        self.intended.undone = None;
-        self.intended.restore.take_if(|restore| restore.is_rebuild());
+        self.resolved_intent.undone = None;
+        self.resolved_intent.restore.take_if(|restore| restore.is_rebuild());
     }
 
     /// Returns an empty run with this start time.
@@ -356,7 +359,7 @@ impl Run {
             started_at,
             finished_at: None,
             earliest_start: None,
-            intended: Intended::default(),
+            resolved_intent: ResolvedIntent::default(),
             summary: String::new(),
             audit: None,
             steps: StepCount::default(),
@@ -368,7 +371,7 @@ impl Run {
 
     /// Whether the guard started this run.
     pub fn is_repair(&self) -> bool {
-        !self.intended.repairs.is_empty()
+        !self.resolved_intent.repairs.is_empty()
     }
 
     /// Returns when the current change began. That is this run's start time, unless the preceding runs did not finish.
@@ -395,7 +398,7 @@ pub struct StepCount {
 /// twice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Intended {
+pub struct ResolvedIntent {
     /// Members to replace, by name.
     #[serde(default)]
     pub replace: BTreeMap<String, Replaced>,
@@ -454,7 +457,7 @@ pub struct Intended {
     pub repairs: Proofs,
 }
 
-impl Intended {
+impl ResolvedIntent {
     /// Whether maintenance has completed or skipped compaction.
     pub(crate) fn is_past_compaction(&self) -> bool {
         self.maintained.is_some()
@@ -506,13 +509,14 @@ impl Intended {
     }
 
     /// Whether `self` and `other` request the same operations, ignoring the snapshot's path.
-    pub fn is_same(&self, other: &Intended) -> bool {
-        let without_paths = |mut intended: Intended| {
-            if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+    pub fn is_same(&self, other: &ResolvedIntent) -> bool {
+        let without_paths = |mut resolved_intent: ResolvedIntent| {
+            if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore
+            {
                 path.clear();
             }
-            intended.put_back.iter_mut().for_each(|keys| keys.origin.forget_path());
-            intended
+            resolved_intent.put_back.iter_mut().for_each(|keys| keys.origin.forget_path());
+            resolved_intent
         };
         without_paths(self.clone()) == without_paths(other.clone())
     }

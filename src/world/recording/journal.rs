@@ -12,7 +12,7 @@ use crate::{
         source::Moving,
     },
     world::observed::{
-        DormantCluster, Intended, Inventory, Journal,
+        DormantCluster, Inventory, Journal, ResolvedIntent,
         guard::GuardRecord,
         journal::{
             AccountRecord, BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source,
@@ -94,17 +94,20 @@ impl Past {
             expect_required_since,
         } = journal.clone();
         let (finished, unfinished) = match run {
-            Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
-                let end = intended.end;
+            Some(Run { finished_at: Some(at), resolved_intent, snapshot, .. }) => {
+                let end = resolved_intent.end;
                 let keeps_snapshot = has_snapshot && end == Some(Ending::Destroy);
                 let snapshot = if keeps_snapshot { snapshot.map(strip_snapshot_directory) } else { None };
                 (Some(Finished { at, end, snapshot }), None)
             }
             Some(run) => {
                 let snapshot = if has_snapshot { run.snapshot.map(strip_snapshot_directory) } else { None };
-                let intended = strip_source_directories(run.intended);
+                let resolved_intent = strip_source_directories(run.resolved_intent);
                 let stack = String::new();
-                (None, Some(Run { snapshot, stack, settings_before: None, audit: None, intended, ..run }))
+                (
+                    None,
+                    Some(Run { snapshot, stack, settings_before: None, audit: None, resolved_intent, ..run }),
+                )
             }
             None => (None, None),
         };
@@ -183,17 +186,17 @@ fn file_name(path: &str) -> String {
     path.rsplit('/').next().unwrap_or_default().to_owned()
 }
 
-fn strip_source_directories(mut intended: Intended) -> Intended {
-    if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+fn strip_source_directories(mut resolved_intent: ResolvedIntent) -> ResolvedIntent {
+    if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore {
         *path = file_name(path);
     }
-    if let Some(PutBack { origin: Origin::Snapshot { path, .. }, .. }) = &mut intended.put_back {
+    if let Some(PutBack { origin: Origin::Snapshot { path, .. }, .. }) = &mut resolved_intent.put_back {
         *path = file_name(path);
     }
-    intended
+    resolved_intent
 }
 
 fn rebuild_finished_run(Finished { at, end, snapshot }: Finished) -> Run {
-    let intended = Intended { end, ..Intended::default() };
-    Run { finished_at: Some(at), intended, snapshot, ..Run::started(at) }
+    let resolved_intent = ResolvedIntent { end, ..ResolvedIntent::default() };
+    Run { finished_at: Some(at), resolved_intent, snapshot, ..Run::started(at) }
 }

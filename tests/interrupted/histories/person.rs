@@ -466,7 +466,8 @@ impl Person {
         let mut state = world.state.borrow_mut();
         let last = state.journal.as_ref().and_then(|journal| journal.unfinished());
         let continues = last.is_some_and(|run| {
-            run.intended.restore.is_some() && run.intended.restore == plan.intended.restore
+            run.resolved_intent.restore.is_some()
+                && run.resolved_intent.restore == plan.resolved_intent.restore
         });
         let run_before = last.cloned();
         let was_allowed = state.clients.may_go_back;
@@ -475,7 +476,7 @@ impl Person {
         }
         // This release cannot answer for the data that an earlier one starts.
         state.clients.may_go_back |= plan.needs().rollback || state.hides_record;
-        state.clients.expects_snapshot &= plan.intended.end != Some(Ending::Destroy);
+        state.clients.expects_snapshot &= plan.resolved_intent.end != Some(Ending::Destroy);
         self.hazards.schedule(&mut state);
         let (pvcs, first) = (state.pvcs.len(), state.calls);
         state.faults.extend(kill.map(|call| (first + call, Fault::CrashAfter)));
@@ -498,7 +499,7 @@ impl Person {
             state.end_allowance();
         }
         // `--allow-data-loss` has covered these.
-        if plan.intended.end == Some(Ending::Destroy) && state.pvcs.len() < pvcs {
+        if plan.resolved_intent.end == Some(Ending::Destroy) && state.pvcs.len() < pvcs {
             self.has_changed_data |= !state.pvcs.is_empty();
             (state.clients.last_served, state.clients.have_left_the_source) = (Vec::new(), false);
             if state.pvcs.is_empty() {

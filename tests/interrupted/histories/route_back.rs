@@ -49,7 +49,7 @@ impl Person {
         let state = self.world.read();
         let run = state.journal.as_ref().and_then(|journal| journal.unfinished());
         let is_restoring = run
-            .and_then(|run| run.intended.restore.as_ref())
+            .and_then(|run| run.resolved_intent.restore.as_ref())
             .is_some_and(|restore| restore.instead_of.as_ref() == Some(&state.data_dirs.in_use));
         let is_interrupted = is_restoring || state.data_dirs.in_use != state.clients.last_data_dir;
         let volumes = state.data_in(&state.clients.last_data_dir);

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{Intent, Plan, needed, settle},
     value::{recipient::PrivateKeyFacts, safeguard::Safeguard},
-    world::observed::{Intended, Lookup},
+    world::observed::{Lookup, ResolvedIntent},
 };
 
 use super::{
@@ -88,7 +88,7 @@ fn restore_goes_ahead_with_a_wrong_key() {
 #[test]
 fn returning_to_the_public_key_from_before_a_failed_run_needs_no_consent() {
     let mut world = after_applying(&encrypted());
-    begin_run(&mut world, &unencrypted(), Intended::default());
+    begin_run(&mut world, &unencrypted(), ResolvedIntent::default());
     world.store(stack(&unencrypted()).schedules.remove(0));
     let plan = plan_to(world, secret_with(&["age1other"]), &encrypted());
     assert!(!plan.is_empty() && !needs_consent(&plan));
@@ -120,7 +120,7 @@ fn removing_the_public_key_needs_consent_even_if_no_object_changes() {
     assert!(plan.changes.is_empty() && stops_encrypting(&plan));
 
     // The run checks that nothing is left to do before it records its success.
-    begin_run(&mut world, without_key, Intended::default()).finished_at = Some(NOW);
+    begin_run(&mut world, without_key, ResolvedIntent::default()).finished_at = Some(NOW);
     assert!(plan_with_right_key(world, without_key).is_empty());
 }
 
@@ -136,7 +136,7 @@ fn destroy_without_the_public_key_needs_consent_only_if_it_saves_a_snapshot() {
 #[test]
 fn reverting_a_failed_run_that_added_the_public_key_is_only_announced() {
     let mut world = after_applying(&unencrypted());
-    begin_run(&mut world, &encrypted(), Intended::default());
+    begin_run(&mut world, &encrypted(), ResolvedIntent::default());
     world.store(stack(&encrypted()).schedules.remove(0));
     let plan = plan_with_right_key(world, &unencrypted());
     assert!(!stops_encrypting(&plan));

@@ -166,7 +166,7 @@ fn resumed_restore_is_not_blocked_once_its_members_have_stopped() {
     world.intent.restore = snapshot();
     let first = world.plan();
     let actions = action_hashes(&first.steps);
-    world.journal().run = Some(Run { actions, ..run(first.intended.clone(), snapshot_on_runner()) });
+    world.journal().run = Some(Run { actions, ..run(first.resolved_intent.clone(), snapshot_on_runner()) });
     world.intent.restore = None;
     world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     value::object::{Kind, Named, ObjectKey},
     world::observed::{
         Inventory, Journal, Lookup, Members, Neighbours, Pvc,
-        journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
+        journal::{BootstrapRecord, Ending, ResolvedIntent, Run, Snapshot, StepCount},
     },
 };
 use serde_json::json;
@@ -44,7 +44,7 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
         actions: action_hashes(&plan.steps),
         who: "ann@laptop".into(),
         tool_version: "1".into(),
-        intended: Intended { end: Some(end), ..Intended::default() },
+        resolved_intent: ResolvedIntent { end: Some(end), ..ResolvedIntent::default() },
         steps: StepCount { all: 5, done: 2 },
         snapshot,
         ..Run::started(NOW)
@@ -446,7 +446,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     let mut world = destroyed(World::bootstrapped(), &named(&all));
     let whole = world.plan();
     let mut run = begun(Ending::Destroy, &whole, saved().map(|saved| Snapshot { saved_at: NOW, ..saved }));
-    run.intended = whole.intended.clone();
+    run.resolved_intent = whole.resolved_intent.clone();
     world.journal().run = Some(run);
     stop(&mut world);
     world.live.has_snapshot = true;
@@ -621,7 +621,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
         ["`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`"]
     );
     assert_eq!((plan.needs(), plan.voters.after), (Default::default(), 3));
-    assert_eq!(plan.intended.delete, Inventory::default());
+    assert_eq!(plan.resolved_intent.delete, Inventory::default());
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn with_a_fresh_snapshot(world: &mut World) -> Plan {
     let whole = world.plan();
     let fresh = saved().map(|saved| Snapshot { saved_at: NOW, ..saved });
     let mut run = begun(Ending::Destroy, &whole, fresh);
-    run.intended = whole.intended.clone();
+    run.resolved_intent = whole.resolved_intent.clone();
     world.journal().run = Some(run);
     world.live.has_snapshot = true;
     whole

@@ -88,7 +88,7 @@ fn prefix_restore_is_blocked_without_quorum_or_before_etcd_3_5_18() {
 #[test]
 fn resumed_prefix_restore_suggests_the_saved_snapshot_if_the_revision_was_compacted() {
     let mut world = asking("");
-    world.journal().run = Some(run(world.plan().into_draft().intended, saved()));
+    world.journal().run = Some(run(world.plan().into_draft().resolved_intent, saved()));
     world.intent = Intent::default();
     world.live.keys = Some(Err(NotCompared::Compacted { oldest: 8, log: None }));
     let help = format!("--restore {}@7 --prefix /app/ --abandon`", saved().expect("one").path);
@@ -98,7 +98,7 @@ fn resumed_prefix_restore_suggests_the_saved_snapshot_if_the_revision_was_compac
 #[test]
 fn resumed_prefix_restore_only_names_keys_if_the_command_is_repeated() {
     let mut world = asking("");
-    world.journal().run = Some(run(world.plan().into_draft().intended, saved()));
+    world.journal().run = Some(run(world.plan().into_draft().resolved_intent, saved()));
     let repeated = world.plan();
     world.intent = Intent::default();
     let resumed = world.plan();
@@ -113,7 +113,7 @@ fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
     let text = include_str!("../../fixtures/journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
-    assert_eq!(journal.run.unwrap().intended.put_back.unwrap().planned_at, 10);
+    assert_eq!(journal.run.unwrap().resolved_intent.put_back.unwrap().planned_at, 10);
     let text = include_str!("../../fixtures/saved/1.6.json");
     assert_eq!(
         json!(Saved::read(text).unwrap())["content"],

@@ -4,7 +4,7 @@ use etcdctl_stack::{
     plan::{Action, Plan, Restore},
     value::member::{Alarm, Id},
     world::observed::{
-        Intended, Members,
+        Members, ResolvedIntent,
         journal::{Restored, Source},
     },
 };
@@ -27,7 +27,7 @@ fn unfinished(source: Source, instead_of: &str) -> World {
     let mut world = restored();
     let restore = Some(Restored { source, instead_of: Some(instead_of.into()), old_version: None });
     world.journal().run =
-        Some(run(Intended { restore, undone: Some("data".into()), ..Intended::default() }, None));
+        Some(run(ResolvedIntent { restore, undone: Some("data".into()), ..ResolvedIntent::default() }, None));
     world
 }
 
@@ -59,7 +59,7 @@ fn undo_of_a_restore_that_has_served_clients_is_followed_by_a_rebuild() {
     world.intent.restore = Some(Restore::Previous);
     let plan = world.plan();
     needs(&plan, 3, true);
-    assert_eq!(plan.intended.undone.as_deref(), Some("data-1"));
+    assert_eq!(plan.resolved_intent.undone.as_deref(), Some("data-1"));
     assert!(!plan.complete);
     assert_eq!(plan.warning_texts(), Vec::<String>::new());
 }
@@ -91,7 +91,7 @@ fn rebuild_reads_the_volumes_after_the_members_stop_and_needs_no_rollback() {
 #[test]
 fn resumed_rebuild_reads_the_volumes_again() {
     let mut world = stopped();
-    world.journal().run.as_mut().unwrap().intended.read = [("orders-0".to_owned(), Some(7))].into();
+    world.journal().run.as_mut().unwrap().resolved_intent.read = [("orders-0".to_owned(), Some(7))].into();
     assert_eq!(volumes_read(&world.unblocked_plan()), ["orders-0", "orders-1", "orders-2"]);
 }
 
@@ -129,7 +129,7 @@ fn postponed_rebuild_starts_the_members_and_remains_owed() {
     let plan = world.plan();
     needs(&plan, 0, false);
     assert_eq!(titles(&plan), ["replicas 0 -> 3: bring orders-0, orders-1, orders-2 back with their data"]);
-    assert_eq!(plan.intended, switched_back().journal().run.take().unwrap().intended);
+    assert_eq!(plan.resolved_intent, switched_back().journal().run.take().unwrap().resolved_intent);
     assert!(!plan.complete);
 }
 
@@ -140,7 +140,7 @@ fn abandoning_the_rebuild_needs_no_allowance_and_says_that_watchers_must_restart
         let plan = world.plan();
         needs(&plan, 0, false);
         warns_of(&plan, RESTART_WATCHERS);
-        assert_eq!(plan.intended, Intended::default());
+        assert_eq!(plan.resolved_intent, ResolvedIntent::default());
     }
 }
 
@@ -157,7 +157,7 @@ fn restoring_a_snapshot_replaces_the_rebuild() {
     let mut world = switched_back();
     world.intent.restore = snapshot();
     let plan = world.unblocked_plan();
-    assert!(plan.complete && plan.intended.undone.is_none());
+    assert!(plan.complete && plan.resolved_intent.undone.is_none());
 }
 
 #[test]

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member::{Member, Role},
     },
     world::observed::{
-        Intended, Members,
+        Members, ResolvedIntent,
         journal::{Restored, Run, Snapshot, Source},
     },
 };
@@ -95,7 +95,7 @@ fn saved_by_a_restore(world: &mut World) -> Plan {
     world.intent.restore = snapshot();
     let plan = world.plan();
     let saved = Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW };
-    let begun = Run { actions: action_hashes(&plan.steps), ..run(plan.intended.clone(), Some(saved)) };
+    let begun = Run { actions: action_hashes(&plan.steps), ..run(plan.resolved_intent.clone(), Some(saved)) };
     (world.journal().run, world.live.has_snapshot) = (Some(begun), true);
     plan
 }
@@ -207,7 +207,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
             Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
         let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
         world.journal().run =
-            Some(run(Intended { restore: Some(first), ..Intended::default() }, Some(saved)));
+            Some(run(ResolvedIntent { restore: Some(first), ..ResolvedIntent::default() }, Some(saved)));
         world.live.has_snapshot = true;
         losing(&mut world, &[0, 1]);
         (world.intent.restore, world.intent.abandon) = (Some(Restore::Survivors), abandon);
@@ -222,7 +222,8 @@ fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data()
     let mut world = World::bootstrapped();
     let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
-    world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, Some(saved)));
+    world.journal().run =
+        Some(run(ResolvedIntent { restore: Some(begun), ..ResolvedIntent::default() }, Some(saved)));
     world.live.has_snapshot = true;
     losing(&mut world, &[0, 1]);
     world.status("orders-2").revision = 1;

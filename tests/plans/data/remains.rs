@@ -8,7 +8,7 @@ use etcdctl_stack::{
     value::{certificate::Side, member::Id},
     world::{
         observed::{
-            Intended, Journal, KnownSnapshot, Lookup, Members, Pvc, Trouble,
+            Journal, KnownSnapshot, Lookup, Members, Pvc, ResolvedIntent, Trouble,
             journal::{BootstrapRecord, Restored, Snapshot, Source},
         },
         recording::Recording,
@@ -42,7 +42,8 @@ fn has_snapshot(world: &mut World, cluster_id: Id, revision: i64) {
 fn has_read(world: &mut World, revisions: [Option<i64>; 3]) {
     let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let read = (0..3).map(|ordinal| format!("orders-{ordinal}")).zip(revisions).collect();
-    world.journal().run = Some(run(Intended { restore: Some(begun), read, ..Intended::default() }, None));
+    world.journal().run =
+        Some(run(ResolvedIntent { restore: Some(begun), read, ..ResolvedIntent::default() }, None));
 }
 
 /// The advice: flags of `apply`, or something else.
@@ -102,7 +103,7 @@ fn replacing_a_lost_ca_requires_allow_new_certificates() {
     assert_eq!(advice(&world), "--allow-new-certificates --allow-downtime");
     world.intent.allow_new_certificates = true;
     let plan = world.plan();
-    assert_eq!((codes(&plan).len(), &plan.intended.reissue), (0, &[Side::Client].into()));
+    assert_eq!((codes(&plan).len(), &plan.resolved_intent.reissue), (0, &[Side::Client].into()));
     warns_of(&plan, "clients need new certificates");
 }
 
@@ -142,7 +143,7 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
     let mut world = after_a_power_cut();
     has_read(&mut world, [None; 3]);
     let begun = world.journal().run.as_mut().unwrap();
-    begun.intended.read.clear();
+    begun.resolved_intent.read.clear();
     begun.snapshot =
         Some(Snapshot { path: "/last.db".into(), revision: 5, sha256: "5a".into(), saved_at: NOW });
     world.live.has_snapshot = true;
@@ -158,9 +159,9 @@ fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
     let recording = Recording::read(include_str!("../../fixtures/recordings/1.2.json")).unwrap();
     let Lookup::Found(recorded) = recording.observed().live.journal else { panic!("it has a journal") };
     assert_eq!(journal.format(), "1.1");
-    for intended in [journal, recorded].map(|journal| journal.run.unwrap().intended) {
-        assert_eq!(intended.read.into_values().collect::<Vec<_>>(), [None, Some(39), None]);
-        assert_eq!(intended.reissue, [Side::Peer].into());
+    for resolved_intent in [journal, recorded].map(|journal| journal.run.unwrap().resolved_intent) {
+        assert_eq!(resolved_intent.read.into_values().collect::<Vec<_>>(), [None, Some(39), None]);
+        assert_eq!(resolved_intent.reissue, [Side::Peer].into());
     }
     assert!(
         Saved::read(include_str!("../../fixtures/saved/1.2.json")).unwrap().text().contains("read_volumes")

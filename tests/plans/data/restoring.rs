@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Action, Plan, Restore},
     value::member::{Id, Role},
     world::observed::{
-        DormantCluster, Intended, Lookup, Members, Proposal,
+        DormantCluster, Lookup, Members, Proposal, ResolvedIntent,
         journal::{BootstrapRecord, Restored, Source},
     },
 };
@@ -187,7 +187,8 @@ fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
         instead_of: Some("data".into()),
         old_version: None,
     };
-    world.journal().run = Some(run(Intended { restore: Some(returning), ..Intended::default() }, None));
+    world.journal().run =
+        Some(run(ResolvedIntent { restore: Some(returning), ..ResolvedIntent::default() }, None));
     world.intent.restore = Some(Restore::Previous);
     let plan = world.plan();
     assert!(plan.steps.is_empty() && plan.blocked.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
@@ -235,7 +236,7 @@ fn restore_is_blocked_if_the_snapshot_is_incompatible_with_the_cluster() {
         let found = reason.is_none_or(|reason| reasons(&plan).iter().any(|one| one.1.contains(reason)));
         assert!(found && plan.is_applicable() == reason.is_none(), "{:?}", reasons(&plan));
         // A restore that resumes without the flag is checked in the same way.
-        (world.journal().run, world.intent.restore) = (Some(run(plan.intended.clone(), None)), None);
+        (world.journal().run, world.intent.restore) = (Some(run(plan.resolved_intent.clone(), None)), None);
         assert_eq!(reasons(&world.plan()), reasons(&plan));
     }
 }
@@ -252,7 +253,7 @@ fn restore_after_destroy_preserves_the_old_data_directory() {
     world.intent.restore = snapshot();
     let plan = world.plan();
     needs(&plan, 0, true);
-    let restored = plan.intended.restore.as_ref().expect("it is asked for");
+    let restored = plan.resolved_intent.restore.as_ref().expect("it is asked for");
     assert_eq!(restored.instead_of.as_deref(), Some("data"));
 }
 
@@ -318,7 +319,8 @@ fn undoing_a_restore_is_blocked_until_a_second_restore_has_switched_data_directo
     let source =
         Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
     let second = Restored { source, instead_of: Some("data-1".into()), old_version: None };
-    world.journal().run = Some(run(Intended { restore: Some(second), ..Intended::default() }, None));
+    world.journal().run =
+        Some(run(ResolvedIntent { restore: Some(second), ..ResolvedIntent::default() }, None));
     world.intent.restore = Some(Restore::Previous);
     for abandon in [false, true] {
         world.intent.abandon = abandon;
@@ -389,7 +391,8 @@ fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
         instead_of: Some("data-1".into()),
         old_version: None,
     };
-    world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, None));
+    world.journal().run =
+        Some(run(ResolvedIntent { restore: Some(begun), ..ResolvedIntent::default() }, None));
     world.pvcs()[0].phase = "Lost".into();
     world.pvcs()[1].phase = "Lost".into();
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));

@@ -4,7 +4,7 @@ use etcdctl_stack::{
     plan::Restore,
     value::member::Contents,
     world::observed::{
-        DormantCluster, Intended, Members,
+        DormantCluster, Members, ResolvedIntent,
         journal::{Restored, Source},
     },
 };
@@ -26,11 +26,11 @@ fn snapshot_of(minor: u16) -> Option<Restore> {
 }
 
 /// Records that this world's plan has begun.
-fn begin(world: &mut World) -> Intended {
+fn begin(world: &mut World) -> ResolvedIntent {
     let plan = world.unblocked_plan();
-    world.journal().run = Some(crate::harness::records::run(plan.intended.clone(), None));
+    world.journal().run = Some(crate::harness::records::run(plan.resolved_intent.clone(), None));
     world.journal().version = Some(plan.version.clone());
-    plan.intended.clone()
+    plan.resolved_intent.clone()
 }
 
 /// Requests a restore after these members have lost their volumes, and with them the quorum.
@@ -70,7 +70,7 @@ fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = snapshot();
-        let run = crate::harness::records::run(world.plan().into_draft().intended, None);
+        let run = crate::harness::records::run(world.plan().into_draft().resolved_intent, None);
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
         journal.data_dir = Some("default.etcd".into());
@@ -112,7 +112,7 @@ fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data
         world.intent.restore = snapshot();
         let plan = world.plan();
         let case = format!("{answering:?} to {wanted}: {:?}", reasons(&plan));
-        let restored = plan.intended.restore.as_ref().expect("it is requested");
+        let restored = plan.resolved_intent.restore.as_ref().expect("it is requested");
         assert_eq!(restored.old_version.as_deref(), Some(expected), "{case}");
         assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
         assert!(!plan.is_applicable() || !plan.warning_texts().concat().contains("graded from"), "{case}");
@@ -126,10 +126,10 @@ fn running_restore_stays_approved_when_a_member_restarts_with_another_version() 
         world.intent.restore = snapshot();
         let approved = begin(&mut world);
         run(&mut world, "orders-2", later);
-        assert!(world.plan().intended.is_same(&approved), "{runs}");
+        assert!(world.plan().resolved_intent.is_same(&approved), "{runs}");
         // Before the run begins, only a different minor version matters.
         world.journal().run = None;
-        assert_eq!(world.plan().intended.is_same(&approved), runs == "3.5.35");
+        assert_eq!(world.plan().resolved_intent.is_same(&approved), runs == "3.5.35");
     }
 }
 
@@ -193,7 +193,7 @@ fn a_restore_stays_approved_after_the_last_member_stops() {
     restore_after_losing(&mut world, &[1, 2]);
     let approved = begin(&mut world);
     world.members = Members::Failed("connection refused".into());
-    assert!(world.plan().intended.is_same(&approved));
+    assert!(world.plan().resolved_intent.is_same(&approved));
 }
 
 #[test]
@@ -228,7 +228,7 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
         let restore =
             Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run =
-            Some(crate::harness::records::run(Intended { restore, ..Intended::default() }, None));
+            Some(crate::harness::records::run(ResolvedIntent { restore, ..ResolvedIntent::default() }, None));
         world.stateful_set()["spec"]["replicas"] = 0.into();
         world.pods().clear();
         (world.members, world.intent.abandon) = (Members::NotRunning, true);

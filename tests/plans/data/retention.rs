@@ -10,7 +10,7 @@ use etcdctl_stack::{
         settings_before, settle, unknown,
     },
     value::{member::Id, object::Object},
-    world::observed::{DormantCluster, Intended, KnownSnapshot, Lookup, Snapshots, journal::Run},
+    world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::Run},
 };
 use serde_json::{Value, json};
 
@@ -41,16 +41,16 @@ fn plan_to(mut world: World, file: &str) -> Plan {
 /// Returns a stack whose last run has applied `file`.
 pub fn after_applying(file: &str) -> World {
     let mut world = World::applied(file);
-    begin_run(&mut world, file, Intended::default()).finished_at = Some(NOW);
+    begin_run(&mut world, file, ResolvedIntent::default()).finished_at = Some(NOW);
     world
 }
 
 /// Records the start of a run with this file, as the executor does.
-pub fn begin_run<'a>(world: &'a mut World, file: &str, intended: Intended) -> &'a mut Run {
+pub fn begin_run<'a>(world: &'a mut World, file: &str, resolved_intent: ResolvedIntent) -> &'a mut Run {
     let stack = stack_file(file);
     let last = &mut world.journal().run;
     let settings_before = last.as_ref().and_then(|last| settings_before(last, &stack));
-    last.insert(Run { stack, settings_before, ..run(intended, None) })
+    last.insert(Run { stack, settings_before, ..run(resolved_intent, None) })
 }
 
 /// Returns a listing of the bucket with one snapshot for each of these ages, in days.
@@ -183,8 +183,8 @@ fn deleted_cron_job_is_compared_with_the_last_applied_file() {
 fn returning_to_the_settings_from_before_failed_runs_needs_no_consent() {
     let revert = |succeeds: bool, settings: &str| {
         let mut world = after_applying(&file("keep = 2"));
-        begin_run(&mut world, &file("keep = 27"), Intended::default());
-        let run = begin_run(&mut world, &file("keep = 28"), Intended::default());
+        begin_run(&mut world, &file("keep = 27"), ResolvedIntent::default());
+        let run = begin_run(&mut world, &file("keep = 28"), ResolvedIntent::default());
         if succeeds {
             run.finished_at = Some(NOW);
             run.settings_before = None;
@@ -201,7 +201,7 @@ fn returning_to_the_settings_from_before_failed_runs_needs_no_consent() {
 #[test]
 fn file_of_a_destroy_does_not_count_as_applied() {
     let mut world = after_applying(&file("keep = 28"));
-    let destroy = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+    let destroy = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
     begin_run(&mut world, &file("keep = 2"), destroy).finished_at = Some(NOW);
     world.delete(&world.desired.names.backup());
     assert!(needs_consent(&plan_with(world, listing(&[0, 1, 2]), &file("keep = 2"))));
@@ -356,7 +356,7 @@ fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
     let mut world = World::bootstrapped();
     let before_journal = plan_to(World::bootstrapped(), &file(""));
     world.live.install_id = Some("a-1".into());
-    world.journal().run = Some(Run { finished_at: Some(NOW), ..run(Intended::default(), None) });
+    world.journal().run = Some(Run { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
     let with_journal = plan_to(world, &file(""));
 
     let variable = |plan: &Plan| plan.changes[0].wanted.pointer(&format!("{STORE}/env/0")).cloned();

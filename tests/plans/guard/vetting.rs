@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     value::repair::Repair,
-    world::observed::{Intended, Lookup},
+    world::observed::{Lookup, ResolvedIntent},
 };
 
 use super::members::{in_pods, on_another_pvc};
@@ -33,7 +33,7 @@ fn guard_repair_is_blocked_if_the_bootstrap_config_map_was_deleted() {
 fn guard_does_not_remove_a_responding_member_when_it_resumes_a_repair() {
     let mut guard = in_pods();
     let repairs = [(Repair::LostPod, "a proof".into())].into();
-    guard.world.journal().run = Some(run(Intended { repairs, ..Intended::default() }, None));
+    guard.world.journal().run = Some(run(ResolvedIntent { repairs, ..ResolvedIntent::default() }, None));
     // To the planner, another pod than the recorded one has no data.
     guard.world.journal().members.get_mut("orders-1").unwrap().pvc_uid = "an earlier pod".into();
     guard.is_blocked("this step needs manual approval: remove orders-1");

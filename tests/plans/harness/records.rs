@@ -2,17 +2,17 @@
 
 use etcdctl_stack::{
     plan::Restore,
-    world::observed::journal::{Intended, Run, Snapshot},
+    world::observed::journal::{ResolvedIntent, Run, Snapshot},
 };
 
 use crate::harness::worlds::{NOW, days};
 
-pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
+pub fn run(resolved_intent: ResolvedIntent, snapshot: Option<Snapshot>) -> Run {
     Run {
         digest: "d".into(),
         who: "somebody".into(),
         tool_version: "0".into(),
-        intended,
+        resolved_intent,
         snapshot,
         ..Run::started(NOW)
     }

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     report::status::State,
     value::{member::Role, vitals::Vitals},
-    world::observed::{Intended, LeaseHolder, Lookup, Node},
+    world::observed::{LeaseHolder, Lookup, Node, ResolvedIntent},
 };
 
 use crate::{
@@ -17,7 +17,7 @@ use crate::{
 #[test]
 fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
     let mut world = World::bootstrapped();
-    world.journal().run = Some(run(Intended { maintain: true, ..Intended::default() }, None));
+    world.journal().run = Some(run(ResolvedIntent { maintain: true, ..ResolvedIntent::default() }, None));
     let said = world.report().attention.texts().concat();
     assert!(said.contains("did not finish; requested: compact and defragment"), "{said}");
     world.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: days(1) });
@@ -28,7 +28,7 @@ fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
 fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
     let mut world = World::bootstrapped();
     let names = world.desired.names.clone();
-    let mut finished = run(Intended::default(), None);
+    let mut finished = run(ResolvedIntent::default(), None);
     finished.finished_at = Some(NOW);
     world.journal().run = Some(finished);
     world.delete(&names.stateful_set());

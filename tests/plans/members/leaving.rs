@@ -6,7 +6,7 @@ use etcdctl_stack::{
     value::member::{Alarm, Id, Member},
     world::observed::{
         Lookup,
-        journal::{Intended, Replaced, Run, Snapshot},
+        journal::{Replaced, ResolvedIntent, Run, Snapshot},
     },
 };
 use serde_json::json;
@@ -116,7 +116,7 @@ fn interrupted_member_removal_resumes_whether_or_not_the_pod_is_gone() {
 /// A run of this plan that saved a snapshot but did not finish.
 fn saved_a_snapshot(world: &mut World, plan: &Plan) {
     let snapshot = Snapshot { path: "/s.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
-    let run = Run { actions: action_hashes(&plan.steps), ..run(Intended::default(), Some(snapshot)) };
+    let run = Run { actions: action_hashes(&plan.steps), ..run(ResolvedIntent::default(), Some(snapshot)) };
     world.journal().run = Some(run);
     world.live.has_snapshot = true;
 }
@@ -151,16 +151,17 @@ fn a_follower_is_replaced_by_removing_it_first() {
     );
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let replaced = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
-    assert_eq!(plan.intended.replace["orders-1"], replaced);
+    assert_eq!(plan.resolved_intent.replace["orders-1"], replaced);
     assert!(plan.needs().data_loss.contains("data-orders-1"));
 }
 
 #[test]
 fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
-    let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
+    let resolved_intent =
+        ResolvedIntent { replace: [("orders-1".to_owned(), old)].into(), ..ResolvedIntent::default() };
     let mut world = World::bootstrapped();
-    world.journal().run = Some(run(intended, None));
+    world.journal().run = Some(run(resolved_intent, None));
     world.listed().remove(1);
     assert!(titles(&world.plan()).iter().any(|title| title.contains("data-orders-1 and the pod")));
     // The claim was already recreated, so it is not deleted again.
@@ -178,9 +179,10 @@ fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
 #[test]
 fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, pvc_uid: Some("claim 1".into()) };
-    let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
+    let resolved_intent =
+        ResolvedIntent { replace: [("orders-1".to_owned(), old)].into(), ..ResolvedIntent::default() };
     let mut world = World::bootstrapped();
-    world.journal().run = Some(run(intended, None));
+    world.journal().run = Some(run(resolved_intent, None));
     assert!(!world.plan().steps.is_empty());
     world.intent.abandon = true;
     assert!(world.plan().is_empty());
@@ -377,7 +379,7 @@ fn approval_to_remove_a_member_no_longer_applies_if_its_member_id_changes() {
     let approved = Run {
         actions: action_hashes(&plan.steps),
         removed: removed(&plan.steps).collect(),
-        ..run(Intended::default(), None)
+        ..run(ResolvedIntent::default(), None)
     };
     assert!(is_left_of(&approved, &plan, false));
     // Someone has replaced it by hand in the meantime.

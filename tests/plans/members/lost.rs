@@ -141,7 +141,7 @@ fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
     let mut world = World::bootstrapped();
     world.pvcs()[1].uid = "from a backup".into();
     world.intent.replace.insert("orders-1".into());
-    assert_eq!(world.plan().intended.replace["orders-1"].pvc_uid.as_deref(), Some("from a backup"));
+    assert_eq!(world.plan().resolved_intent.replace["orders-1"].pvc_uid.as_deref(), Some("from a backup"));
 }
 
 #[test]
@@ -151,7 +151,11 @@ fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_membe
     let help = world.plan().into_draft().blocked.remove(0).help.expect("a way out");
     assert!(help.text().contains("--adopt-restored") && !help.text().contains("--replace"), "{help:?}");
     world.intent.adopt_restored = true;
-    assert_eq!(world.plan().intended.adopt.len(), 3, "the run has to record that this data was chosen");
+    assert_eq!(
+        world.plan().resolved_intent.adopt.len(),
+        3,
+        "the run has to record that this data was chosen"
+    );
     assert_eq!(
         titles(&world.plan()),
         [0, 1, 2].map(|ordinal| format!("record orders-{ordinal} in the journal"))

@@ -79,7 +79,7 @@ fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_plan_digest() {
     let plan = world.plan();
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     assert!(matches!(&plan.steps[0].actions[0], Action::Restart { why: RestartReason::Asked, .. }));
-    assert_eq!(plan.intended.restart["orders-1"], "pod 1");
+    assert_eq!(plan.resolved_intent.restart["orders-1"], "pod 1");
     assert_ne!(plan.digest, World::bootstrapped().plan().digest);
     // A pod that was recreated since is restarted all the same.
     world.pods()[1].uid = "another".into();

@@ -1,6 +1,6 @@
 //! Tests the plans that follow a run that was killed during a restart.
 
-use etcdctl_stack::world::observed::{Intended, Lookup, Revision};
+use etcdctl_stack::world::observed::{Lookup, ResolvedIntent, Revision};
 use serde_json::json;
 
 use crate::harness::{
@@ -15,7 +15,7 @@ const EDIT: &str = "[etcd]\nlog_level = 'warn'\n";
 fn retry_is_told_to_wait_for_the_member_that_the_killed_run_has_restarted() {
     let mut world = World::applied(EDIT);
     world.keeps_template("orders-7d");
-    world.journal().run = Some(run(Intended::default(), None));
+    world.journal().run = Some(run(ResolvedIntent::default(), None));
     world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
     let pod = &mut world.pods()[2];
     pod.ready = false;

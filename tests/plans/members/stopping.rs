@@ -226,9 +226,9 @@ fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer
 #[test]
 fn suggested_resume_command_includes_the_required_allowances() {
     let mut world = replacing(World::bootstrapped(), "orders-1");
-    let intended = planned(&world).into_draft().intended;
+    let resolved_intent = planned(&world).into_draft().resolved_intent;
     world.intent = Default::default();
-    world.journal().run = Some(run(intended, None));
+    world.journal().run = Some(run(resolved_intent, None));
     let Some(Remedy::Apply { flags, .. }) = status(&world).remedy else { panic!("no advice") };
     assert_eq!(flags, ["--allow-data-loss data-orders-1"]);
 }

@@ -8,7 +8,7 @@ use etcdctl_stack::{
     engine::{observe::Planned, stack_file::StackFile},
     plan::{Against, Caller, Plan, drift, settle},
     report::status,
-    world::observed::{Intended, Members},
+    world::observed::{Members, ResolvedIntent},
 };
 use serde_json::{Value, json};
 
@@ -113,7 +113,7 @@ fn new_defaults_are_deferred_unless_all_members_restart() {
 fn resuming_a_restart_from_an_earlier_release_defers_new_defaults() {
     let mut world = earlier();
     let restart = [("orders-0".to_owned(), "pod 0".to_owned())].into();
-    world.journal().run = Some(run(Intended { restart, ..Intended::default() }, None));
+    world.journal().run = Some(run(ResolvedIntent { restart, ..ResolvedIntent::default() }, None));
     let plan = planned(&world, "").plan;
     assert_eq!((plan.restarts(), waits(&plan)), (vec!["orders-0"], true));
 }

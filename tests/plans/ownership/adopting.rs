@@ -9,7 +9,7 @@ use etcdctl_stack::{
         object::{Object, ObjectKey},
     },
     world::observed::{
-        Conflict, Intended, Lookup, Proposal,
+        Conflict, Lookup, Proposal, ResolvedIntent,
         journal::{Adopted, Run},
     },
 };
@@ -94,7 +94,7 @@ fn adoption_takes_ownership_of_an_object_before_applying_it() {
         from[0].fields,
         ["metadata.labels", "metadata.labels.app.kubernetes.io/managed-by", "metadata.labels.chart"]
     );
-    assert_eq!(plan.intended.adopt, [Adopted { object: key, uid: uid.clone() }].into());
+    assert_eq!(plan.resolved_intent.adopt, [Adopted { object: key, uid: uid.clone() }].into());
     // The dry-run has the same body as the apply.
     assert_eq!(adoptions(&world.desired, &world.live, &world.intent), std::slice::from_ref(object));
 }
@@ -106,7 +106,7 @@ fn remembered(world: &mut World, plan: &Plan) {
         actions: action_hashes(&plan.steps),
         who: "you".into(),
         tool_version: "1".into(),
-        intended: plan.intended.clone(),
+        resolved_intent: plan.resolved_intent.clone(),
         ..Run::started(NOW)
     });
     world.intent.adopt.clear();
@@ -143,8 +143,8 @@ fn resumed_adoption_needs_no_flag_unless_the_object_was_recreated() {
     world.body(&key)["metadata"]["uid"] = json!("another");
     assert_eq!(codes(&world.plan()), ["plan::foreign_object"]);
     adopt(&mut world, "PodDisruptionBudget/orders");
-    let intended = world.plan().into_draft().intended.adopt;
-    assert_eq!(intended, [Adopted { object: key, uid: "another".into() }].into());
+    let adopted = world.plan().into_draft().resolved_intent.adopt;
+    assert_eq!(adopted, [Adopted { object: key, uid: "another".into() }].into());
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn cannot_be_adopted(mut world: World, named: &str, why: &str) {
         assert_eq!(codes(&plan)[0], "plan::foreign_object", "{named}: {why}");
         let way = plan.blocked[0].facts.last().expect("a way out").clone();
         assert_eq!((way.label.as_str(), way.text.text()), ("stays", format!("it cannot be adopted: {why}")));
-        assert_eq!(plan.intended, Intended::default());
+        assert_eq!(plan.resolved_intent, ResolvedIntent::default());
     }
 }
 

@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         Former, HelmRelease, Journal, Lookup, Members, Needs, StopHook,
-        journal::{Adopted, Ending, Intended, Replaced},
+        journal::{Adopted, Ending, Replaced, ResolvedIntent},
     },
 };
 use serde_json::{Value, json};
@@ -83,7 +83,8 @@ pub fn interrupted() -> World {
     world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
     let key = world.desired.names.stateful_set();
     let adopt = [Adopted { uid: uid(&key), object: key }].into();
-    world.journal().run = Some(crate::harness::records::run(Intended { adopt, ..Intended::default() }, None));
+    world.journal().run =
+        Some(crate::harness::records::run(ResolvedIntent { adopt, ..ResolvedIntent::default() }, None));
     world
 }
 
@@ -322,8 +323,9 @@ fn resumed_adoption_gives_a_volume_to_a_member_that_rejoined_with_a_new_id() {
     world.pvcs()[1].cluster_id = None;
     world.pods()[1].mounts_no_pvc = true;
     let earlier = Replaced { id: Some(Id(0xdead)), started: true, pvc_uid: None };
-    let intended = Intended { replace: [("orders-1".to_owned(), earlier)].into(), ..Intended::default() };
-    world.journal().run = Some(crate::harness::records::run(intended, None));
+    let resolved_intent =
+        ResolvedIntent { replace: [("orders-1".to_owned(), earlier)].into(), ..ResolvedIntent::default() };
+    world.journal().run = Some(crate::harness::records::run(resolved_intent, None));
     let steps = titles(&world.plan()).join("\n");
     assert!(steps.contains("recreate the pod of orders-1"), "{steps}");
 }

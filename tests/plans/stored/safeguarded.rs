@@ -31,7 +31,7 @@ fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss(
     let recording = Recording::read(RECORDING).unwrap();
     assert_eq!(recording.text(), RECORDING.replace("\"1.10\"", "\"1.11\""));
     let live = recording.observed().live;
-    assert!(live.journal.found().and_then(Journal::unfinished).unwrap().intended.is_rebuild());
+    assert!(live.journal.found().and_then(Journal::unfinished).unwrap().resolved_intent.is_rebuild());
 
     let saved = Saved::read(SAVED).unwrap();
     assert_eq!(json!(saved)["content"], parse(SAVED)["content"]);

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     plan::{Plan, WarningCode, drift},
     value::access::{ROOT, User},
     world::observed::{
-        Intended,
+        ResolvedIntent,
         journal::{Account, Restored, Source},
     },
 };
@@ -42,7 +42,7 @@ fn restored() -> World {
     add_user(&mut world, "billing", "orders");
     let restore = Restored { source: Source::Survivors, instead_of: Some("old".into()), old_version: None };
     let journal = world.journal();
-    journal.run = Some(run(Intended { restore: Some(restore), ..Intended::default() }, None));
+    journal.run = Some(run(ResolvedIntent { restore: Some(restore), ..ResolvedIntent::default() }, None));
     journal.accounts.deleted = [user("billing")].into();
     journal.accounts.kept = Some(BTreeSet::new());
     world

@@ -8,7 +8,7 @@ use etcdctl_stack::{
         object::{Kind, ObjectKey},
         revocation::{ClientCertificate, ClientRecord},
     },
-    world::observed::{Intended, Lookup, Members},
+    world::observed::{Lookup, Members, ResolvedIntent},
 };
 use serde_json::json;
 
@@ -34,7 +34,7 @@ fn unrecorded(more: &str) -> World {
         world.certificate(&secret(name)).not_after = days(265);
         world.journal().inventory.record(&secret(name), &uid(&secret(name)));
     }
-    let mut last = run(Intended::default(), None);
+    let mut last = run(ResolvedIntent::default(), None);
     last.stack = stack_file(&text);
     last.finish(NOW);
     world.journal().run = Some(last);

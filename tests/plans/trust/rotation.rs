@@ -195,8 +195,8 @@ fn each_ca_rotation_gives_the_new_ca_a_different_name() {
 fn unfinished_ca_retirement_does_not_carry_over_to_the_next_rotation() {
     let mut world = World::bootstrapped();
     let retire = Some("an earlier key".into());
-    let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };
-    world.journal().run = Some(crate::harness::records::run(intended, None));
+    let resolved_intent = etcdctl_stack::world::observed::ResolvedIntent { retire, ..Default::default() };
+    world.journal().run = Some(crate::harness::records::run(resolved_intent, None));
     world.intent = asked(&[Side::Client]);
     assert!(!order(&world.plan()).contains(&"TakesOver orders-client-ca".to_owned()));
 }

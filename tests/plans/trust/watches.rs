@@ -100,7 +100,7 @@ fn restart_for_a_new_pod_template_also_closes_the_watches() {
 #[test]
 fn run_that_is_killed_after_the_revocation_still_owes_the_restarts() {
     let mut world = after(&without_role());
-    world.journal().run = Some(run(world.plan().intended.clone(), None));
+    world.journal().run = Some(run(world.plan().resolved_intent.clone(), None));
     there(&mut world).users.insert("app".into(), User::default());
     assert_eq!(verbs(&world.applicable_plan()), ["restart", "restart", "restart"]);
 }
@@ -114,7 +114,7 @@ fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
     warns_of(&plan, "watches that are already open keep their old access");
     warns_of(&plan, "--replace orders-1");
 
-    world.journal().run = Some(run(plan.intended.clone(), None));
+    world.journal().run = Some(run(plan.resolved_intent.clone(), None));
     there(&mut world).users.insert("app".into(), User::default());
     assert_eq!(codes(&world.plan()), ["plan::claim_lost"]);
     world.intent.replace = ["orders-1".to_owned()].into();

@@ -152,8 +152,10 @@ impl Supervisor for Applying<'_> {
         let first = &self.ready.planned().plan;
         let now = &changed.planned.plan;
         let how = render::mismatch(Approved::Plan(first), now, output.progress);
-        let destroys_other_data =
-            destroys_different_data((&first.steps, &first.intended), (&now.steps, &now.intended));
+        let destroys_other_data = destroys_different_data(
+            (&first.steps, &first.resolved_intent),
+            (&now.steps, &now.resolved_intent),
+        );
         if destroys_other_data || !approving.accepts_changed_plan() {
             let help = message!("run `plan` again, and approve the new plan");
             output.error(PLAN_CHANGED, None);

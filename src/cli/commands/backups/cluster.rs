@@ -46,7 +46,7 @@ pub async fn snapshots_of_unfinished_run(loaded: &StackFile, global: &Global) ->
             Lookup::Failed(_) => return None,
         };
     let Some(run) = journal.unfinished() else { return Some(Vec::new()) };
-    let restored = run.intended.restore.iter().filter_map(|restore| match &restore.source {
+    let restored = run.resolved_intent.restore.iter().filter_map(|restore| match &restore.source {
         Source::Snapshot { path, .. } => Some(path.clone()),
         _ => None,
     });

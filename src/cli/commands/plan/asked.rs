@@ -208,7 +208,7 @@ impl<'a> PlanOptions<'a> {
                 (cluster.preview(loaded, &intent, &caller).await.map_err(PlanError::Cluster)?, cluster.now())
             }
         };
-        intent.pin_key_revision(&planned.plan.intended);
+        intent.pin_key_revision(&planned.plan.resolved_intent);
         let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
         let found = planned.found(now);
         let live = &planned.observed.live;

@@ -29,7 +29,7 @@ impl Locked<'_> {
         let intent = Intent { skip_snapshot: self.approved.intent.skip_snapshot, ..Intent::default() };
         let planned = self.plan_patiently(&intent, &self.approved.caller).await.and_then(|planned| {
             self.require_applicable(&planned.plan)?;
-            if !planned.plan.intended.is_rebuild() {
+            if !planned.plan.resolved_intent.is_rebuild() {
                 return Err("the members are not serving clients".into());
             }
             Ok(planned)
@@ -57,7 +57,7 @@ impl Locked<'_> {
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Report {
-        if !planned.plan.intended.is_rebuild() {
+        if !planned.plan.resolved_intent.is_rebuild() {
             return self.execute_plan(planned, options, stop, events).await;
         }
         // Starting the members ends the outage, so the outage is only reported afterwards.
@@ -94,7 +94,7 @@ impl Locked<'_> {
     ) -> Result<Postponed, Message> {
         let intent = Intent { postpones_rebuild: true, ..Intent::default() };
         let planned = self.plan_patiently(&intent, &Caller::default()).await?;
-        if planned.plan.intended.is_rebuild() {
+        if planned.plan.resolved_intent.is_rebuild() {
             return Ok(Postponed::TooLate);
         }
         self.require_applicable(&planned.plan)?;

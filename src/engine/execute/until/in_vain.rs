@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
     /// Fails if too few members still have their recorded pods and etcd has no quorum. A pod that cannot be read does
     /// not count as lost. The check is skipped for runs that destroy or release the stack.
     pub(super) async fn fail_if_pods_are_lost(&self) -> Result<(), Halt> {
-        let ends_the_stack = self.journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
+        let ends_the_stack = self.journal.run.as_ref().is_none_or(|run| run.resolved_intent.end.is_some());
         if !self.names.data_in_pods || ends_the_stack {
             return Ok(());
         }

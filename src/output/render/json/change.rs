@@ -230,7 +230,7 @@ fn changed_resource(plan: &Plan, change: &Change) -> ResourceChange {
         restart: if restarts(plan, change) { Restart::Rolling } else { Restart::None },
         action_reason: match change.verb {
             Verb::Recreate => Some("replace_because_cannot_update"),
-            Verb::Delete if plan.intended.end.is_none() => Some("delete_because_no_resource_config"),
+            Verb::Delete if plan.resolved_intent.end.is_none() => Some("delete_because_no_resource_config"),
             _ => None,
         },
         forces: taken_fields(plan, key),

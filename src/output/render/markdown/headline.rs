@@ -83,7 +83,7 @@ fn format_change_counts(plan: &Plan, are_steps_counted: bool) -> String {
         (release, "to release", ""),
         (delete, "to delete", "**"),
     ];
-    let end = plan.intended.end.map(|_| format!("**{}**", command(plan.intended.end)));
+    let end = plan.resolved_intent.end.map(|_| format!("**{}**", command(plan.resolved_intent.end)));
     let parts = parts.into_iter().filter(|(number, ..)| *number > 0);
     let parts = parts.map(|(number, what, bold)| format!("{bold}{number} {what}{bold}"));
     let access = Some(plan.access_changes()).filter(|changes| *changes > 0);
@@ -96,7 +96,7 @@ fn format_change_counts(plan: &Plan, are_steps_counted: bool) -> String {
 }
 
 fn describe_empty_plan(plan: &Plan) -> String {
-    match plan.intended.end {
+    match plan.resolved_intent.end {
         Some(Ending::Destroy) => "nothing left to destroy".to_owned(),
         Some(Ending::Release) => "nothing left to release".to_owned(),
         None => "no changes".to_owned(),

@@ -159,7 +159,7 @@ impl Page<'_> {
         let objects = count(plan.unchanged.len(), "object");
         let voters = count(plan.voters.after, "voter");
         let file = code(&self.told.saved.file);
-        let all = match plan.intended.end {
+        let all = match plan.resolved_intent.end {
             Some(Ending::Destroy | Ending::Release) => String::new(),
             None => format!(": {objects} and {voters} match {file}"),
         };

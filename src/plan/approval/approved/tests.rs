@@ -6,7 +6,7 @@ use super::*;
 use crate::{
     output::plan_file::Saved,
     plan::{Action, Digest, Step, action_hashes},
-    world::{observed::Intended, recording::Recording},
+    world::{observed::ResolvedIntent, recording::Recording},
 };
 
 /// Simulates an interrupted run with the digest `aaaa`. Returns a plan with only the run's last step, and live state
@@ -18,7 +18,7 @@ fn interrupted_run() -> (Plan, Live) {
         plan.steps = vec![Step::new("compact", vec![Action::Compact])];
         plan.changes.clear();
         plan.foreign.clear();
-        plan.intended = Intended::default();
+        plan.resolved_intent = ResolvedIntent::default();
     });
     let run = json!({
         "digest": "aaaa", "actions": action_hashes(&plan.steps), "who": "ada", "tool_version": "0",
@@ -44,7 +44,7 @@ fn resuming_a_run_is_approved_only_by_its_original_plan_digest() {
 #[test]
 fn approval_does_not_cover_an_operation_added_afterwards() {
     let (plan, live) = interrupted_run();
-    let plan = plan.edited(|plan| plan.intended.maintain = true);
+    let plan = plan.edited(|plan| plan.resolved_intent.maintain = true);
     assert_eq!(check_approval("aa", &plan, &live), Err(NotApproved::Changed));
 }
 

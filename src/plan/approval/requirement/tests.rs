@@ -6,7 +6,7 @@ use super::*;
 use crate::{
     desired::desired,
     output::plan_file::Saved,
-    plan::{Intended, Plan, action_hashes, resumes},
+    plan::{Plan, ResolvedIntent, action_hashes, resumes},
     stack::parse_and_check,
     world::{
         observed::{Journal, Lookup},
@@ -25,8 +25,12 @@ fn plan_with(require_expect: bool, since: Option<Timestamp>) -> Plan {
         Recording::read(include_str!("../../../../tests/fixtures/recordings/1.5.json")).unwrap().observed();
     observed.live.journal = Lookup::Found(Journal { expect_required_since: since, ..Journal::default() });
     let steps = vec![Step::new("compact", vec![Action::Compact])];
-    let mut plan =
-        Draft { steps, blocked: Vec::new(), intended: Intended::default(), ..Draft::clone(&made.plan) };
+    let mut plan = Draft {
+        steps,
+        blocked: Vec::new(),
+        resolved_intent: ResolvedIntent::default(),
+        ..Draft::clone(&made.plan)
+    };
     plan.add_expect_requirement(require_expect, &observed.live);
     plan.finish(&desired, &observed, &[])
 }

@@ -37,7 +37,7 @@ fn resumes_recovery_with_this_size(context: PlanContext<'_>) -> bool {
     let Some(run) = context.observed.live.journal.found().and_then(|journal| journal.unfinished()) else {
         return false;
     };
-    run.intended.restore.as_ref().is_some_and(Restored::is_recovery)
+    run.resolved_intent.restore.as_ref().is_some_and(Restored::is_recovery)
         && parse_applied_stack(&run.stack)
             .is_some_and(|stack| stack.storage.size == context.desired.stack.storage.size)
 }
@@ -60,7 +60,7 @@ pub fn may_recreate_stateful_set(context: PlanContext<'_>) -> bool {
     };
     // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.
     let run = context.observed.live.journal.found().and_then(|journal| journal.unfinished());
-    let is_due = run.is_some_and(|run| run.intended.restore.is_some())
+    let is_due = run.is_some_and(|run| run.resolved_intent.restore.is_some())
         || context.roster.members().any(MemberFacts::is_full_and_unexpandable);
     context.restore.is_some_and(Restored::is_recovery) && is_due && context.roster.members().all(fits)
 }

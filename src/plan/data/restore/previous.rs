@@ -33,7 +33,8 @@ pub(super) fn previous_data_directory(
 ) -> Result<String, Blocked> {
     let refuse = |reason: String, help: Message| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
-    let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
+    let begun =
+        journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.resolved_intent));
     // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
     let is_abandon_enough = || {
         roster.has_quorum()

@@ -22,7 +22,7 @@ use crate::{
     value::message::{Message, message},
     world::{
         observed::{
-            Intended, Journal, Live,
+            Journal, Live, ResolvedIntent,
             journal::{Restored, Source},
         },
         roster::Roster,
@@ -35,31 +35,33 @@ pub(super) fn resolve(
     live: &Live,
     roster: &Roster<'_>,
     intent: &Intent,
-    intended: &mut Intended,
+    resolved_intent: &mut ResolvedIntent,
 ) {
-    let Some(restored) = intended.restore.clone().filter(Restored::is_undo) else {
-        intended.undone = None;
+    let Some(restored) = resolved_intent.restore.clone().filter(Restored::is_undo) else {
+        resolved_intent.undone = None;
         return;
     };
-    let is_resumed =
-        intent.unfinished_run(live).is_some_and(|run| run.intended.restore.as_ref() == Some(&restored));
+    let is_resumed = intent
+        .unfinished_run(live)
+        .is_some_and(|run| run.resolved_intent.restore.as_ref() == Some(&restored));
     if let Source::DataDir(target) = &restored.source
         && !is_resumed
     {
         let needs_rebuild = leaves_served_data(desired, live, target) && !returns_from_rebuild(live, target);
-        intended.undone = if needs_rebuild { restored.instead_of } else { None };
+        resolved_intent.undone = if needs_rebuild { restored.instead_of } else { None };
     } else if is_outstanding(desired, live) {
         let active = active_data_dir(desired, live);
         if intent.postpones_rebuild {
-            intended.restore = active.map(|data_dir| Restored {
+            resolved_intent.restore = active.map(|data_dir| Restored {
                 source: Source::DataDir(data_dir),
-                instead_of: intended.undone.clone(),
+                instead_of: resolved_intent.undone.clone(),
                 old_version: None,
             });
-        } else if intended.owes_rebuild() && roster.has_quorum() {
+        } else if resolved_intent.owes_rebuild() && roster.has_quorum() {
             let old_version =
                 version_for_data(desired, live, roster.reading).map(|version| version.to_string());
-            intended.restore = Some(Restored { source: Source::Rebuild, instead_of: active, old_version });
+            resolved_intent.restore =
+                Some(Restored { source: Source::Rebuild, instead_of: active, old_version });
         }
     }
 }
@@ -80,9 +82,9 @@ fn returns_from_rebuild(live: &Live, target: &str) -> bool {
 /// Whether an unfinished `--restore previous` has switched back, but has not switched to the rebuilt data yet.
 pub fn is_outstanding(desired: &Desired, live: &Live) -> bool {
     let Some(run) = live.journal.found().and_then(Journal::unfinished) else { return false };
-    match pending(desired, live, &run.intended) {
+    match pending(desired, live, &run.resolved_intent) {
         Some(restored) => restored.is_rebuild(),
-        None => run.intended.owes_rebuild(),
+        None => run.resolved_intent.owes_rebuild(),
     }
 }
 
@@ -97,7 +99,7 @@ pub fn is_next(desired: &Desired, live: &Live, intent: &Intent) -> bool {
 /// Returns the members whose volumes a rebuild reads; none for any other plan. These are all voters that still have
 /// their data, because the last write may only have reached the database of the member that acknowledged it.
 pub fn volumes_to_copy(context: PlanContext<'_>) -> BTreeSet<usize> {
-    if !context.intended.is_rebuild() {
+    if !context.resolved_intent.is_rebuild() {
         return BTreeSet::new();
     }
     let recorded = voters(context.desired, &context.observed.live, context.roster);
@@ -109,8 +111,8 @@ pub fn volumes_to_copy(context: PlanContext<'_>) -> BTreeSet<usize> {
 
 /// Blocks a rebuild that could lose writes, or that is sure to fail after the members have stopped.
 pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
-    let PlanContext { desired, observed, roster, intended, .. } = context;
-    if !intended.is_rebuild() {
+    let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
+    if !resolved_intent.is_rebuild() {
         return None;
     }
     let refuse = |reason: String| {
@@ -133,7 +135,7 @@ pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
 
 /// Tells the user that watchers must restart, if the plan is a blocked rebuild or gives up on raising the revision.
 pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
-    let source = pending(desired, live, &plan.intended).map(|restored| &restored.source);
+    let source = pending(desired, live, &plan.resolved_intent).map(|restored| &restored.source);
     let gives_up = match source {
         Some(Source::Rebuild) => {
             if let Some(blocked) = plan.blocked.last_mut() {
@@ -146,11 +148,11 @@ pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
             return;
         }
         Some(Source::DataDir(target)) => {
-            plan.intended.undone.is_none()
+            plan.resolved_intent.undone.is_none()
                 && (leaves_served_data(desired, live, target) || returns_from_rebuild(live, target))
         }
         Some(_) => false,
-        None => plan.intended.restore.is_none() && is_outstanding(desired, live),
+        None => plan.resolved_intent.restore.is_none() && is_outstanding(desired, live),
     };
     if gives_up {
         plan.warnings.push(WarningCode::RevisionNotRaised.warning(

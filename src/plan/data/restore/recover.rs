@@ -75,13 +75,14 @@ enum RecoverWhen {
 /// unsaved data, a backup is newer, or no data is left. Backups are only compared after every volume has been read,
 /// because an unread volume may be newer than all of them.
 fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<Remains, Blocked> {
-    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
+    let PlanContext { desired, observed: Observed { live, .. }, roster, resolved_intent, .. } = context;
     let all_voters = voters(desired, live, roster);
     if let Some(reason) = check_recovery_is_needed(context, &all_voters, when) {
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
-    let answers = |member: &MemberFacts<'_>| member.answer().is_some() && !lost_ca::locks_us_out(intended);
+    let answers =
+        |member: &MemberFacts<'_>| member.answer().is_some() && !lost_ca::locks_us_out(resolved_intent);
     let answering: Vec<&MemberFacts<'_>> =
         all_voters.iter().copied().filter(|member| answers(member)).collect();
     let to_read = all_voters.iter().copied().filter(|member| stops_first || !answers(member));
@@ -89,7 +90,7 @@ fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<
         // A new pod cannot mount a PVC that is being deleted.
         member.may_hold_data()
             && !member.is_pvc_terminating()
-            && intended.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
+            && resolved_intent.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
     };
     let (stranded, volumes): (Vec<&MemberFacts<'_>>, Vec<&MemberFacts<'_>>) =
         to_read.filter(may_have_data).partition(|member| member.is_volume_unreachable());
@@ -110,12 +111,12 @@ fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<
     }
     let ordinals = |members: &[&MemberFacts<'_>]| members.iter().map(|member| member.ordinal).collect();
     let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
-    if volumes.iter().any(|member| !intended.read.contains_key(&member.name)) {
+    if volumes.iter().any(|member| !resolved_intent.read.contains_key(&member.name)) {
         return Ok(remains);
     }
     let answered_revisions = answering.iter().filter_map(|member| Some(member.answer()?.revision));
     let best = answered_revisions
-        .chain(intended.read.values().flatten().copied())
+        .chain(resolved_intent.read.values().flatten().copied())
         .chain(saved_snapshot_revision(context))
         .max();
     match best.and_then(|best| way_back::block_if_backup_is_newer(context, best)) {
@@ -139,7 +140,7 @@ fn check_recovery_is_needed(
         return not_yet(reason, "plan again once they can be read");
     }
     if roster.has_quorum() {
-        let help = if run.is_some_and(|run| run.intended.restore.is_some()) {
+        let help = if run.is_some_and(|run| run.resolved_intent.restore.is_some()) {
             "`--abandon` drops the unfinished recovery"
         } else {
             "run `status` to check each member, and use `--replace` to rebuild a broken member"
@@ -169,7 +170,7 @@ fn check_recovery_is_needed(
         return not_yet("the journal does not record enough members to form a quorum", help);
     }
     // Stopped members have no logs to show that they cannot start.
-    let begun = run.and_then(|run| pending(desired, live, &run.intended));
+    let begun = run.and_then(|run| pending(desired, live, &run.resolved_intent));
     if when == RecoverWhen::Down
         || is_mostly_lost(desired, live, roster)
         || begun.is_some_and(Restored::is_recovery) && is_scaled_to_zero(desired, live)
@@ -260,7 +261,8 @@ fn data_gone_error(context: PlanContext<'_>, all_voters: &[&MemberFacts<'_>]) ->
 /// The revision of the snapshot that an interrupted recovery has saved; `None` if there is none.
 fn saved_snapshot_revision(context: PlanContext<'_>) -> Option<i64> {
     let run = context.observed.live.journal.found()?.unfinished()?;
-    pending(context.desired, &context.observed.live, &run.intended).filter(|begun| begun.is_recovery())?;
+    pending(context.desired, &context.observed.live, &run.resolved_intent)
+        .filter(|begun| begun.is_recovery())?;
     Some(run.snapshot.as_ref()?.revision)
 }
 
@@ -286,7 +288,7 @@ fn saved_snapshot_help(
     PlanContext { desired, observed: Observed { live, .. }, .. }: PlanContext<'_>,
 ) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
-    let restored = pending(desired, live, &run.intended)?;
+    let restored = pending(desired, live, &run.resolved_intent)?;
     let path = &run.snapshot.as_ref()?.path;
     let who = run.who.split('/').next().unwrap_or_default();
     let resume = match restored.source {
@@ -303,12 +305,12 @@ fn saved_snapshot_help(
 /// names the data that the recovery leaves out. Each part begins with punctuation, so that the text can be appended to
 /// a sentence.
 pub(super) fn describe_recoverable_data(context: PlanContext<'_>) -> String {
-    let PlanContext { desired, observed: Observed { live, .. }, roster, intended, .. } = context;
+    let PlanContext { desired, observed: Observed { live, .. }, roster, resolved_intent, .. } = context;
     let revision = |member: &MemberFacts<'_>| {
         let revision = member
             .answer()
             .map(|status| status.revision)
-            .or(*intended.read.get(&member.name).unwrap_or(&None))?;
+            .or(*resolved_intent.read.get(&member.name).unwrap_or(&None))?;
         (Some(revision) != FOREIGN_DATA_REVISION)
             .then(|| format!("; {} is at revision {revision}", member.name))
     };

@@ -52,7 +52,7 @@ pub(super) fn check_rebuild_size(context: PlanContext<'_>) -> Option<Blocked> {
 
 /// Returns the size of the database that a rebuild restores. `None` for any other plan, or if no member responds.
 fn rebuilt_bytes(context: PlanContext<'_>) -> Option<u64> {
-    largest_database_bytes(context.roster).filter(|_| context.intended.is_rebuild())
+    largest_database_bytes(context.roster).filter(|_| context.resolved_intent.is_rebuild())
 }
 
 /// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by

@@ -36,7 +36,7 @@ use crate::{
 /// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
 /// what it restores. The error explains why a recovery is not possible.
 pub fn data_to_rescue(context: PlanContext<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
-    let PlanContext { roster, intended, .. } = context;
+    let PlanContext { roster, resolved_intent, .. } = context;
     // A learner refuses to send a snapshot.
     let can_send =
         |member: &&MemberFacts<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
@@ -44,7 +44,9 @@ pub fn data_to_rescue(context: PlanContext<'_>, source: &Source, is_owed: bool) 
         Source::Survivors => unsaved_recovery_data(context),
         // A rebuild reads the volumes in the step that restores their data.
         Source::Rebuild => Ok(Remains::default()),
-        _ if !is_owed || roster.has_quorum() || lost_ca::locks_us_out(intended) => Ok(Remains::default()),
+        _ if !is_owed || roster.has_quorum() || lost_ca::locks_us_out(resolved_intent) => {
+            Ok(Remains::default())
+        }
         _ => {
             let answering = roster.members().filter(can_send).map(|member| member.ordinal).collect();
             Ok(Remains { answering, ..Remains::default() })
@@ -85,7 +87,7 @@ pub fn reusable_snapshot(context: PlanContext<'_>) -> Option<&Snapshot> {
 ///
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
 fn unsaved_recovery_data(context: PlanContext<'_>) -> Result<Remains, Blocked> {
-    let PlanContext { desired, observed, roster, intended, .. } = context;
+    let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
     let saved = match reusable_snapshot(context) {
         Some(saved) if !roster.has_quorum() => saved,
         _ => return recoverable_data_on_request(context),
@@ -104,7 +106,7 @@ fn unsaved_recovery_data(context: PlanContext<'_>) -> Result<Remains, Blocked> {
     }
     // Only the journal shows whether the volumes were read. Stopped members prove nothing, because someone else could
     // have stopped them.
-    if intended.read.values().any(|revision| *revision != FOREIGN_DATA_REVISION) {
+    if resolved_intent.read.values().any(|revision| *revision != FOREIGN_DATA_REVISION) {
         volumes.clear();
     }
     Ok(Remains { answering, volumes, stops_first })
@@ -117,5 +119,9 @@ fn interrupted_restore_with_snapshot<'a>(
     live: &'a Live,
 ) -> Option<(&'a Restored, &'a Snapshot)> {
     let run = live.journal.found()?.unfinished()?;
-    if live.has_snapshot { pending(desired, live, &run.intended).zip(run.snapshot.as_ref()) } else { None }
+    if live.has_snapshot {
+        pending(desired, live, &run.resolved_intent).zip(run.snapshot.as_ref())
+    } else {
+        None
+    }
 }

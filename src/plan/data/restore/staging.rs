@@ -52,7 +52,7 @@ impl Delivery {
         let is_snapshot =
             context.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
-            snapshot_staging_pod(desired, &observed.live, intent, context.intended.restored_backup())
+            snapshot_staging_pod(desired, &observed.live, intent, context.resolved_intent.restored_backup())
         } else {
             None
         };

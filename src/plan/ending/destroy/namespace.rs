@@ -18,7 +18,7 @@ pub fn namespace_to_delete(
 ) -> Option<Target> {
     let key = &desired.namespace.key;
     let found = live.object(key)?;
-    if plan.intended.delete.uid(key) != found.uid() {
+    if plan.resolved_intent.delete.uid(key) != found.uid() {
         return None;
     }
     let uid_matches = recorded_inventory(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));

@@ -206,7 +206,8 @@ pub fn may_have_moved_out(desired: &Desired, live: &Live) -> bool {
 
 /// The last run and its snapshot, if that run was destroying the stack.
 fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
-    let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end == Some(Ending::Destroy))?;
+    let run =
+        live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end == Some(Ending::Destroy))?;
     Some((run, run.snapshot.as_ref()?))
 }
 

@@ -103,10 +103,10 @@ pub fn no_pods_reason(desired: &Desired, state: &State, id: Id) -> Blocked {
 
 /// Blocks the plan for each member whose peer URL does not belong to this stack, unless that member is being removed.
 pub fn unknown_member_blockers(context: PlanContext<'_>) -> Vec<Blocked> {
-    let PlanContext { desired, roster, intended, .. } = context;
+    let PlanContext { desired, roster, resolved_intent, .. } = context;
     roster
         .unknown()
-        .filter(|member| !intended.remove.contains(&member.id))
+        .filter(|member| !resolved_intent.remove.contains(&member.id))
         .map(|member| {
             let urls = member.peer_urls.join(", ");
             if let Some(facts) =
@@ -156,7 +156,7 @@ pub fn unknown_member_blockers(context: PlanContext<'_>) -> Vec<Blocked> {
 /// pods will wait on empty volumes, because members of a sealed cluster cannot start without data.
 pub fn dispensable_lost_voters(context: PlanContext<'_>, state: &State) -> BTreeSet<usize> {
     let listed = super::listed_members(context);
-    let is_returning = context.intended.restore.is_some()
+    let is_returning = context.resolved_intent.restore.is_some()
         && context.observed.live.journal.found().is_some_and(Journal::is_restoring_previous);
     let lost = context.ordinals_where(|member| match listed.get(&member.ordinal) {
         None => false,

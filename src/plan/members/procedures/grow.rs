@@ -184,7 +184,7 @@ fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) 
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
-    let deleted = inputs.intended.replace.get(&inputs.desired.names.member(ordinal));
+    let deleted = inputs.resolved_intent.replace.get(&inputs.desired.names.member(ordinal));
     let deleted = deleted.map_or_else(|| Some(pvc_uid(inputs, ordinal)), |old| old.pvc_uid.clone());
     deleted.map(|uid| Precondition::PvcIsNot { ordinal, uid })
 }

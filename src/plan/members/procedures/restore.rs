@@ -117,8 +117,8 @@ impl Move for Restore {
             Phase::ReadVolumes => read_volumes_step(inputs, remaining, before.has_pods),
             Phase::DeletePvcs => delete_pvcs_step(inputs, remaining),
             Phase::DeleteStatefulSet => delete_stateful_set_step(inputs),
-            Phase::MoveIn => move_in::step(inputs.desired, inputs.intended, remaining.to_move[0]),
-            Phase::RestoreSnapshot if inputs.intended.move_source_id().is_some() => {
+            Phase::MoveIn => move_in::step(inputs.desired, inputs.resolved_intent, remaining.to_move[0]),
+            Phase::RestoreSnapshot if inputs.resolved_intent.move_source_id().is_some() => {
                 switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
             Phase::RestoreSnapshot if remaining.restored.is_rebuild() => rebuild_step(inputs, remaining),
@@ -235,7 +235,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let desired = inputs.desired;
     let names = &inputs.desired.names;
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
-    let pod = way_back::restore_pod(desired, inputs.live, inputs.intended.restored_backup());
+    let pod = way_back::restore_pod(desired, inputs.live, inputs.resolved_intent.restored_backup());
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
     switch_directory_step(
         inputs,

@@ -53,7 +53,7 @@ impl Move for StopAll {
             if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
         let staged = self.staged.clone().map(|pod| Precondition::SnapshotStaged { pod });
         let object = with_replicas(&with_live_membership_fields(inputs, &inputs.desired.stateful_set), 0);
-        let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
+        let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, &object.key);
         let expects = expected_identity(inputs, &object.key);
         let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
         let title = format!("stop {}, and wait until {pods} gone{tail}", members.join(", "));

@@ -50,9 +50,9 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
-pub fn warnings(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Vec<Warning> {
+pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Vec<Warning> {
     let live = &observed.live;
-    let Some(set) = stateful_set_to_adopt(desired, live, &intended.adopt) else { return Vec::new() };
+    let Some(set) = stateful_set_to_adopt(desired, live, &resolved_intent.adopt) else { return Vec::new() };
     let is_release_missing = live.former_helm_release().is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {

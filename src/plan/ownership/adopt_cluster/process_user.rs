@@ -41,9 +41,9 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 }
 
 /// Warns that the adoption changes the user.
-pub fn warning(PlanContext { desired, observed, intended, .. }: PlanContext<'_>) -> Option<Warning> {
+pub fn warning(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Option<Warning> {
     let live = &observed.live;
-    let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
+    let set = stateful_set_to_adopt(desired, live, &resolved_intent.adopt)?;
     let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.pvc_template().is_none() {

@@ -80,7 +80,7 @@ fn check_enabling(plan: &mut Draft, desired: &Desired, live: &Live, current: &Au
 fn reverts_failed_disabling(live: &Live) -> bool {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let has_failed = run.is_some_and(|run| {
-        run.settings_before.is_some() || run.finished_at.is_none() && run.intended.restore.is_none()
+        run.settings_before.is_some() || run.finished_at.is_none() && run.resolved_intent.restore.is_none()
     });
     has_failed && last_applied_settings(live).is_some_and(|applied| applied.has_auth)
 }

@@ -25,7 +25,8 @@ impl OwnClusters {
     pub fn of(journal: &Journal, install: &str) -> Option<Self> {
         let dormant = journal.set_aside.values().filter_map(|dormant| dormant.cluster_id);
         let cluster_ids: Vec<Id> = journal.cluster_id.into_iter().chain(dormant).collect();
-        let restored = journal.run.as_ref().and_then(|run| run.intended.restored_backup()).map(str::to_owned);
+        let restored =
+            journal.run.as_ref().and_then(|run| run.resolved_intent.restored_backup()).map(str::to_owned);
         (!cluster_ids.is_empty()).then(|| OwnClusters { install: install.to_owned(), cluster_ids, restored })
     }
 

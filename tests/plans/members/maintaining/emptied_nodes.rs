@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{Allowances, Ending, Outcome, Plan, Which, needed},
     world::observed::{
-        Intended, Lookup, Volume,
+        Lookup, ResolvedIntent, Volume,
         journal::{Restored, Source},
     },
 };
@@ -52,7 +52,7 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
     let rebuild = |world: &mut World| {
         let restore =
             Some(Restored { source: Source::Rebuild, instead_of: Some("data".into()), old_version: None });
-        world.journal().run = Some(run(Intended { restore, ..Intended::default() }, None));
+        world.journal().run = Some(run(ResolvedIntent { restore, ..ResolvedIntent::default() }, None));
     };
     let table: [(&str, Change); 5] = [
         (HIBERNATE, &|_| {}),
