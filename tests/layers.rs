@@ -31,6 +31,7 @@ const VALUES: &[&str] = &[
     "member",
     "member_log",
     "message",
+    "metrics",
     "pvc_metadata",
     "service_ports",
     "object",
@@ -56,7 +57,6 @@ const VALUES: &[&str] = &[
     "url",
     "usage",
     "version",
-    "vitals",
 ];
 
 /// The top-level modules, or *groups*, each with the submodules that have their own import rules. A
@@ -343,6 +343,7 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
         "etcd",
         &[
             "message",
+            "metrics",
             "unreached",
             "shell",
             "url",
@@ -357,10 +358,9 @@ const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
             "limit",
             "policy_delay",
             "transfer",
-            "vitals",
         ],
     ),
-    ("vitals", &["member", "shell"]),
+    ("metrics", &["member", "shell"]),
     ("pki", &["canonical", "certificate"]),
 ];
 
@@ -436,6 +436,7 @@ const WORLD_READS: &[&str] = &[
     "marked_removed",
     "members",
     "members_applied",
+    "metrics",
     "neighbours",
     "node",
     "now",
@@ -452,7 +453,6 @@ const WORLD_READS: &[&str] = &[
     "token",
     "transfer_in",
     "unreached",
-    "vitals",
     "with_room",
 ];
 

@@ -84,16 +84,16 @@ pub struct Meter {
     total: AtomicU64,
     began: Instant,
     /// Recent samples of the byte count, oldest first.
-    readings: Mutex<VecDeque<(Instant, u64)>>,
+    samples: Mutex<VecDeque<(Instant, u64)>>,
 }
 
 impl Meter {
     /// Starts tracking a transfer of `total` bytes. `what` describes it to the user.
     pub fn begin(what: impl Into<String>, total: u64) -> Arc<Meter> {
         let began = Instant::now();
-        let readings = Mutex::new([(began, 0)].into());
+        let samples = Mutex::new([(began, 0)].into());
         let meter =
-            Arc::new(Meter { what: what.into(), bytes: 0.into(), total: total.into(), began, readings });
+            Arc::new(Meter { what: what.into(), bytes: 0.into(), total: total.into(), began, samples });
         let _unwatched =
             WATCHER.try_with(|watcher| lock_ignoring_poison(watcher).running = Arc::downgrade(&meter));
         meter
@@ -120,12 +120,12 @@ impl Meter {
     }
 
     fn sample_progress(&self) -> Transfer {
-        let mut readings = lock_ignoring_poison(&self.readings);
-        readings.push_back((Instant::now(), self.bytes()));
-        if readings.len() > RATE_SAMPLES {
-            readings.pop_front();
+        let mut samples = lock_ignoring_poison(&self.samples);
+        samples.push_back((Instant::now(), self.bytes()));
+        if samples.len() > RATE_SAMPLES {
+            samples.pop_front();
         }
-        let (start, previous_bytes) = readings.front().copied().unwrap_or((self.began, 0));
+        let (start, previous_bytes) = samples.front().copied().unwrap_or((self.began, 0));
         self.progress_since(start, previous_bytes)
     }
 

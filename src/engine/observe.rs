@@ -6,13 +6,13 @@ mod beside;
 mod defragmentations;
 mod guard;
 mod members;
+mod metrics;
 mod planning;
 mod setbacks;
 mod snapshots;
 mod streamer;
 mod survey;
 mod their_cluster;
-mod vitals;
 
 use jiff::Timestamp;
 
@@ -80,9 +80,9 @@ pub async fn read_for_status(reader: &Reader, planned: &mut Planned) -> Result<(
     let mut survey = Survey::new(reader, &intent);
     survey.read(reads::for_status(desired, observed), desired, observed).await?;
     survey.read(reads::for_status_after_nodes(desired, &observed.live), desired, observed).await?;
-    if let Members::Read(reading) = &mut observed.members {
-        vitals::add_recent_log_findings(reader, &desired.names, reading).await;
-        defragmentations::add_recent(reader, &desired.names, reading).await;
+    if let Members::Read(etcd_state) = &mut observed.members {
+        metrics::add_recent_log_findings(reader, &desired.names, etcd_state).await;
+        defragmentations::add_recent(reader, &desired.names, etcd_state).await;
     }
     Ok(())
 }

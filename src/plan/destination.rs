@@ -281,8 +281,8 @@ impl Destination {
 /// format that the current version can read.
 fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) -> bool {
     let mut versions = Vec::from_iter(running_version(desired, &observed.live));
-    if let Members::Read(reading) = &observed.members {
-        versions.extend(reading.versions());
+    if let Members::Read(etcd_state) = &observed.members {
+        versions.extend(etcd_state.versions());
     }
     let has_other_version =
         !desired.onward.is_empty() || versions.iter().any(|version| *version != desired.stack.version);
@@ -332,8 +332,8 @@ impl ChartPvc {
     /// Blocks a plan whose snapshot does not fit on this PVC. The usual advice, to choose another directory, does not
     /// apply in the chart's Jobs.
     pub(super) fn block_if_full(&self, plan: &mut Draft, members: &Members) {
-        let Members::Read(reading) = members else { return };
-        let sizes = reading.statuses.values().flatten().map(|status| status.db_size.unsigned_abs());
+        let Members::Read(etcd_state) = members else { return };
+        let sizes = etcd_state.statuses.values().flatten().map(|status| status.db_size.unsigned_abs());
         let needed = match self.must_fit {
             Database::Smallest => sizes.min(),
             Database::Largest => sizes.max(),

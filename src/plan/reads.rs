@@ -113,8 +113,8 @@ pub(crate) enum Read {
     /// A dry run of the replacement pod for the member with this ordinal.
     Successor(usize),
     /// The members' metrics, which show their peer connections.
-    Vitals,
-    /// Like `Vitals`, but with the followers' logs, which show a broken connection minutes before the metrics do.
+    Metrics,
+    /// Like `Metrics`, but with the followers' logs, which show a broken connection minutes before the metrics do.
     Links,
 }
 
@@ -159,7 +159,7 @@ pub(crate) const PLAN: &[Read] = &[
 /// The reads for observing a stack without planning, for example to make a recording. There are no dry runs.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
 /// The reads for every round of the guard. They leave out dry runs, peer ports, nodes and volumes.
-pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Vitals];
+pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Metrics];
 
 /// Returns the reads in `set` that start at the milestone `reached` and apply to this stack.
 pub(crate) fn reads_due_at(
@@ -174,7 +174,7 @@ pub(crate) fn reads_due_at(
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
         Passwords | Kinds | LimitRanges | Budgets | GuardView => Milestone::File,
-        Auth | Evidence | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
+        Auth | Evidence | Snapshots | Keys | RecoveringPod | Metrics => Milestone::Members,
         _ => Milestone::Objects,
     };
     let applies = |read: Read| match read {
@@ -229,8 +229,8 @@ pub(crate) fn missing_reads(
     if !has_nothing_to_check && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;
     }
-    let is_unhealthy = matches!(&observed.members, Members::Read(reading)
-        if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::responding_voters(reading).any(|(_, status)| status.leader.0 == 0));
+    let is_unhealthy = matches!(&observed.members, Members::Read(etcd_state)
+        if etcd_state.is_anybody_silent() || !etcd_state.alarms.is_empty() || links::responding_voters(etcd_state).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
     // A suggested command, such as a restore, might stop all pods. An autoscaler could then remove the emptied nodes,
@@ -248,7 +248,7 @@ pub(crate) fn missing_reads(
     let stops = stops::data_to_fetch(desired, observed, plan);
     let mut reads = select_reads([
         (Links, stops.links),
-        (Vitals, is_unhealthy && !stops.links && !done.contains(&Links)),
+        (Metrics, is_unhealthy && !stops.links && !done.contains(&Links)),
         (ReleaseBeforeAdoption, intent.end == Some(Ending::Release) && has_foreign_pods(&observed.live)),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
         (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.name == Check::SNAPSHOT)),
@@ -316,7 +316,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Peers, !observed.handshakes.values().any(|handshakes| handshakes.contains_key(&Side::Peer))),
         (
             Links,
-            matches!(&observed.members, Members::Read(reading) if links::confirmed_failures(reading).is_empty()),
+            matches!(&observed.members, Members::Read(etcd_state) if links::confirmed_failures(etcd_state).is_empty()),
         ),
     ]);
     reads.extend(check::eviction::pod_to_dry_run(desired, observed).map(Successor));
@@ -340,7 +340,8 @@ pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
 
 /// Returns true if the cluster has no quorum and is not meant to be hibernating.
 fn is_unexpectedly_without_quorum(desired: &Desired, observed: &Observed) -> bool {
-    !desired.stack.hibernate && !matches!(&observed.members, Members::Read(reading) if reading.linearizable)
+    !desired.stack.hibernate
+        && !matches!(&observed.members, Members::Read(etcd_state) if etcd_state.linearizable)
 }
 
 fn select_reads(table: impl IntoIterator<Item = (Read, bool)>) -> Reads {

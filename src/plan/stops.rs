@@ -17,7 +17,7 @@ use crate::{
     desired::{Desired, Names, ORDINALS},
     value::{certificate::Side, message::message, object::ObjectKey},
     world::{
-        observed::{EtcdReading, Lookup, Observed, Pod, Proposal},
+        observed::{EtcdState, Lookup, Observed, Pod, Proposal},
         roster::Roster,
         rules::{
             admission::{self, Admission},
@@ -311,7 +311,7 @@ fn shared_evidence<'a>(
     now: Timestamp,
 ) -> Evidence<'a> {
     let mut evidence = Evidence {
-        reading: roster.reading,
+        etcd_state: roster.etcd_state,
         pod: None,
         pvc: None,
         admission: None,
@@ -462,14 +462,14 @@ fn warning_about(obstacle: &Obstacle, namespace: &str) -> Warning {
 /// Returns `None` if etcd could not be queried, or if there are fewer than three voters. With two voters, their
 /// statuses already show whether they are connected. `why_logs_hide` is set if only the metrics can show a failure.
 fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -> Option<Check> {
-    let reading = roster.reading?;
-    if reading.membership.voters() <= 2 {
+    let etcd_state = roster.etcd_state?;
+    if etcd_state.membership.voters() <= 2 {
         return None;
     }
-    let gaps = links::reported_failures(reading);
+    let gaps = links::reported_failures(etcd_state);
     let (outcome, detail) = if gaps.iter().any(|gap| gap.is_cut) {
         (Outcome::Fail, "links between members".to_owned())
-    } else if let Some(reason) = missing_peer_metrics(reading) {
+    } else if let Some(reason) = missing_peer_metrics(etcd_state) {
         (Outcome::Unchecked, reason)
     } else if let Some(unconfirmed) = gaps.first() {
         (Outcome::Unchecked, unconfirmed.to_string())
@@ -482,11 +482,11 @@ fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -
 }
 
 /// If we have no connection metrics for one of the responding voters, returns the reason.
-fn missing_peer_metrics(reading: &EtcdReading) -> Option<String> {
-    links::responding_voters(reading).find_map(|(name, _)| match reading.vitals.get(name) {
+fn missing_peer_metrics(etcd_state: &EtcdState) -> Option<String> {
+    links::responding_voters(etcd_state).find_map(|(name, _)| match etcd_state.metrics.get(name) {
         None => Some(NOBODY_ASKED.to_owned()),
         Some(Err(reason)) => Some(format!("the metrics of {name} cannot be read: {reason}")),
-        Some(Ok(vitals)) if vitals.connected.is_none() => {
+        Some(Ok(metrics)) if metrics.connected.is_none() => {
             Some(format!("{name} does not report its connections"))
         }
         Some(Ok(_)) => None,

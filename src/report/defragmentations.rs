@@ -20,10 +20,10 @@ const JOB_OVERHEAD: SignedDuration = SignedDuration::from_mins(1);
 
 /// Returns a note on the member that someone else has defragmented most often, or `None` if there is no such member.
 pub fn note(desired: &Desired, observed: &Observed, now: Timestamp) -> Option<String> {
-    let Members::Read(reading) = &observed.members else { return None };
+    let Members::Read(etcd_state) = &observed.members else { return None };
     let ours_until = end_of_last_run(&observed.live, now)?.max(end_of_last_job(desired, &observed.live)?);
-    let members = reading.vitals.iter().filter_map(|(name, vitals)| {
-        let all = vitals.as_ref().ok()?.performance.defragmentations.iter();
+    let members = etcd_state.metrics.iter().filter_map(|(name, metrics)| {
+        let all = metrics.as_ref().ok()?.performance.defragmentations.iter();
         let foreign =
             Vec::from_iter(all.filter(|one| one.finished_at.duration_since(ours_until) > CLOCK_MARGIN));
         Some((name, foreign.len(), *foreign.last()?))

@@ -132,11 +132,11 @@ pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -
     let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut result =
         Vec::from_iter((is_known && !is_hibernating).then(|| flag(HAS_QUORUM, roster.has_quorum())));
-    if let Some(reading) = roster.reading {
+    if let Some(etcd_state) = roster.etcd_state {
         let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
         let voters = roster.voters();
-        let statuses = || reading.statuses.values().flatten();
-        let can_lose = links::can_lose(&healthy, voters, &links::confirmed_failures(reading));
+        let statuses = || etcd_state.statuses.values().flatten();
+        let can_lose = links::can_lose(&healthy, voters, &links::confirmed_failures(etcd_state));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
         result.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
         let largest =
@@ -147,9 +147,9 @@ pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -
         let quota = statuses().filter_map(|status| running_quota(status, set)).min();
         result.extend(quota.map(|quota| sample(QUOTA, quota as f64)));
         let alarm = |name: &str| {
-            flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with_label("name", name)
+            flag(ALARM, etcd_state.alarms.iter().any(|alarm| alarm.name == name)).with_label("name", name)
         };
-        if reading.linearizable {
+        if etcd_state.linearizable {
             result.extend(["NOSPACE", "CORRUPT"].map(alarm));
         }
     }

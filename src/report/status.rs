@@ -19,9 +19,9 @@ use crate::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
         message::{Message, message},
+        metrics::Performance,
         object::{Kind, Named, ObjectKey},
         repair::{self, Repair},
-        vitals::Performance,
     },
     world::{
         observed::{Journal, KnownSnapshot, Live, Members, Observed, Unread},
@@ -259,7 +259,7 @@ pub struct CertificateStatus {
 pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -> ClusterStatus {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
-    let reading = roster.reading;
+    let etcd_state = roster.etcd_state;
     let mut members = members(desired, observed);
     let outlived = plan::outlived(desired, observed, &BTreeMap::new(), now);
     trust::add_handshakes(&mut members, observed, &roster, &outlived);
@@ -270,13 +270,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             member.db_size_in_use = None;
         }
     }
-    let voters = reading.map(|reading| reading.membership.voters());
+    let voters = etcd_state.map(|etcd_state| etcd_state.membership.voters());
     let healthy = plan::healthy::voters(desired, observed, &roster, now);
     let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
-        reading.into_iter().flat_map(links::reported_failures).partition(|gap| gap.is_cut);
+        etcd_state.into_iter().flat_map(links::reported_failures).partition(|gap| gap.is_cut);
     let healthy_voters = healthy.len();
     let can_lose = voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures));
-    let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
+    let alarms = etcd_state.map(|etcd_state| etcd_state.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);
@@ -335,13 +335,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .collect(),
         stack: plan.stack.clone(),
         namespace: plan.namespace.clone(),
-        cluster_id: reading.map(|reading| reading.membership.cluster_id).or(recorded),
+        cluster_id: etcd_state.map(|etcd_state| etcd_state.membership.cluster_id).or(recorded),
         state,
         healthy: (!matches!(state, State::Unknown | State::Hibernating)).then_some(state == State::Healthy),
         quorum: voters.map(quorum),
         voters_up: voters.map(|_| healthy_voters),
         can_lose,
-        has_quorum: reading.map(|reading| reading.linearizable),
+        has_quorum: etcd_state.map(|etcd_state| etcd_state.linearizable),
         members,
         restarting: repeated_restarts.iter().map(|restart| restart.pod.name.clone()).collect(),
         problems: problems.into_iter().map(Message::from).collect(),
@@ -362,7 +362,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         guard_repairs: live
             .object(&desired.names.guard(Kind::ConfigMap))
             .map(|mandate| repair::repairs_in_mandate(&mandate.body)),
-        auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
+        auth: etcd_state.and_then(|etcd_state| etcd_state.auth.found()).map(|auth| auth.enabled),
         pending: summarize_pending_changes(plan, &unread),
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
         next,

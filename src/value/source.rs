@@ -24,7 +24,7 @@ pub enum SourceError {
 
 /// The state of the source cluster, as read from its endpoints.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SourceReading {
+pub struct SourceState {
     /// Each configured endpoint, with its status or the error from querying it.
     pub endpoints: Vec<(String, Result<Status, String>)>,
     /// The ID and name of each member, from a linearizable read.
@@ -84,7 +84,7 @@ pub(crate) struct Answerer {
     pub cluster_id: Option<Id>,
 }
 
-impl SourceReading {
+impl SourceState {
     pub(crate) fn statuses(&self) -> impl Iterator<Item = &Status> {
         self.endpoints.iter().flat_map(|(_, status)| status)
     }

@@ -17,7 +17,7 @@ use crate::value::{
     put_back::{KeyChanges, NotCompared},
     recipient::PrivateKeyFacts,
     revocation::{ClientCertificate, ClientRecord},
-    source::{SourceError, SourceReading},
+    source::{SourceError, SourceState},
     version::Version,
 };
 
@@ -60,7 +60,7 @@ pub use inventory::Inventory;
 pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
 pub use journal::{Journal, ResolvedIntent};
-pub use members::{EtcdReading, Members};
+pub use members::{EtcdState, Members};
 pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
@@ -198,7 +198,7 @@ pub struct Live {
     pub mixups: BTreeMap<String, Mixup>,
     /// The state of a move's source cluster, if it was queried. Not serialized.
     #[serde(skip)]
-    pub source: Option<Result<SourceReading, SourceError>>,
+    pub source: Option<Result<SourceState, SourceError>>,
     /// The users and roles in the snapshot to restore, if the snapshot is a file. Not serialized.
     #[serde(skip)]
     pub snapshot_auth: Option<crate::value::access::Auth>,

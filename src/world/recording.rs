@@ -299,7 +299,7 @@ fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
         live.passwords.iter().filter_map(|(name, found)| Unread::of(format!("`Secret/{name}`"), found));
     let members = match members {
         Members::Failed(reason) => Some(Unread::members(reason)),
-        Members::Read(reading) => Unread::of("etcd's users and roles", &reading.auth),
+        Members::Read(etcd_state) => Unread::of("etcd's users and roles", &etcd_state.auth),
         Members::NotRunning => None,
     };
     let others = [

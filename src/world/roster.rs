@@ -12,7 +12,7 @@ use crate::{
     value::member::{Ailment, Alarm, Id, Member, Role, Status, quorum, same_address},
     world::{
         observed::{
-            EtcdReading, Members, Node, Observed, Pod, Proposal, Pvc, Trouble, journal::RecordedMember,
+            EtcdState, Members, Node, Observed, Pod, Proposal, Pvc, Trouble, journal::RecordedMember,
         },
         rules::{health, links},
     },
@@ -32,7 +32,7 @@ pub(crate) use endpoints::{Endpoint, Mismatch};
 pub struct Roster<'a> {
     members: Vec<MemberFacts<'a>>,
     /// The status that etcd reported. `None` if no member is running or none could be queried.
-    pub reading: Option<&'a EtcdReading>,
+    pub etcd_state: Option<&'a EtcdState>,
 }
 
 /// Everything known about one member. The optional fields are `None` if the member has never existed.
@@ -67,8 +67,8 @@ impl<'a> Roster<'a> {
     /// Builds and diagnoses one `MemberFacts` for every possible ordinal.
     pub fn of(names: &Names, observed: &'a Observed) -> Self {
         let live = &observed.live;
-        let reading = match &observed.members {
-            Members::Read(reading) => Some(reading),
+        let etcd_state = match &observed.members {
+            Members::Read(etcd_state) => Some(etcd_state),
             Members::NotRunning | Members::Failed(_) => None,
         };
         let journal = live.journal.found();
@@ -78,12 +78,12 @@ impl<'a> Roster<'a> {
             let pod = live.pod(&name);
             let node = pod.and_then(|pod| pod.node.as_ref());
             let url = names.peer_url(ordinal);
-            let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
+            let mut listed = etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.membership.members);
             let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_pvc);
             let member = MemberFacts {
                 ordinal,
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
-                status: reading.and_then(|reading| reading.statuses.get(&name)),
+                status: etcd_state.and_then(|etcd_state| etcd_state.statuses.get(&name)),
                 pod,
                 refusal: match observed.proposals.get(&names.pod(ordinal)) {
                     Some(Proposal::Rejected { message, .. }) if pod.is_none() && ordinal < replicas => {
@@ -102,9 +102,9 @@ impl<'a> Roster<'a> {
                 name,
                 diagnosis: Diagnosis::default(),
             };
-            MemberFacts { diagnosis: Diagnosis::of(&member, names, live, reading), ..member }
+            MemberFacts { diagnosis: Diagnosis::of(&member, names, live, etcd_state), ..member }
         };
-        Roster { members: (0..ORDINALS).map(member_at).collect(), reading }
+        Roster { members: (0..ORDINALS).map(member_at).collect(), etcd_state }
     }
 
     /// Every member that exists or could exist, by ordinal.
@@ -119,7 +119,7 @@ impl<'a> Roster<'a> {
 
     /// Whether etcd has raised NOSPACE.
     pub(crate) fn has_space_alarm(&self) -> bool {
-        self.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space))
+        self.etcd_state.is_some_and(|etcd_state| etcd_state.alarms.iter().any(Alarm::is_of_space))
     }
 
     /// The member with this ordinal.
@@ -134,7 +134,7 @@ impl<'a> Roster<'a> {
 
     /// Returns the entries in etcd's member list that do not belong to this stack.
     pub fn unknown(&self) -> impl Iterator<Item = &'a Member> {
-        let listed = self.reading.into_iter().flat_map(|reading| &reading.membership.members);
+        let listed = self.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.membership.members);
         listed.filter(|member| self.with_id(member.id).is_none())
     }
 
@@ -161,19 +161,19 @@ impl<'a> Roster<'a> {
 
     /// How many voters etcd lists; 0 if no list was read.
     pub fn voters(&self) -> usize {
-        self.reading.map_or(0, |reading| reading.membership.voters())
+        self.etcd_state.map_or(0, |etcd_state| etcd_state.membership.voters())
     }
 
     /// Whether a quorum confirmed the member list. `false` does not prove an outage: see `serves_unseen`.
     pub fn has_quorum(&self) -> bool {
-        self.reading.is_some_and(|reading| reading.linearizable)
+        self.etcd_state.is_some_and(|etcd_state| etcd_state.linearizable)
     }
 
     /// Whether the cluster has a quorum even though fewer than a quorum of voters respond to this tool. If so, at least
     /// one unresponsive voter is still voting.
     pub(crate) fn relies_on_unresponsive_voters(&self) -> bool {
-        self.reading.is_some_and(|reading| {
-            reading.linearizable && links::responding_voters(reading).count() < quorum(self.voters())
+        self.etcd_state.is_some_and(|etcd_state| {
+            etcd_state.linearizable && links::responding_voters(etcd_state).count() < quorum(self.voters())
         })
     }
 
@@ -188,18 +188,18 @@ impl<'a> Roster<'a> {
         let serves = |member: &MemberFacts<'_>| {
             member.seems_to_serve() && member.pod.is_some_and(|pod| !pod.terminating)
         };
-        self.reading.is_none() && self.members().any(serves)
+        self.etcd_state.is_none() && self.members().any(serves)
     }
 
     /// The leader. `None` if none is known, or if it is not one of this stack's members.
     pub fn leader(&self) -> Option<&MemberFacts<'a>> {
-        self.with_id(self.reading?.leader()?)
+        self.with_id(self.etcd_state?.leader()?)
     }
 
     /// Returns the responding voter that has applied the most raft entries.
     pub(crate) fn most_up_to_date_voter(&self) -> Option<&MemberFacts<'a>> {
         let (_, status) =
-            links::responding_voters(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
+            links::responding_voters(self.etcd_state?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
     }
 
@@ -214,7 +214,7 @@ impl<'a> Roster<'a> {
 
     /// Returns the member's health problem as a value. `complaint` returns it as text.
     pub(crate) fn ailment(&self, member: &MemberFacts<'_>) -> Option<Ailment> {
-        let shown = health::ailment(self.reading?, member.listed?, &member.name)?;
+        let shown = health::ailment(self.etcd_state?, member.listed?, &member.name)?;
         Some(member.describe_mixup().map_or(shown, Ailment::Mixup))
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    value::{member::Id, member_log, vitals::Vitals},
+    value::{member::Id, member_log, metrics::MemberMetrics},
     world::observed::{Evidence, Proposal},
 };
 
@@ -56,13 +56,17 @@ impl State {
     }
 
     /// What a member's metrics say.
-    pub fn vitals(&self, ordinal: usize) -> Vitals {
+    pub fn metrics(&self, ordinal: usize) -> MemberMetrics {
         let counts =
             |other: usize| self.connected(ordinal, other) || self.obstacles.overcounts && other < ordinal;
         let connected = self.peers(ordinal).filter(|(other, _)| counts(*other)).map(|(_, id)| id);
         let heard =
             self.peers(ordinal).filter(|(other, _)| self.connected(ordinal, *other)).map(|(_, id)| id);
-        Vitals { heard: heard.collect(), connected: Some(connected.collect()), ..Vitals::default() }
+        MemberMetrics {
+            heard: heard.collect(),
+            connected: Some(connected.collect()),
+            ..MemberMetrics::default()
+        }
     }
 
     /// Whom its log calls unreachable.

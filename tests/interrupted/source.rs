@@ -4,7 +4,7 @@ use etcdctl_stack::{
     engine::execute::Failure,
     value::{
         member::{Alarm, Id, Role, Status},
-        source::{Position, SourceReading},
+        source::{Position, SourceState},
     },
 };
 
@@ -34,7 +34,7 @@ impl Source {
         if self.is_stopped { Err(Failure::NotNow("connection refused".into())) } else { Ok(position) }
     }
 
-    pub fn reading(&self) -> Result<SourceReading, String> {
+    pub fn source_state(&self) -> Result<SourceState, String> {
         let status = Status {
             cluster_id: Id(7),
             member_id: Id(8),
@@ -54,7 +54,7 @@ impl Source {
         };
         let (endpoints, members) =
             (vec![("http://old:2379".into(), Ok(status))], vec![(Id(8), "old".into())]);
-        Ok(SourceReading { endpoints, members, alarms: self.alarms.clone(), ..SourceReading::default() })
+        Ok(SourceState { endpoints, members, alarms: self.alarms.clone(), ..SourceState::default() })
     }
 }
 

@@ -10,11 +10,11 @@ use etcdctl_stack::{
     value::{
         certificate::{Handshake, Refused, Side},
         member::{Id, Member, Membership, Role, Status},
+        metrics::MemberMetrics,
         object::Object,
-        vitals::Vitals,
     },
     world::observed::{
-        EtcdReading, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
+        EtcdState, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
         Proposal, Pvc, Revision, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
@@ -107,7 +107,7 @@ impl Simulator {
         };
         let live = Live {
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
-            source: state.source.as_ref().map(|source| source.reading().map_err(SourceError::Failed)),
+            source: state.source.as_ref().map(|source| source.source_state().map_err(SourceError::Failed)),
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),
@@ -228,14 +228,16 @@ impl State {
             let via = asked().find(|ordinal| self.pods[ordinal].served)?;
             Some((*via, self.data(*via)?.log.clone()))
         };
-        let vitals = |ordinal| Vitals { unreached: self.unreached(ordinal), ..self.vitals(ordinal) };
+        let metrics = |ordinal| MemberMetrics { unreached: self.unreached(ordinal), ..self.metrics(ordinal) };
         let linearizable = confirmed.is_some();
         match confirmed.or_else(told) {
-            Some((via, log)) => Members::Read(EtcdReading {
+            Some((via, log)) => Members::Read(EtcdState {
                 membership: self.membership(&log, via),
                 linearizable,
                 statuses,
-                vitals: asked().map(|ordinal| (self.names.member(*ordinal), Ok(vitals(*ordinal)))).collect(),
+                metrics: asked()
+                    .map(|ordinal| (self.names.member(*ordinal), Ok(metrics(*ordinal))))
+                    .collect(),
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
                 due: 0,
                 auth: if linearizable { Lookup::Found(self.auth()) } else { Lookup::Absent },

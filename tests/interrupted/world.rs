@@ -18,13 +18,13 @@ use etcdctl_stack::{
         field::revert::with_old_template,
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
+        metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
-        source::{Fence, Position, Question, SourceReading},
+        source::{Fence, Position, Question, SourceState},
         transfer::Transfer,
-        vitals::Vitals,
     },
     world::{
         observed::{
@@ -201,8 +201,8 @@ impl World for Simulator {
         self.read().admission()
     }
 
-    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
-        Ok(self.read().vitals(ordinal))
+    async fn metrics(&self, ordinal: usize) -> Result<MemberMetrics, Failure> {
+        Ok(self.read().metrics(ordinal))
     }
 
     async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
@@ -442,8 +442,9 @@ impl World for Simulator {
         self.call("send a snapshot", |state| state.receive(pod, &file.path)).await
     }
 
-    async fn read_source(&self) -> Result<SourceReading, Failure> {
-        self.call("read the source", |state| state.running_source()?.reading().map_err(Failure::NotNow)).await
+    async fn read_source(&self) -> Result<SourceState, Failure> {
+        self.call("read the source", |state| state.running_source()?.source_state().map_err(Failure::NotNow))
+            .await
     }
 
     async fn source_position(&self, _: Id) -> Result<Position, Failure> {

@@ -96,7 +96,7 @@ fn users_and_roles(text: &str) -> World {
     world.desired.stack.auth.as_mut().expect("auth").users.insert(text.to_owned(), User::default());
     let users = [(text.to_owned(), User { roles: [text.to_owned()].into(), ..User::default() })].into();
     let roles = [(text.to_owned(), Default::default())].into();
-    world.reading().auth = Lookup::Found(Auth { users, roles, ..Auth::default() });
+    world.etcd_state().auth = Lookup::Found(Auth { users, roles, ..Auth::default() });
     world
 }
 

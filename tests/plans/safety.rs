@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::Plan,
     value::{
         member::{Alarm, Id},
-        vitals::Vitals,
+        metrics::MemberMetrics,
     },
     world::observed::{Lookup, Members},
 };
@@ -55,9 +55,9 @@ fn unresponsive_member_without_a_pvc_is_removed_before_its_pod_is_deleted() {
 fn corrupt_last_voter_is_removed_only_after_another_is_promoted() {
     let mut world = World::of(2, "[cluster]\nmembers = 1\n");
     world.listed().remove(0);
-    world.reading().statuses.remove("orders-0");
+    world.etcd_state().statuses.remove("orders-0");
     world.status("orders-1").leader = Id(0xa1);
-    world.reading().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });
+    world.etcd_state().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });
     world.intent.replace.insert("orders-0".into());
     let plan = planned(&world);
     assert!(position(&plan, "promote orders-0") < position(&plan, "remove orders-1"), "{:#?}", titles(&plan));
@@ -69,10 +69,10 @@ fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
     world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
     world.pvcs().pop();
-    world.reading().statuses.remove("orders-2");
+    world.etcd_state().statuses.remove("orders-2");
     // Without a quorum, a member that is being replaced would come back too, if it had a volume.
     world.intent.replace.insert("orders-2".into());
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let plan = planned(&world);
     assert_eq!((codes(&plan), titles(&plan)), (vec!["plan::no_quorum"], vec![]));
 }
@@ -102,9 +102,9 @@ fn cut(world: &mut World, members: u64, ends: [u64; 2]) {
         let reaches = |to: &u64| *to != from && !(ends.contains(&from) && ends.contains(to));
         let connected = Some((0..members).filter(reaches).map(|to| Id(0xa0 + to)).collect());
         world
-            .reading()
-            .vitals
-            .insert(format!("orders-{from}"), Ok(Vitals { connected, ..Vitals::default() }));
+            .etcd_state()
+            .metrics
+            .insert(format!("orders-{from}"), Ok(MemberMetrics { connected, ..MemberMetrics::default() }));
     }
 }
 

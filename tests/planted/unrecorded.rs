@@ -106,9 +106,9 @@ fn add_event(live: &mut Live, reason: &str, message: &str) {
 /// Makes the first member unresponsive if its pod is not Ready. A member that responds needs no diagnosis.
 fn silence_unready_member(observed: &mut Observed) {
     if let Some(pod) = first_pod(&mut observed.live).filter(|pod| !pod.ready)
-        && let Members::Read(reading) = &mut observed.members
+        && let Members::Read(etcd_state) = &mut observed.members
     {
-        reading.statuses.insert(pod.name.clone(), Err("connection refused".into()));
+        etcd_state.statuses.insert(pod.name.clone(), Err("connection refused".into()));
     }
 }
 

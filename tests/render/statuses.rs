@@ -14,7 +14,7 @@ use etcdctl_stack::{
         member::{Alarm, Id, Member, Membership, Role, Status},
     },
     world::observed::{
-        EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target as ClusterTarget,
+        EtcdState, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target as ClusterTarget,
         Trouble, each_once,
         journal::{Ending, Journal, Run},
     },
@@ -66,8 +66,8 @@ fn running() -> Observed {
     }
     observed.live.pods = Lookup::Found((0..3).map(pod).collect());
     let statuses = (0..3).map(|ordinal| (name(ordinal), Ok(status(ordinal)))).collect();
-    observed.members = Members::Read(EtcdReading {
-        vitals: BTreeMap::new(),
+    observed.members = Members::Read(EtcdState {
+        metrics: BTreeMap::new(),
         membership: Membership { cluster_id: CLUSTER, members: (0..3).map(listed).collect() },
         linearizable: true,
         statuses,
@@ -126,9 +126,9 @@ fn status(ordinal: usize) -> Status {
     }
 }
 
-fn reading(observed: &mut Observed) -> &mut EtcdReading {
+fn etcd_state(observed: &mut Observed) -> &mut EtcdState {
     match &mut observed.members {
-        Members::Read(reading) => reading,
+        Members::Read(etcd_state) => etcd_state,
         Members::NotRunning | Members::Failed(_) => panic!("nobody was asked"),
     }
 }
@@ -143,9 +143,9 @@ fn pods(observed: &mut Observed) -> &mut Vec<Pod> {
 /// The third is a learner that has caught up, as an interrupted apply leaves it.
 fn with_learner() -> Observed {
     let mut observed = running();
-    let reading = reading(&mut observed);
-    reading.membership.members[2].role = Role::Learner;
-    reading.statuses.insert(name(2), Ok(Status { role: Role::Learner, ..status(2) }));
+    let etcd_state = etcd_state(&mut observed);
+    etcd_state.membership.members[2].role = Role::Learner;
+    etcd_state.statuses.insert(name(2), Ok(Status { role: Role::Learner, ..status(2) }));
     observed
 }
 
@@ -187,7 +187,7 @@ not checked   endpoints: no EndpointSlice was read
 #[test]
 fn stack_list_labels_its_voter_count_as_healthy_voters() {
     let mut observed = running();
-    reading(&mut observed).statuses.insert(name(2), Err("connection refused".to_owned()));
+    etcd_state(&mut observed).statuses.insert(name(2), Err("connection refused".to_owned()));
     let list = render::statuses(&[("orders.toml", Ok(&told(&observed)))], WIDE);
     assert!(list.contains("2 healthy voters"), "{list}");
 }
@@ -331,7 +331,7 @@ fn status_reports_a_learner_as_joining_while_an_apply_holds_the_lock() {
 #[test]
 fn a_pod_that_is_not_a_member_is_reported() {
     let mut observed = running();
-    reading(&mut observed).membership.members.pop();
+    etcd_state(&mut observed).membership.members.pop();
     let told = told(&observed);
     assert_eq!(
         (told.state, told.problems),
@@ -341,42 +341,44 @@ fn a_pod_that_is_not_a_member_is_reported() {
 
 #[test]
 fn status_explains_why_each_member_is_unhealthy() {
-    let why = |change: fn(&mut EtcdReading)| {
+    let why = |change: fn(&mut EtcdState)| {
         let mut observed = running();
-        change(reading(&mut observed));
+        change(etcd_state(&mut observed));
         let told = told(&observed);
         assert_eq!(told.state, State::Unhealthy);
         let problems =
             told.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
         problems.chain(told.problems.texts()).collect::<Vec<_>>()
     };
-    let silent = why(|reading| drop(reading.statuses.insert(name(0), Err("refused".into()))));
+    let silent = why(|etcd_state| drop(etcd_state.statuses.insert(name(0), Err("refused".into()))));
     assert_eq!(silent, ["orders-0 does not answer this tool, although its pod is Ready: refused"]);
-    let corrupt = why(|reading| {
+    let corrupt = why(|etcd_state| {
         let errors = vec!["etcdserver: corrupt".to_owned()];
-        reading.statuses.insert(name(0), Ok(Status { errors, ..status(0) }));
+        etcd_state.statuses.insert(name(0), Ok(Status { errors, ..status(0) }));
     });
     assert_eq!(corrupt, ["orders-0 reports etcdserver: corrupt"]);
-    let slow = why(|reading| {
-        reading.statuses.insert(name(0), Ok(Status { raft_applied_index: 2, ..status(0) }));
+    let slow = why(|etcd_state| {
+        etcd_state.statuses.insert(name(0), Ok(Status { raft_applied_index: 2, ..status(0) }));
     });
     assert_eq!(slow, ["orders-0 is not keeping up with the leader: it is 7 entries behind"]);
-    let apart =
-        why(|reading| drop(reading.statuses.insert(name(0), Ok(Status { leader: id(2), ..status(0) }))));
+    let apart = why(|etcd_state| {
+        drop(etcd_state.statuses.insert(name(0), Ok(Status { leader: id(2), ..status(0) })))
+    });
     assert_eq!(apart, ["orders-0 reports a different leader than the other members"]);
-    let other =
-        why(|reading| drop(reading.statuses.insert(name(0), Ok(Status { member_id: Id(7), ..status(0) }))));
+    let other = why(|etcd_state| {
+        drop(etcd_state.statuses.insert(name(0), Ok(Status { member_id: Id(7), ..status(0) })))
+    });
     assert_eq!(other, ["orders-0 reports the ID 7, but is listed as a0"]);
-    let alarm = why(|reading| reading.alarms.push(Alarm { member_id: id(0), name: "NOSPACE".into() }));
+    let alarm = why(|etcd_state| etcd_state.alarms.push(Alarm { member_id: id(0), name: "NOSPACE".into() }));
     assert_eq!(alarm, [""; 0], "the alarm is told by itself");
 }
 
 #[test]
 fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     let mut observed = running();
-    let reading = reading(&mut observed);
-    reading.alarms = [1, 2].map(|one| Alarm { member_id: id(one), name: "NOSPACE".into() }).into();
-    for status in reading.statuses.values_mut().flatten() {
+    let etcd_state = etcd_state(&mut observed);
+    etcd_state.alarms = [1, 2].map(|one| Alarm { member_id: id(one), name: "NOSPACE".into() }).into();
+    for status in etcd_state.statuses.values_mut().flatten() {
         status.errors = vec!["memberID:162 alarm:NOSPACE ".to_owned()];
         status.db_size_quota = status.db_size;
     }
@@ -392,7 +394,7 @@ fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     // Whoever is slow or in doubt still votes.
     let mut observed = running();
     for ordinal in [0, 2] {
-        self::reading(&mut observed).statuses.insert(name(ordinal), Err("timed out".into()));
+        self::etcd_state(&mut observed).statuses.insert(name(ordinal), Err("timed out".into()));
     }
     let text = render::status(&told(&observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
     assert!(text.contains("links passed  Service, quorum") && !text.contains("no quorum"), "{text}");
@@ -402,9 +404,9 @@ fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
 fn status_shows_no_leader_after_the_leader_and_quorum_are_lost() {
     let mut observed = running();
     pods(&mut observed).drain(1..);
-    let reading = reading(&mut observed);
-    reading.linearizable = false;
-    reading.statuses = BTreeMap::from([(name(0), Ok(status(0)))]);
+    let etcd_state = etcd_state(&mut observed);
+    etcd_state.linearizable = false;
+    etcd_state.statuses = BTreeMap::from([(name(0), Ok(status(0)))]);
     // Without claims, the other two would be lost.
     observed.live.pvcs = Lookup::Failed("not asked".into());
     let text = text(&observed);
@@ -438,7 +440,7 @@ fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
     let problem = |change: fn(&mut Pod)| {
         let mut observed = running();
         change(&mut pods(&mut observed)[0]);
-        reading(&mut observed).statuses.insert(name(0), Err("refused".into()));
+        etcd_state(&mut observed).statuses.insert(name(0), Err("refused".into()));
         told(&observed).members[0].problem.clone().unwrap_or_default()
     };
     let completed = |pod: &mut Pod| {
@@ -474,7 +476,7 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
 #[test]
 fn status_falls_back_to_the_configured_quota_before_etcd_3_6() {
     let mut observed = running();
-    reading(&mut observed).statuses.insert(name(0), Ok(Status { db_size_quota: 0, ..status(0) }));
+    etcd_state(&mut observed).statuses.insert(name(0), Ok(Status { db_size_quota: 0, ..status(0) }));
     let told = told(&observed);
     assert_eq!(told.members[0].quota, Some(stack().stack.etcd.quota));
     assert_eq!(told.next, None::<Next>);

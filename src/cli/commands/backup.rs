@@ -61,8 +61,8 @@ fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
         Taken::Here(made) => (&made.member, made.saved.bytes),
     };
     output.say(format!("Saved a snapshot of {member} ({})", render::size(bytes)));
-    if let Members::Read(reading) = &observed.members {
-        let persistent_alarms = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
+    if let Members::Read(etcd_state) = &observed.members {
+        let persistent_alarms = etcd_state.alarms.iter().filter(|alarm| !alarm.is_of_space());
         for alarm in persistent_alarms.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
             output.say(format!(
                 "The {alarm} alarm is active, so a cluster restored from this snapshot will also have the \

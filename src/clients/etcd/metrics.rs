@@ -1,12 +1,12 @@
 //! Fetches a member's metrics. We use the client port, so this needs no more access than a status request.
 
 use super::{Client, Error, http};
-use crate::value::vitals::Vitals;
+use crate::value::metrics::MemberMetrics;
 
 impl Client {
     /// Fetches and parses the member's Prometheus metrics.
-    pub async fn vitals(&self) -> Result<Vitals, Error> {
-        Ok(Vitals::of_metrics(&self.fetch_metrics_text().await?))
+    pub async fn metrics(&self) -> Result<MemberMetrics, Error> {
+        Ok(MemberMetrics::of_metrics(&self.fetch_metrics_text().await?))
     }
 
     pub(super) async fn fetch_metrics_text(&self) -> Result<String, Error> {

@@ -15,10 +15,10 @@ use super::{
 use crate::value::{
     canonical::sha256,
     member::{DataHash, Id, Role, Status},
+    metrics,
     object::ObjectKey,
-    source::{Answerer, Fence, Position, RequestLimits, SourceError, SourceReading},
+    source::{Answerer, Fence, Position, RequestLimits, SourceError, SourceState},
     version::Version,
-    vitals,
 };
 
 mod endpoint;
@@ -74,7 +74,7 @@ impl Source {
         journal: &ObjectKey,
         uid: Option<&String>,
         limits: Option<RequestLimits>,
-    ) -> Result<SourceReading, SourceError> {
+    ) -> Result<SourceState, SourceError> {
         let ask = async |index: usize| {
             let endpoint = &self.endpoints[index];
             (
@@ -119,7 +119,7 @@ impl Source {
             _ => None,
         };
         let members = || list.members.iter();
-        Ok(SourceReading {
+        Ok(SourceState {
             split: self.conflicting_endpoints(&endpoints).await,
             endpoints,
             members: members().map(|member| (member.id, member.name.clone())).collect(),
@@ -191,7 +191,7 @@ impl Source {
                     .fetch_metrics_text()
                     .await
                     .ok()
-                    .and_then(|page| vitals::parse_own_member_id(&page)),
+                    .and_then(|page| metrics::parse_own_member_id(&page)),
             };
             Some(Answerer {
                 endpoint: endpoint.url.clone(),

@@ -14,8 +14,8 @@ use crate::{
     desired::{Names, pod_from},
     value::{
         member::Id,
+        metrics::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
         object::{CONTAINER, Object, ObjectKey, items},
-        vitals::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
     },
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
 };
@@ -63,7 +63,7 @@ impl Reader {
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
     pub(crate) async fn unreachable_peers_from_log(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
         let log = self.read_log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
-        vitals::parse_unreachable_peers(&log.unwrap_or_default())
+        metrics::parse_unreachable_peers(&log.unwrap_or_default())
     }
 
     /// Returns the `peers` that this member has not recently warned about. Empty if the log is unreadable or

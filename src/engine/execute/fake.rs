@@ -23,12 +23,12 @@ use crate::{
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Member, Membership, Role, Status},
+        metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
-        source::{Fence, Position, Question, SourceReading},
+        source::{Fence, Position, Question, SourceState},
         transfer::Transfer,
-        vitals::Vitals,
     },
     world::{
         observed::{
@@ -264,7 +264,7 @@ impl World for Fake {
         fn read_volume(&Object, Id, i64) -> OnVolume;
         fn send_snapshot(&ObjectKey, &SnapshotFile) -> ();
         fn mark_stopped(&ObjectKey) -> ();
-        fn read_source() -> SourceReading;
+        fn read_source() -> SourceState;
         fn source_position(Id) -> Position;
         fn source_running() -> Vec<String>;
         fn try_source(Id, &Object) -> Object;
@@ -389,8 +389,8 @@ impl World for Fake {
         status.ok_or_else(|| Failure::NotNow("connection refused".into()))
     }
 
-    async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
-        Ok(Vitals::default())
+    async fn metrics(&self, _ordinal: usize) -> Result<MemberMetrics, Failure> {
+        Ok(MemberMetrics::default())
     }
 
     async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {

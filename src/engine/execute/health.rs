@@ -19,7 +19,7 @@ use super::{
 use crate::{
     value::member::{Ailment, Alarm, Membership, Role, Status, committed},
     world::{
-        observed::{EtcdReading, Lookup, Mixup, Node, Pod},
+        observed::{EtcdState, Lookup, Mixup, Node, Pod},
         rules::health::{Health, TooFew, Voter, ailment},
         step::Precondition,
     },
@@ -151,13 +151,13 @@ impl<W: World> Run<'_, W> {
     /// Queries all voters concurrently. Determines each voter's problem, if any, and whether the cluster already works
     /// without that voter.
     async fn assess_voters(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
-        let reading = self.read_voter_health(membership, alarms).await;
+        let etcd_state = self.read_voter_health(membership, alarms).await;
         let mut voters = Vec::new();
         for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
             let ordinal = self.names.ordinal(member);
             let name = ordinal.map(|ordinal| self.names.member(ordinal));
             let ailment =
-                name.as_ref().map_or(Some(Ailment::Unknown), |name| ailment(&reading, member, name));
+                name.as_ref().map_or(Some(Ailment::Unknown), |name| ailment(&etcd_state, member, name));
             voters.push(Voter {
                 id: member.id,
                 ordinal,
@@ -165,13 +165,13 @@ impl<W: World> Run<'_, W> {
                 complaint: ailment.as_ref().map(Ailment::to_string),
                 ailment,
                 is_done_without: match ordinal {
-                    Some(ordinal) => self.cluster_works_without(&reading, ordinal).await,
+                    Some(ordinal) => self.cluster_works_without(&etcd_state, ordinal).await,
                     None => false,
                 },
                 name: name.unwrap_or_else(|| format!("member {}", member.id)),
             });
         }
-        Health { voters, alarms: reading.alarms }
+        Health { voters, alarms: etcd_state.alarms }
     }
 
     /// Returns true if the cluster appears to work without this member already. Either the member lags behind, or it
@@ -179,9 +179,9 @@ impl<W: World> Run<'_, W> {
     ///
     /// A member that this tool cannot reach might still be working. `rules::health` therefore also checks that the
     /// member's vote is not needed.
-    async fn cluster_works_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
-        match reading.statuses.get(&self.names.member(ordinal)) {
-            Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,
+    async fn cluster_works_without(&self, etcd_state: &EtcdState, ordinal: usize) -> bool {
+        match etcd_state.statuses.get(&self.names.member(ordinal)) {
+            Some(Ok(status)) if etcd_state.membership.lags(status, etcd_state.due) => true,
             Some(Ok(status)) if status.leader.0 != 0 => false,
             _ => !self.world.pod(ordinal).await.found().is_some_and(|pod| pod.ready),
         }
@@ -191,7 +191,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// A voter that is behind gets a moment to catch up, so that a recent write does not make it look slow. A voter
     /// that runs on the data of another member or cluster is treated as unresponsive.
-    pub(super) async fn read_voter_health(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
+    pub(super) async fn read_voter_health(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdState {
         let reject_mixup = |ordinal: usize, status: Status| match Mixup::detect(
             &self.names.member(ordinal),
             &status,
@@ -215,14 +215,14 @@ impl<W: World> Run<'_, W> {
             (self.names.member(ordinal), status.map_err(|failure| failure.to_string()))
         };
         let statuses = join_all(final_answers).await.into_iter().map(named).collect();
-        EtcdReading {
+        EtcdState {
             membership: membership.clone(),
             linearizable: true,
             statuses,
             alarms,
             due,
             auth: Lookup::Absent,
-            vitals: Default::default(),
+            metrics: Default::default(),
         }
     }
 

@@ -33,13 +33,13 @@ use crate::{
         certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
+        metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
-        source::{Fence, Position, Question, SourceReading},
+        source::{Fence, Position, Question, SourceState},
         transfer::{Mark, Transfer},
-        vitals::Vitals,
     },
     world::{
         observed::{
@@ -506,8 +506,8 @@ impl World for LiveWorld {
         self.reader.free_bytes(&self.names, ordinal).await.map_err(refused)
     }
 
-    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
-        self.client(ordinal).await?.vitals().await.map_err(Failure::from)
+    async fn metrics(&self, ordinal: usize) -> Result<MemberMetrics, Failure> {
+        self.client(ordinal).await?.metrics().await.map_err(Failure::from)
     }
 
     async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
@@ -614,7 +614,7 @@ impl World for LiveWorld {
         Ok(etcd::send_mark(&dial, Mark::Stopped).await?)
     }
 
-    async fn read_source(&self) -> Result<SourceReading, Failure> {
+    async fn read_source(&self) -> Result<SourceState, Failure> {
         let read = self.source_cluster()?.read(&self.names.journal(), None, None).await;
         read.map_err(|why| Failure::NotNow(format!("the source cannot be read: {why}")))
     }

@@ -47,7 +47,7 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.
         self.poll_and_report(async |run| {
-            if run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
+            if run.world.metrics(ordinal).await.is_ok_and(|metrics| metrics.snapshots > 0) {
                 return Ok(Probe::NotYet(format!(
                     "{name} to finish sending a snapshot, or for the client to disconnect"
                 )));

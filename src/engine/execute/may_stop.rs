@@ -16,7 +16,7 @@ use super::{
 use crate::{
     value::{certificate::Side, message::message},
     world::{
-        observed::{EtcdReading, Lookup},
+        observed::{EtcdState, Lookup},
         rules::{
             certificates, links,
             stopping::{Evidence, Obstacle, Stop, obstacles},
@@ -82,7 +82,7 @@ impl<W: World> Run<'_, W> {
             return Ok(None);
         }
         let needs_links = members.iter().any(|(stop, ..)| stop.others_serve);
-        let reading = self.read_voter_statuses(needs_links).await?;
+        let etcd_state = self.read_voter_statuses(needs_links).await?;
         let returning = members.iter().find(|(stop, ..)| stop.needs_a_pod());
         let admission =
             OptionFuture::from(returning.map(|(stop, ..)| self.world.successor(stop.ordinal))).await;
@@ -100,7 +100,7 @@ impl<W: World> Run<'_, W> {
         let mounted =
             keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
         let mut evidence = Evidence {
-            reading: reading.as_ref(),
+            etcd_state: etcd_state.as_ref(),
             pod: None,
             pvc: None,
             admission: admission.as_ref(),
@@ -121,39 +121,40 @@ impl<W: World> Run<'_, W> {
     ///
     /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
     /// metrics and its log. A stale log line only delays the step, because the caller keeps checking.
-    async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
+    async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdState>, Halt> {
         let Retryable::Succeeded(membership) = self.try_read_member_list(None).await? else {
             return Ok(None);
         };
         let alarms = self.read_active_alarms().await.unwrap_or_default();
-        let mut reading = self.read_voter_health(&membership, alarms).await;
+        let mut etcd_state = self.read_voter_health(&membership, alarms).await;
         if needs_links {
-            self.add_peer_connections(&mut reading).await;
+            self.add_peer_connections(&mut etcd_state).await;
         }
-        Ok(Some(reading))
+        Ok(Some(etcd_state))
     }
 
-    async fn add_peer_connections(&self, reading: &mut EtcdReading) {
+    async fn add_peer_connections(&self, etcd_state: &mut EtcdState) {
         let ordinal = |name: &String| self.names.ordinal_named(name);
-        let voters = links::responding_voters(reading).filter_map(|(name, _)| Some((name, ordinal(name)?)));
-        let vitals = voters.map(async |(name, ordinal)| {
-            (name.clone(), self.world.vitals(ordinal).await.map_err(|failure| failure.to_string()))
+        let voters =
+            links::responding_voters(etcd_state).filter_map(|(name, _)| Some((name, ordinal(name)?)));
+        let metrics = voters.map(async |(name, ordinal)| {
+            (name.clone(), self.world.metrics(ordinal).await.map_err(|failure| failure.to_string()))
         });
-        let followers = links::followers_to_check(reading);
+        let followers = links::followers_to_check(etcd_state);
         let logs = followers.iter().filter_map(|name| Some((name, ordinal(name)?)));
         let logs = logs.map(async |(name, ordinal)| (name.clone(), self.world.unreached(ordinal).await));
-        let (vitals, logged) = join(join_all(vitals), join_all(logs)).await;
-        reading.vitals = vitals.into_iter().collect();
-        if !links::reported_failures(reading).is_empty() {
-            let pods = reading.vitals.keys().filter_map(ordinal).map(|ordinal| self.world.pod(ordinal));
+        let (metrics, logged) = join(join_all(metrics), join_all(logs)).await;
+        etcd_state.metrics = metrics.into_iter().collect();
+        if !links::reported_failures(etcd_state).is_empty() {
+            let pods = etcd_state.metrics.keys().filter_map(ordinal).map(|ordinal| self.world.pod(ordinal));
             let pods = Vec::from_iter(join_all(pods).await.iter().filter_map(Lookup::found).cloned());
-            links::excuse_one_way_connections(reading, &pods);
+            links::excuse_one_way_connections(etcd_state, &pods);
         }
-        for name in links::members_with_relevant_logs(reading) {
-            if let (Some(ordinal), Some(Ok(vitals))) = (ordinal(&name), reading.vitals.get_mut(&name)) {
-                vitals.unreached = self.world.unreached(ordinal).await;
+        for name in links::members_with_relevant_logs(etcd_state) {
+            if let (Some(ordinal), Some(Ok(metrics))) = (ordinal(&name), etcd_state.metrics.get_mut(&name)) {
+                metrics.unreached = self.world.unreached(ordinal).await;
             }
         }
-        links::add_mutual_failures(reading, &logged.into_iter().collect());
+        links::add_mutual_failures(etcd_state, &logged.into_iter().collect());
     }
 }

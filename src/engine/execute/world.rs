@@ -19,13 +19,13 @@ use crate::{
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
+        metrics::MemberMetrics,
         object::{Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
-        source::{Fence, Position, Question, SourceReading},
+        source::{Fence, Position, Question, SourceState},
         transfer::Transfer,
-        vitals::Vitals,
     },
     world::{
         observed::{
@@ -165,7 +165,7 @@ pub trait World {
     /// How many bytes are free on a member's volume.
     async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure>;
     /// Fetches a member's metrics.
-    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure>;
+    async fn metrics(&self, ordinal: usize) -> Result<MemberMetrics, Failure>;
     /// The peers that this member has just logged as unreachable, each with the error.
     async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String>;
     /// Fetches the member list with a linearizable read, which requires a quorum.
@@ -200,7 +200,7 @@ pub trait World {
     /// Tells the pod that holds a staged snapshot that the members have stopped. Safe to call more than once.
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure>;
     /// Reads the state of the source, the etcd cluster that `--move-in` copies.
-    async fn read_source(&self) -> Result<SourceReading, Failure>;
+    async fn read_source(&self) -> Result<SourceState, Failure>;
     /// Reads the `--move-in` source's position in its history, confirmed by a quorum of its members.
     async fn source_position(&self, cluster_id: Id) -> Result<Position, Failure>;
     /// Returns the endpoints of the `--move-in` source that still respond.

@@ -42,19 +42,19 @@ impl Pulse {
     pub async fn poll_if_unchanged(&self, before: &Members) -> Option<Members> {
         let asked = self.0.iter().map(async |(name, client)| (name.clone(), client.status().await.ok()));
         let answers: BTreeMap<String, Option<Status>> = join_all(asked).await.into_iter().collect();
-        let Members::Read(mut reading) = before.clone() else {
+        let Members::Read(mut etcd_state) = before.clone() else {
             return answers.values().all(Option::is_none).then(|| before.clone());
         };
         // The etcd status does not show whether a failed peer connection has recovered.
-        if !links::confirmed_failures(&reading).is_empty() {
+        if !links::confirmed_failures(&etcd_state).is_empty() {
             return None;
         }
         let shape = |status: &Status| (status.member_id, status.role, status.leader, status.errors.clone());
-        let earlier = |name: &String| reading.statuses.get(name)?.as_ref().ok().map(shape);
+        let earlier = |name: &String| etcd_state.statuses.get(name)?.as_ref().ok().map(shape);
         if answers.iter().any(|(name, now)| now.as_ref().map(shape) != earlier(name)) {
             return None;
         }
-        reading.statuses.extend(answers.into_iter().filter_map(|(name, now)| Some((name, Ok(now?)))));
-        Some(Members::Read(reading))
+        etcd_state.statuses.extend(answers.into_iter().filter_map(|(name, now)| Some((name, Ok(now?)))));
+        Some(Members::Read(etcd_state))
     }
 }

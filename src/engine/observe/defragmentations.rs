@@ -2,12 +2,12 @@
 
 use futures::future::join_all;
 
-use crate::{clients::kubernetes::Reader, desired::Names, world::observed::EtcdReading};
+use crate::{clients::kubernetes::Reader, desired::Names, world::observed::EtcdState};
 
-/// Adds the recent defragmentations to `reading`. Only reads the logs of members that have been defragmented.
-pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
-    let all = reading.vitals.iter_mut().filter_map(|(name, vitals)| {
-        Some((names.ordinal_named(name)?, &mut vitals.as_mut().ok()?.performance))
+/// Adds the recent defragmentations to `etcd_state`. Only reads the logs of members that have been defragmented.
+pub async fn add_recent(reader: &Reader, names: &Names, etcd_state: &mut EtcdState) {
+    let all = etcd_state.metrics.iter_mut().filter_map(|(name, metrics)| {
+        Some((names.ordinal_named(name)?, &mut metrics.as_mut().ok()?.performance))
     });
     let requests =
         all.filter(|(_, performance)| performance.was_defragmented).map(async |(ordinal, performance)| {

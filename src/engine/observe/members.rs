@@ -18,7 +18,7 @@ use crate::{
         member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
         version::Version,
     },
-    world::observed::{EtcdReading, Handshakes, Journal, Lookup, Members, Mixup, Observed, Pod, each_once},
+    world::observed::{EtcdState, Handshakes, Journal, Lookup, Members, Mixup, Observed, Pod, each_once},
 };
 
 /// The etcd clients, keyed by member name.
@@ -26,13 +26,13 @@ pub type Clients = BTreeMap<String, etcd::Client>;
 
 /// Returns the client of a voter, preferring a follower to the leader. Returns `None` without a quorum.
 pub fn preferred_voter_client<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
-    let Members::Read(reading) = &observed.members else { return None };
-    let answers = reading
+    let Members::Read(etcd_state) = &observed.members else { return None };
+    let answers = etcd_state
         .statuses
         .iter()
         .filter_map(|(name, status)| Some((clients.get(name)?, status.as_ref().ok()?)));
     let voters = answers
-        .filter(|(_, status)| reading.linearizable && status.role == Role::Voter && status.leader.0 != 0);
+        .filter(|(_, status)| etcd_state.linearizable && status.role == Role::Voter && status.leader.0 != 0);
     Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
 }
 
@@ -43,7 +43,7 @@ pub async fn auth(
     clients: &Clients,
     stack: &Stack,
 ) -> Lookup<Auth> {
-    let Members::Read(reading) = members else { return Lookup::Absent };
+    let Members::Read(etcd_state) = members else { return Lookup::Absent };
     let manages_auth = live.journal.found().is_some_and(|journal| journal.manages_auth());
     // The auth setting determines whether a cluster can be adopted, and adoption preserves that setting.
     let is_adopted = !live.former.is_absent() || !stack.inherited.is_nothing();
@@ -52,14 +52,14 @@ pub async fn auth(
     // Someone might have enabled auth by hand, or restored data that has auth enabled. etcd could then reject the
     // certificates in `tls.users`.
     let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
-    if !reading.linearizable || !(has_users || manages_auth || is_adopted || lacks_mutual_tls) {
+    if !etcd_state.linearizable || !(has_users || manages_auth || is_adopted || lacks_mutual_tls) {
         return Lookup::Absent;
     }
     let is_voter = |name: &&String| {
-        let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
+        let status = etcd_state.statuses.get(*name).and_then(|status| status.as_ref().ok());
         status.is_some_and(|status| status.role == Role::Voter)
     };
-    let is_old = has_member_before_3_5(reading, !stack.inherited.is_nothing());
+    let is_old = has_member_before_3_5(etcd_state, !stack.inherited.is_nothing());
     let mut reason = "no voter could be asked".to_owned();
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
         match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
@@ -72,13 +72,13 @@ pub async fn auth(
 
 /// Returns true if any member might run etcd 3.4 or older. In an adopted cluster, we assume that an unresponsive
 /// member might. A newer image in its pod proves nothing, because the image can still be rolled back.
-fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
-    let reported = reading.versions();
+fn has_member_before_3_5(etcd_state: &EtcdState, is_adopted: bool) -> bool {
+    let reported = etcd_state.versions();
     // etcd 3.4 cannot be in the same cluster as 3.6 or later.
     if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
-    (is_adopted && reading.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
+    (is_adopted && etcd_state.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
 }
 
 /// TLS handshake results, each with the member's name and the side (client or peer) that was probed.
@@ -171,8 +171,8 @@ pub async fn query_client_ports(
         Some((desired.names.member(ordinal), client.ok()?))
     };
     let clients = clients.into_iter().filter_map(named).collect();
-    if let Members::Read(reading) = &mut members {
-        wait_for_lagging_voters(reading, &clients).await;
+    if let Members::Read(etcd_state) = &mut members {
+        wait_for_lagging_voters(etcd_state, &clients).await;
     }
     ClientResponses { members, said, clients, mixups }
 }
@@ -210,8 +210,8 @@ async fn read_operator_login(
 
 /// Polls lagging voters until they have applied the committed entries or time out. On a cluster without
 /// writes, this makes no requests.
-async fn wait_for_lagging_voters(reading: &mut EtcdReading, clients: &Clients) {
-    let EtcdReading { membership, statuses, due, .. } = reading;
+async fn wait_for_lagging_voters(etcd_state: &mut EtcdState, clients: &Clients) {
+    let EtcdState { membership, statuses, due, .. } = etcd_state;
     let membership = &*membership;
     let due = *due;
     let again = statuses.iter_mut().map(|(name, status)| {
@@ -350,8 +350,8 @@ fn combine_responses(
         answers.into_iter().map(|answer| (desired.names.member(answer.ordinal), answer.status)).collect();
     let due = committed(statuses.values().flatten());
     let auth = Lookup::Absent;
-    let vitals = BTreeMap::new();
-    Members::Read(EtcdReading { membership, linearizable, statuses, alarms, due, auth, vitals })
+    let metrics = BTreeMap::new();
+    Members::Read(EtcdState { membership, linearizable, statuses, alarms, due, auth, metrics })
 }
 
 #[cfg(test)]
@@ -394,16 +394,16 @@ mod tests {
                 Ok(Status { version, member_id: Id(id), ..status.clone()? })
             };
             let statuses = versions.into_iter().zip(1..).map(status);
-            let reading = EtcdReading {
+            let etcd_state = EtcdState {
                 membership: list.unwrap().membership,
                 linearizable: true,
                 statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
                 alarms: Vec::new(),
                 due: Default::default(),
                 auth: Lookup::Absent,
-                vitals: BTreeMap::new(),
+                metrics: BTreeMap::new(),
             };
-            has_member_before_3_5(&reading, is_adopted)
+            has_member_before_3_5(&etcd_state, is_adopted)
         };
         let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"].map(Some);
         assert!(may_be_old([middle, middle, old], Cluster { is_adopted: false }));

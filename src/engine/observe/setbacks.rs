@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use crate::{
     clients::{etcd, kubernetes::Reader, tunnel},
     desired::Names,
-    value::{crash_log, object::ObjectKey, vitals},
+    value::{crash_log, metrics, object::ObjectKey},
     world::{
         observed::{Evidence, LastExit, Live, Lookup, Observed, Pod, Proposal},
         roster::{MemberFacts, Roster},
@@ -87,12 +87,12 @@ pub async fn evidence(
     // If we cannot query any member, assume that Ready pods are serving unless there is evidence of a fault.
     by_member.retain(|name, evidence| {
         let has_fault = evidence.log.iter().flatten().any(|line| crash_log::reports_root_cause(&line.text));
-        roster.reading.is_some()
+        roster.etcd_state.is_some()
             || has_fault
             || evidence.is_unpublished
             || live.pod(name).is_none_or(|pod| !pod.ready)
     });
-    if roster.reading.is_none() {
+    if roster.etcd_state.is_none() {
         let running = by_member.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::is_running));
         join_all(
             running.map(async |(name, evidence)| evidence.has_leader = has_leader(reader, names, name).await),
@@ -108,5 +108,5 @@ async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool
     let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
     let page =
         tokio::time::timeout(METRICS_TIMEOUT, etcd::fetch_body(dial(), "/metrics")).await.ok()?.ok()?;
-    vitals::parse_has_leader(&String::from_utf8_lossy(&page))
+    metrics::parse_has_leader(&String::from_utf8_lossy(&page))
 }

@@ -22,9 +22,9 @@ use jiff::Timestamp;
 
 use super::{
     members::{self, ClientResponses, Clients, add_handshakes},
+    metrics,
     setbacks::{evidence, read_pod_failures},
     snapshots::{self, Backups},
-    vitals,
 };
 use crate::{
     backup::{keys::Sources, snapshot, store::Effort},
@@ -39,9 +39,9 @@ use crate::{
         recovering_pod, settle, snapshot_objects_to_dry_run, to_compare, with_reconciled_journal,
     },
     value::{
+        metrics::MemberMetrics,
         object::{Kind, ObjectKey},
         source::SourceError,
-        vitals::Vitals,
     },
     world::observed::{Former, Live, Lookup, Members, Observed},
 };
@@ -461,24 +461,24 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::Auth => deferred_update(members::auth(observed, clients, stack).await, |to, auth| {
-                if let Members::Read(reading) = &mut to.members {
-                    reading.auth = auth;
+                if let Members::Read(etcd_state) = &mut to.members {
+                    etcd_state.auth = auth;
                 }
             }),
-            Read::Vitals => {
-                deferred_update(vitals::read(reader, desired, observed, clients).await, store_vitals)
+            Read::Metrics => {
+                deferred_update(metrics::read(reader, desired, observed, clients).await, store_metrics)
             }
             Read::Links => deferred_update(
-                Box::pin(vitals::read_with_follower_logs(reader, desired, observed, clients)).await,
-                store_vitals,
+                Box::pin(metrics::read_with_follower_logs(reader, desired, observed, clients)).await,
+                store_metrics,
             ),
         })
     }
 }
 
-fn store_vitals(observed: &mut Observed, vitals: BTreeMap<String, Result<Vitals, String>>) {
-    if let Members::Read(reading) = &mut observed.members {
-        reading.vitals = vitals;
+fn store_metrics(observed: &mut Observed, metrics: BTreeMap<String, Result<MemberMetrics, String>>) {
+    if let Members::Read(etcd_state) = &mut observed.members {
+        etcd_state.metrics = metrics;
     }
 }
 

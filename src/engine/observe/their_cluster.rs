@@ -69,7 +69,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     };
     let theirs = Theirs { asks_for_certificates: observed.client_cas().is_some(), ..theirs };
     let why = match observed.members {
-        Members::Read(reading) => match reading.versions().first() {
+        Members::Read(etcd_state) => match etcd_state.versions().first() {
             Some(oldest) => {
                 return Ok(from_cluster(&Theirs { version: *oldest, ..theirs }, host_names)?);
             }

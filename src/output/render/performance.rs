@@ -3,7 +3,7 @@
 use super::style::{Style, bytes, count, escaped};
 use crate::{
     report::status::{ClusterStatus, MemberStatus},
-    value::vitals::Latency,
+    value::metrics::Latency,
 };
 
 /// Renders latencies, leader changes and memory use for each member that reported metrics.

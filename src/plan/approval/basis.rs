@@ -246,8 +246,8 @@ fn dry_run_input(proposal: &Proposal) -> Value {
 
 fn membership_input(members: &Members) -> Value {
     match members {
-        Members::Read(reading) => {
-            let membership = &reading.membership;
+        Members::Read(etcd_state) => {
+            let membership = &etcd_state.membership;
             let list: Vec<Value> = membership
                 .members
                 .iter()

@@ -259,7 +259,7 @@ fn resolve_member_to_replace(
 
 fn require_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
     let refuse = |reason: String, help: Message| Err(Blocked::because(Code::NoSuchMember, reason, help));
-    let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
+    let mut listed = roster.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.membership.members);
     match listed.find(|member| member.id == id) {
         Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),
         Some(member) => refuse(

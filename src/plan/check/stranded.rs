@@ -10,7 +10,8 @@ use crate::{
 ///
 /// The command replaces every stranded member, because the plan stays blocked if one of them is left out.
 pub fn help(context: PlanContext<'_>, member: &str, node_name: &str) -> Message {
-    let is_only_member = context.roster.reading.is_some_and(|reading| reading.membership.members.len() == 1);
+    let is_only_member =
+        context.roster.etcd_state.is_some_and(|etcd_state| etcd_state.membership.members.len() == 1);
     if is_only_member {
         return message!(
             "make {node_name} accept pods again. The only member cannot be replaced, so to move it, first raise \

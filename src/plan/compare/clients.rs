@@ -131,7 +131,7 @@ fn dropped_ca_reason(
 /// Blocks the plan if auth stays enabled but the new TLS mode would prevent this tool from logging in.
 fn tool_lockout_reason(context: PlanContext<'_>) -> Option<Blocked> {
     let is_ours = context.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
-    let (stays_on, help) = match context.roster.reading.and_then(|reading| reading.auth.found()) {
+    let (stays_on, help) = match context.roster.etcd_state.and_then(|etcd_state| etcd_state.auth.found()) {
         Some(auth) => (auth.enabled && !is_ours, "and give clients certificates with `[[tls.users]]`"),
         // Auth cannot be disabled while the members are down.
         None => (is_ours, "at least until the members are running and auth can be disabled"),

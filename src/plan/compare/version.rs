@@ -133,7 +133,7 @@ fn unfinished_upgrade_warning(
     let before = observed.live.version_before()?;
     let kept = desired.stack.version;
     let is_half_done = match &observed.members {
-        Members::Read(reading) => reading.versions().contains(&before),
+        Members::Read(etcd_state) => etcd_state.versions().contains(&before),
         members => matches!(members, Members::Failed(_)),
     };
     let can_go_back = before != kept && !before.lacks_probes();
@@ -159,7 +159,7 @@ fn would_skip_upgrade_checks(
         journal.unfinished().is_some_and(|run| fails_since(run.changing_since()))
             || applied.is_some_and(|version| version.minor == desired.stack.version.minor)
     });
-    bootstrapped && roster.reading.is_none() && (roster.serves_unseen() || !is_rollback)
+    bootstrapped && roster.etcd_state.is_none() && (roster.serves_unseen() || !is_rollback)
 }
 
 /// If the stack file does not reveal the image's etcd version, returns the setting that selects the image.

@@ -89,8 +89,8 @@ fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent
 fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
     let current_revision = match &observed.members {
-        Members::Read(reading) if cluster_id.is_some() => {
-            reading.statuses.values().flatten().map(|status| status.revision).max()
+        Members::Read(etcd_state) if cluster_id.is_some() => {
+            etcd_state.statuses.values().flatten().map(|status| status.revision).max()
         }
         _ => None,
     };
@@ -116,7 +116,7 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
         KeyRestore { is_done: true, .. } => return None,
         KeyRestore { request, .. } => (request?, false),
     };
-    let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
+    let has_quorum = matches!(&observed.members, Members::Read(etcd_state) if etcd_state.linearizable);
     (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
 }
 
@@ -277,8 +277,8 @@ fn cannot_restore(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked 
 fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Blocked> {
     let PlanContext { desired, observed, roster, .. } = context;
     let oldest = roster
-        .reading
-        .and_then(|reading| reading.versions().into_iter().min())
+        .etcd_state
+        .and_then(|etcd_state| etcd_state.versions().into_iter().min())
         .unwrap_or(desired.stack.version);
     let is_stopped = context.bootstrapped && observed.members == Members::NotRunning;
     if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
@@ -472,7 +472,7 @@ fn check_size_limits(context: PlanContext<'_>, changes: &KeyChanges) -> Option<B
         .max();
     let needs = in_use.unwrap_or(0) + changes.bytes + OVERHEAD_BYTES_PER_KEY * changes.writes() as u64;
     let is_full =
-        roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));
+        roster.etcd_state.is_some_and(|etcd_state| etcd_state.alarms.iter().any(|alarm| alarm.is_of_space()));
     if needs < quota && !is_full {
         return None;
     }

@@ -115,7 +115,7 @@ pub fn check_quorum_recoverable(context: PlanContext<'_>) -> Option<Blocked> {
     let are_unrecorded = roster.members().all(|member| member.record.is_none())
         && matches!(recorded_cluster(context.desired, &context.observed.live), Ok(Some(_)));
     // Learners and removed members may have all the data, but they cannot vote.
-    let votes = |member: &&MemberFacts<'_>| match roster.reading {
+    let votes = |member: &&MemberFacts<'_>| match roster.etcd_state {
         Some(_) => member.is_voter(),
         None if are_unrecorded => member.pod.is_some(),
         None => member.record.is_some(),

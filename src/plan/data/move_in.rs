@@ -27,7 +27,7 @@ use crate::{
     value::{
         message::{Message, message},
         quantity::{Quantity, count},
-        source::{Demands, Moving, Phase, SourceError, SourceReading},
+        source::{Demands, Moving, Phase, SourceError, SourceState},
     },
     world::{
         observed::{Journal, Live, Observed, ResolvedIntent},
@@ -80,7 +80,7 @@ fn cannot_move(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked {
 }
 
 /// Returns the source cluster's status, or an error that explains how to connect to it.
-fn require_source_status(live: &Live) -> Result<&SourceReading, Blocked> {
+fn require_source_status(live: &Live) -> Result<&SourceState, Blocked> {
     let read = live.source.as_ref().ok_or_else(|| {
         cannot_move("the state of the source cluster was not read", "plan against the cluster")
     })?;
@@ -226,7 +226,7 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     let recorded = || data_dirs::reconciled_volume_record(desired, live).ok()?.demands;
     unfinished
         .source
-        .map(SourceReading::stack_requirements)
+        .map(SourceState::stack_requirements)
         .or_else(recorded)
         .map_or(Ok(()), |demands| require_compatible_data(desired, demands))
 }

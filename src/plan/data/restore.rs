@@ -172,7 +172,7 @@ fn requested_restore(
         Some(begun) => Restored { source, ..begun },
         None => {
             let old_version =
-                version_for_data(desired, live, roster.reading).map(|version| version.to_string());
+                version_for_data(desired, live, roster.etcd_state).map(|version| version.to_string());
             Restored { source, instead_of: data_dir, old_version }
         }
     };

@@ -74,7 +74,7 @@ fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     }
     let roster = Roster::of(&desired.names, observed);
     let is_serving = roster.has_quorum()
-        && live.journal.found()?.cluster_id == Some(roster.reading?.membership.cluster_id);
+        && live.journal.found()?.cluster_id == Some(roster.etcd_state?.membership.cluster_id);
     if is_serving { missing_writes_in_active_data_dir(desired, live) } else { None }
 }
 

@@ -95,8 +95,8 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
 
 /// Warns if etcd has a downgrade enabled. An interrupted run can leave it that way, even during an upgrade.
 fn downgrade_warning(observed: &Observed) -> Option<Warning> {
-    let Members::Read(reading) = &observed.members else { return None };
-    let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
+    let Members::Read(etcd_state) = &observed.members else { return None };
+    let to = etcd_state.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
     Some(WarningCode::ReleaseDuringDowngrade.warning(message!(
         "a downgrade to etcd {minor} is enabled, so no new member can join. First finish the version change \
          with `apply`, or run {cancel}",

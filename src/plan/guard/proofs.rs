@@ -172,7 +172,7 @@ fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
         return None;
     }
     let used =
-        context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
+        context.roster.etcd_state?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
     let quota = context.desired.stack.etcd.quota;
     let is_mostly_free = is_defragmenting_enough(u64::try_from(used).ok()?, quota);
     let (repair, than) =
@@ -237,7 +237,7 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
             ..concern(member.name.clone(), message.into())
         })),
     }
-    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
+    let alarms = roster.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
     concerns.extend(
         alarms.map(|alarm| concern(alarm.clone(), message!("the {alarm} must be resolved manually", alarm))),

@@ -200,11 +200,11 @@ fn block_if_snapshot_impossible(
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         ));
     }
-    let reading = roster.reading?;
+    let etcd_state = roster.etcd_state?;
     if !roster.has_quorum() {
         return None;
     }
-    let serves = reading.membership.cluster_id;
+    let serves = etcd_state.membership.cluster_id;
     let recorded = recorded_cluster(desired, &observed.live).ok()??;
     (serves != recorded).then(|| {
         Blocked::because(

@@ -160,7 +160,7 @@ fn postpone_min_available(comparison: &mut Comparison, budget: &Object) {
 /// Returns the `minAvailable` that the current voters need. Uses the journal's count if no member responds.
 fn min_available_now(PlanContext { desired, observed, roster, .. }: PlanContext<'_>) -> usize {
     let recorded = || observed.live.journal.found().map_or(0, |journal| journal.members.len());
-    let voters = if roster.reading.is_some() { roster.voters() } else { recorded() };
+    let voters = if roster.etcd_state.is_some() { roster.voters() } else { recorded() };
     let has_pods = roster.members().any(|member| member.pod.is_some());
     if has_pods { must_stay_up(&desired.names, voters) } else { 0 }
 }

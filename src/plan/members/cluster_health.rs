@@ -25,7 +25,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{EtcdReading, Observed, Pod, Trouble},
+        observed::{EtcdState, Observed, Pod, Trouble},
         roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
@@ -40,32 +40,32 @@ pub(super) const TRY_AGAIN: &str =
 
 /// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
-    let reading = roster.reading?;
+    let etcd_state = roster.etcd_state?;
     let live = &observed.live;
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
-    let leads = |member: &&Member| Some(member.id) == reading.leader();
+    let leads = |member: &&Member| Some(member.id) == etcd_state.leader();
     let healthy = healthy::members(desired, observed, roster, now);
     Some(Etcd {
-        cluster_id: reading.membership.cluster_id,
-        members: reading.membership.members.clone(),
+        cluster_id: etcd_state.membership.cluster_id,
+        members: etcd_state.membership.members.clone(),
         healthy: healthy.iter().map(|member| member.name.clone()).collect(),
         has_quorum: roster.has_quorum(),
-        leader: reading.membership.members.iter().find(leads).map(|member| member.name.clone()),
-        alarms: reading.alarms.clone(),
-        db_size: max_across_members(reading, |status| status.db_size),
+        leader: etcd_state.membership.members.iter().find(leads).map(|member| member.name.clone()),
+        alarms: etcd_state.alarms.clone(),
+        db_size: max_across_members(etcd_state, |status| status.db_size),
         quota: desired.stack.etcd.quota,
-        running_quota: reading
+        running_quota: etcd_state
             .statuses
             .values()
             .flatten()
             .filter_map(|status| running_quota(status, stateful_set.as_deref()))
             .min(),
-        oldest_version: reading.versions().first().map(Version::to_string),
+        oldest_version: etcd_state.versions().first().map(Version::to_string),
     })
 }
 
-fn max_across_members(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
-    reading.statuses.values().flatten().map(size).max().unwrap_or(0)
+fn max_across_members(etcd_state: &EtcdState, size: impl Fn(&Status) -> i64) -> i64 {
+    etcd_state.statuses.values().flatten().map(size).max().unwrap_or(0)
 }
 
 /// Checks whether the largest database fits within the desired quota.
@@ -75,8 +75,8 @@ fn max_across_members(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i
 /// be slightly smaller than the quota.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
 pub fn database_space(context: PlanContext<'_>) -> Space {
-    let Some(reading) = context.roster.reading else { return Space::Free };
-    let db_size = u64::try_from(max_across_members(reading, |status| status.db_size)).unwrap_or(0);
+    let Some(etcd_state) = context.roster.etcd_state else { return Space::Free };
+    let db_size = u64::try_from(max_across_members(etcd_state, |status| status.db_size)).unwrap_or(0);
     let etcd = &context.desired.stack.etcd;
     let raised = context.roster.has_space_alarm();
     let needs = if raised { db_size + etcd.max_request } else { db_size };
@@ -90,15 +90,15 @@ pub fn database_space(context: PlanContext<'_>) -> Space {
 }
 
 /// Returns the reason and the help text for a database that does not fit within the quota.
-fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, Message) {
+fn describe_full_database(desired: &Desired, etcd_state: &EtcdState) -> (String, Message) {
     let largest = |of: fn(&Status) -> i64| {
-        Quantity::in_mebibytes(u64::try_from(max_across_members(reading, of)).unwrap_or(0))
+        Quantity::in_mebibytes(u64::try_from(max_across_members(etcd_state, of)).unwrap_or(0))
     };
     let quota = desired.stack.etcd.quota;
     let takes = largest(|status| status.db_size);
     let used = largest(|status| status.db_size_in_use);
     // The alarm is raised by the first request that would not fit.
-    let raised = reading.alarms.iter().any(Alarm::is_of_space);
+    let raised = etcd_state.alarms.iter().any(Alarm::is_of_space);
     let request = Quantity::from_bytes(if raised { desired.stack.etcd.max_request } else { 0 });
     let quota_is = Quantity::from_bytes(quota);
     let reason = if raised {
@@ -133,7 +133,7 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
 /// changes anyway.
 pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = context.roster;
-    let Some(reading) = roster.reading else { return Vec::new() };
+    let Some(etcd_state) = roster.etcd_state else { return Vec::new() };
     if let Some(reason) = blocked_by_full_learner(roster, moves) {
         return vec![reason];
     }
@@ -171,7 +171,7 @@ pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked
     let lowers_quota_too_early =
         context.resolved_intent.maintain && database_space(context) == Space::Full && lowers_quota(context);
     let full = (is_full || lowers_quota_too_early).then(|| {
-        let (reason, help) = describe_full_database(context.desired, reading);
+        let (reason, help) = describe_full_database(context.desired, etcd_state);
         let help = if lowers_quota_too_early {
             message!(
                 "first run {maintain} with the old quota, then lower the quota",
@@ -188,7 +188,7 @@ pub fn health_blockers(context: PlanContext<'_>, moves: &[Moved]) -> Vec<Blocked
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
     let skew = match size_before_resizing(moves) {
-        Some(size) if changes_members => blocked_by_version_skew(reading, size),
+        Some(size) if changes_members => blocked_by_version_skew(etcd_state, size),
         _ => None,
     };
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
@@ -269,7 +269,7 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
     };
     // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
     let is_reported_separately = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
-    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
+    let alarms = roster.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.alarms);
     // `--move-in` blocks writes to the source cluster with a CORRUPT alarm (the fence). The alarm is copied with the
     // data. The run clears it before a second member joins, so the alarm does not block the plan.
     let fence = context
@@ -285,7 +285,7 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
 
 /// Blocks the removal of an unknown member that is the leader. The user must transfer leadership first.
 fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Blocked> {
-    let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
+    let leader = roster.etcd_state?.leader().filter(|id| roster.with_id(*id).is_none())?;
     let removes_leader =
         |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
     moved.step.actions.iter().any(removes_leader).then(|| {
@@ -312,9 +312,9 @@ fn blocked_by_unhealthy_voters(
         .filter_map(|member| Some(format!("{}: {}", member.name, member.describe_why_down()?)))
         .collect();
     let cuts: Vec<String> = roster
-        .reading
+        .etcd_state
         .iter()
-        .flat_map(|reading| links::confirmed_failures(reading))
+        .flat_map(|etcd_state| links::confirmed_failures(etcd_state))
         .map(|cut| cut.to_string())
         .collect();
     let help = if roster.seems_healthy_but_unreachable() {
@@ -348,7 +348,9 @@ fn blocked_by_unhealthy_voters(
 /// Warns about a full database and unhealthy members. Used for plans that do not change the members.
 pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     let PlanContext { desired, roster, .. } = context;
-    let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
+    let Some(etcd_state) = roster.etcd_state.filter(|etcd_state| etcd_state.linearizable) else {
+        return Vec::new();
+    };
     let describe_member = |member: &MemberFacts<'_>| {
         let name = &member.name;
         let what = roster.ailment(member)?;
@@ -388,7 +390,7 @@ pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
         })
     };
     let full = (state.space == Space::Full).then(|| {
-        let (reason, help) = describe_full_database(desired, reading);
+        let (reason, help) = describe_full_database(desired, etcd_state);
         WarningCode::DatabaseFull.warning(message!("{reason}; {help}", reason, help))
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
@@ -454,9 +456,10 @@ fn size_before_resizing(moves: &[Moved]) -> Option<usize> {
 /// Blocks resizing while members run different minor versions. The cluster must stay at `size` until the upgrade or
 /// downgrade has finished.
 /// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
-fn blocked_by_version_skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
+fn blocked_by_version_skew(etcd_state: &EtcdState, size: usize) -> Option<Blocked> {
     let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
-    let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
+    let answers =
+        || etcd_state.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
     let all: Vec<String> = answers().map(|(name, status)| format!("{name} {}", status.version)).collect();
     // Allow version skew while adopting a cluster that runs 3.3 or 3.4. Such a cluster is upgraded and gets its volumes
@@ -481,7 +484,7 @@ pub fn unhealthy_voters(
         matches!(members.get(&member.ordinal), Some(Listed::Voter | Listed::Unstarted))
     };
     // Without a member list, every voter counts as unhealthy.
-    let is_sick = |member: &&MemberFacts<'_>| roster.reading.is_none() || roster.ailment(member).is_some();
+    let is_sick = |member: &&MemberFacts<'_>| roster.etcd_state.is_none() || roster.ailment(member).is_some();
     let sick: Vec<&MemberFacts<'_>> = roster.members().filter(votes).filter(is_sick).collect();
     let silent = sick.iter().filter(|member| !member.may_be_serving()).map(|member| member.ordinal).collect();
     (sick.iter().map(|member| member.ordinal).collect(), silent)
@@ -490,8 +493,8 @@ pub fn unhealthy_voters(
 /// Returns the voters that have fallen behind the leader.
 pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     let lags = |member: &&MemberFacts<'_>| {
-        let answer = roster.reading.zip(member.answer());
-        answer.is_some_and(|(reading, status)| reading.membership.lags(status, reading.due))
+        let answer = roster.etcd_state.zip(member.answer());
+        answer.is_some_and(|(etcd_state, status)| etcd_state.membership.lags(status, etcd_state.due))
     };
     roster.members().filter(lags).map(|member| member.ordinal).collect()
 }

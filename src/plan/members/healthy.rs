@@ -26,12 +26,12 @@ pub fn members<'a>(
     roster: &Roster<'a>,
     now: Timestamp,
 ) -> Vec<&'a Member> {
-    let Some(reading) = roster.reading else { return Vec::new() };
+    let Some(etcd_state) = roster.etcd_state else { return Vec::new() };
     let refusing = outlived(desired, observed, &Default::default(), now).refusing;
     let if_healthy = |facts: &MemberFacts<'a>| {
         let member = roster.entry_by_url_or_name(facts)?;
         let is_healthy = facts.mixup().is_none()
-            && health::ailment(reading, member, &facts.name).is_none()
+            && health::ailment(etcd_state, member, &facts.name).is_none()
             && !refusing.contains(&facts.ordinal);
         is_healthy.then_some(member)
     };

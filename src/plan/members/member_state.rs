@@ -115,7 +115,7 @@ pub fn state(context: PlanContext<'_>, comparison: &Comparison, snapshot: Snapsh
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
-            Members::Read(reading) => blocked.push(reasons::no_quorum_reason(context, reading)),
+            Members::Read(etcd_state) => blocked.push(reasons::no_quorum_reason(context, etcd_state)),
             Members::NotRunning
                 if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::no_pods_reason(desired, &state, id)),

@@ -252,14 +252,14 @@ impl RunningVersions {
         if !context.bootstrapped {
             return None;
         }
-        let reading = context.roster.reading?;
-        let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
-        let versions = reading.versions();
+        let etcd_state = context.roster.etcd_state?;
+        let statuses: Vec<&Status> = etcd_state.statuses.values().flatten().collect();
+        let versions = etcd_state.versions();
         let oldest = *versions.first()?;
         let template = running_version(context.desired, &context.observed.live);
         let silent = context.roster.members().filter(|member| member.answer().is_none());
         Some(RunningVersions {
-            is_anybody_silent: reading.is_anybody_silent(),
+            is_anybody_silent: etcd_state.is_anybody_silent(),
             silent_roles: silent.filter_map(|member| Some(member.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,

@@ -173,8 +173,8 @@ pub fn is_scaled_to_zero(desired: &Desired, live: &Live) -> bool {
 /// Returns the newest etcd version that the members report, which is more reliable than an image tag. Returns
 /// `None` if no member responded, or if the members run different minor versions (a separate check blocks that).
 pub fn reported_version(observed: &Observed) -> Option<Version> {
-    let Members::Read(reading) = &observed.members else { return None };
-    let all = reading.versions();
+    let Members::Read(etcd_state) = &observed.members else { return None };
+    let all = etcd_state.versions();
     all.last().copied().filter(|newest| {
         all.iter().all(|version| (version.major, version.minor) == (newest.major, newest.minor))
     })

@@ -106,7 +106,7 @@ pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<
 pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>) -> Option<Id> {
     stateful_set_to_adopt(desired, &observed.live, adopt)?;
     match &observed.members {
-        Members::Read(reading) => Some(reading.membership.cluster_id),
+        Members::Read(etcd_state) => Some(etcd_state.membership.cluster_id),
         Members::NotRunning | Members::Failed(_) => None,
     }
 }

@@ -259,7 +259,7 @@ impl Drift {
     fn check_members(&mut self, observed: &Observed) {
         let Some(journal) = observed.live.journal.found() else { return };
         let listed = match &observed.members {
-            Members::Read(reading) => &reading.membership.members,
+            Members::Read(etcd_state) => &etcd_state.membership.members,
             Members::NotRunning => return self.unread.push("no member is running".to_owned()),
             Members::Failed(reason) => {
                 return self.unread.push(Unread::members(reason).to_string());

@@ -63,13 +63,13 @@ pub fn forget_members_with_adopted_pvcs<'a>(
     adopted: &BTreeSet<Adopted>,
 ) -> Cow<'a, Observed> {
     let mut accepted = Cow::Borrowed(observed);
-    let Members::Read(reading) = &observed.members else { return accepted };
+    let Members::Read(etcd_state) = &observed.members else { return accepted };
     for ordinal in (0..ORDINALS)
         .filter(|ordinal| adopted.iter().any(|entry| entry.object == desired.names.pvc(*ordinal)))
     {
         let name = desired.names.member(ordinal);
-        if reading.linearizable
-            && reading.statuses.get(&name).is_some_and(Result::is_ok)
+        if etcd_state.linearizable
+            && etcd_state.statuses.get(&name).is_some_and(Result::is_ok)
             && let Lookup::Found(journal) = &mut accepted.to_mut().live.journal
         {
             journal.members.remove(&name);

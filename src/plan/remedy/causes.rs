@@ -179,7 +179,7 @@ pub fn advise_on_inherited_alarm(PlanContext { roster, .. }: PlanContext<'_>) ->
          disarm the alarm. If the move is unfinished, finish or abandon it";
     let disarm = Command::tool("connect").syntax("-- etcdctl alarm disarm");
     let step = Remedy::ByHand { what: message!("run {disarm}, or restore an earlier snapshot", disarm) };
-    let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
+    let has_inherited_alarm = roster.etcd_state?.alarms.iter().any(is_inherited);
     has_inherited_alarm.then(|| {
         Advice::with_manual_last_resort(
             look.into(),
@@ -283,7 +283,8 @@ fn full_database_sizes(context: PlanContext<'_>) -> Option<(u64, u64)> {
     if !context.roster.has_space_alarm() || cluster_health::database_space(context) != Space::Full {
         return None;
     }
-    let largest = context.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
+    let largest =
+        context.roster.etcd_state?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
     // If one member's file has outgrown the others, the same keys are known to fit into the smaller files.
     let elsewhere = context.roster.oversized_databases().into_values().map(|(_, usual)| usual);
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))

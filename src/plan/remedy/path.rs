@@ -107,7 +107,7 @@ pub fn recreate_pod_without_routes(
 
 /// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
 pub fn fix_peer_connection(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Remedy> {
-    let cut = links::confirmed_failures(roster.reading?).into_iter().next()?;
+    let cut = links::confirmed_failures(roster.etcd_state?).into_iter().next()?;
     let mut ends = cut.ends.clone();
     ends.sort();
     Some(Remedy::ByHand {

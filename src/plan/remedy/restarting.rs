@@ -63,7 +63,7 @@ fn is_intact_but_killed(
     Restart { pod, exit, .. }: &Restart<'_>,
 ) -> bool {
     let Some(member) = roster.members().find(|member| member.name == pod.name) else { return false };
-    let is_removed = roster.reading.is_some() && member.listed.is_none();
+    let is_removed = roster.etcd_state.is_some() && member.listed.is_none();
     (exit.suggests_signal() || exit.code == LastExit::NO_RECORD)
         && !exit.has_failed(ProbeKind::Startup)
         && !is_removed

@@ -20,7 +20,7 @@ pub fn fix_trust_mismatch(
     PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
-    if roster.reading.is_some() {
+    if roster.etcd_state.is_some() {
         return None;
     }
     if let Some(misfit) = fit::find_trust_mismatch(desired, observed) {
@@ -66,7 +66,7 @@ pub fn renew_external_certificates(
     let serving = roster.members().filter(|member| member.seems_to_serve());
     let serving: Vec<&str> = serving.map(|member| member.name.as_str()).collect();
     let seems_to_have_quorum = roster.has_quorum()
-        || roster.reading.is_none() && serving.len() >= quorum(usize::from(desired.stack.members));
+        || roster.etcd_state.is_none() && serving.len() >= quorum(usize::from(desired.stack.members));
     if expired.contains_key(&desired.names.peer_secret()) && seems_to_have_quorum && serving.len() > 1 {
         what += &format!(
             ". Until then, do not restart {}: only their existing connections keep the quorum",

@@ -44,7 +44,7 @@ pub fn revert_if_dialing_fails(
     context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
-    let cuts = links::confirmed_failures(roster.reading?);
+    let cuts = links::confirmed_failures(roster.etcd_state?);
     let cannot_dial =
         |member: &MemberFacts<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == member.name);
     let (names, fields) = template_difference(context.observed, roster, cannot_dial)?;

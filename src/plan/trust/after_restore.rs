@@ -22,7 +22,8 @@ pub fn client_restart_warning(
         return None;
     }
     let wanted = desired.stack.auth.clone().filter(|auth| auth.enabled).unwrap_or_default();
-    let current = if let Members::Read(reading) = &observed.members { reading.auth.found() } else { None };
+    let current =
+        if let Members::Read(etcd_state) = &observed.members { etcd_state.auth.found() } else { None };
     let ours = wanted.users.iter().filter(|(_, user)| user.password_secret.is_some()).map(|(name, _)| name);
     // We cannot tell whether users outside the stack file have passwords, so include them all.
     let others = current.filter(|auth| auth.enabled).into_iter().flat_map(|auth| auth.users.keys());

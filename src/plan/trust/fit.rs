@@ -33,7 +33,7 @@ pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Mis
 pub fn trust_mismatch_blocker(
     PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
 ) -> Option<Blocked> {
-    if roster.reading.is_some() {
+    if roster.etcd_state.is_some() {
         return None;
     }
     let misfit = find_trust_mismatch(desired, observed)?;

@@ -6,8 +6,8 @@ use super::*;
 use crate::{
     quickstart,
     value::{
+        metrics::{Defragmentation, MemberMetrics},
         object::Object,
-        vitals::{Defragmentation, Vitals},
     },
 };
 
@@ -22,10 +22,10 @@ fn note_with(status: Value, run_end: Option<&str>) -> Option<String> {
     observed.live.objects.insert(key, Lookup::Found(cron_job));
     let Lookup::Found(journal) = &mut observed.live.journal else { panic!("no journal") };
     journal.run.as_mut().unwrap().finished_at = run_end.map(|end| end.parse().unwrap());
-    let mut vitals = Vitals::default();
-    vitals.performance.defragmentations = Defragmentation::all_in_log(LOG);
-    let Members::Read(reading) = &mut observed.members else { panic!("no members") };
-    reading.vitals.insert("quickstart-0".to_owned(), Ok(vitals));
+    let mut metrics = MemberMetrics::default();
+    metrics.performance.defragmentations = Defragmentation::all_in_log(LOG);
+    let Members::Read(etcd_state) = &mut observed.members else { panic!("no members") };
+    etcd_state.metrics.insert("quickstart-0".to_owned(), Ok(metrics));
     note(&desired, &observed, "2030-01-01T11:16:00Z".parse().unwrap())
 }
 

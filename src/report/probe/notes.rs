@@ -16,7 +16,7 @@ use crate::{
         command::Command,
         key::Key,
         message::{Message, message},
-        vitals::Vitals,
+        metrics::MemberMetrics,
     },
     world::observed::{Members, Observed},
 };
@@ -123,12 +123,12 @@ fn describe_logged_errors(logged: &Result<BTreeSet<String>, String>) -> String {
     text
 }
 
-fn metrics_by_member(observed: &Observed) -> BTreeMap<&str, &Vitals> {
-    let Members::Read(reading) = &observed.members else { return BTreeMap::new() };
-    reading
-        .vitals
+fn metrics_by_member(observed: &Observed) -> BTreeMap<&str, &MemberMetrics> {
+    let Members::Read(etcd_state) = &observed.members else { return BTreeMap::new() };
+    etcd_state
+        .metrics
         .iter()
-        .filter_map(|(member, vitals)| Some((member.as_str(), vitals.as_ref().ok()?)))
+        .filter_map(|(member, metrics)| Some((member.as_str(), metrics.as_ref().ok()?)))
         .collect()
 }
 

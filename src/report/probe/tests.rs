@@ -7,7 +7,7 @@ use crate::{
     plan::{Against, Caller, Intent, PlanInputs},
     quickstart,
     report::status,
-    value::{binding::Bound, member::Alarm, vitals::Vitals},
+    value::{binding::Bound, member::Alarm, metrics::MemberMetrics},
     world::observed::{LastExit, Members, Rejection},
 };
 
@@ -253,10 +253,11 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
             ("Unavailable", "Watch", "bidi_stream", count),
             ("PermissionDenied", "Range", "unary", 4),
         ];
-        let vitals = Vitals::of_metrics(&lines.map(line).concat());
+        let metrics = MemberMetrics::of_metrics(&lines.map(line).concat());
         let mut observed = plan_quickstart_with("").observed;
-        let Members::Read(reading) = &mut observed.members else { panic!("no members") };
-        reading.vitals = reading.statuses.keys().map(|name| (name.clone(), Ok(vitals.clone()))).collect();
+        let Members::Read(etcd_state) = &mut observed.members else { panic!("no members") };
+        etcd_state.metrics =
+            etcd_state.statuses.keys().map(|name| (name.clone(), Ok(metrics.clone()))).collect();
         observed
     };
     let note_with = |logged| notes::refused_requests_note(&after(2), &after(9), &logged).unwrap();
@@ -348,8 +349,8 @@ fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network()
 #[test]
 fn passing_probe_points_to_an_alarm_instead_of_the_application() {
     let mut planned = plan_quickstart_with("");
-    let Members::Read(reading) = &mut planned.observed.members else { panic!("no members") };
-    reading.alarms.push(Alarm { member_id: reading.membership.members[0].id, name: "NOSPACE".into() });
+    let Members::Read(etcd_state) = &mut planned.observed.members else { panic!("no members") };
+    etcd_state.alarms.push(Alarm { member_id: etcd_state.membership.members[0].id, name: "NOSPACE".into() });
     let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
     assert!(
         probed.has_passed() && probed.notes[0].text().starts_with("NOSPACE alarm on"),

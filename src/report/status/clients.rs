@@ -46,7 +46,9 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
 
 /// Reports client certificates that etcd rejects because auth is enabled and their user does not exist.
 pub fn unknown_user_warnings(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
-    let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
+    let Some(auth) = roster.etcd_state.and_then(|etcd_state| etcd_state.auth.found()) else {
+        return Vec::new();
+    };
     let refused = |name: &str| {
         format!(
             "auth is enabled and etcd has no user `{name}`, so clients with that user's certificate are \

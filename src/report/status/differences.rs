@@ -32,7 +32,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
                 .into_iter()
                 .map(|(name, sizes)| format!("the database of {name} has {}", compare_sizes(sizes))),
         );
-        let files = roster.outliers(500, |member| Some(roster.vitals(member)?.open_files)).into_iter();
+        let files = roster.outliers(500, |member| Some(roster.metrics(member)?.open_files)).into_iter();
         status.add_notes(files.map(|(name, (own, usual))| {
             format!("{name} has {own} open files and connections, compared with {usual} on another member")
         }));

@@ -7,7 +7,7 @@ use crate::{
     report::short_name,
     value::member::quorum,
     world::{
-        observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
+        observed::{EtcdState, Live, Lookup, Members, Observed, journal::Ending},
         roster::{MemberFacts, Roster},
     },
 };
@@ -23,8 +23,8 @@ pub fn state(
 ) -> State {
     let is_explained = unexplained_pvcs(desired, observed).is_empty();
     let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
-    match roster.reading {
-        Some(reading) if !has_fault && healthy_voters == reading.membership.voters() => State::Healthy,
+    match roster.etcd_state {
+        Some(etcd_state) if !has_fault && healthy_voters == etcd_state.membership.voters() => State::Healthy,
         Some(_) if !has_fault && roster.seems_healthy_but_unreachable() => State::Unknown,
         Some(_) => State::Unhealthy,
         None if is_explained && is_cluster_not_created(plan, desired, observed) => State::Absent,
@@ -77,15 +77,15 @@ pub fn cluster_wide_problems(
     healthy_voters: usize,
 ) -> Vec<String> {
     match &observed.members {
-        Members::Read(reading) => {
+        Members::Read(etcd_state) => {
             let all = [
                 if roster.seems_healthy_but_unreachable() {
                     None
                 } else {
-                    quorum_problem(reading, healthy_voters)
+                    quorum_problem(etcd_state, healthy_voters)
                 },
                 membership_problem(desired, observed, roster),
-                disabled_auth_problem(desired, observed, reading),
+                disabled_auth_problem(desired, observed, etcd_state),
             ];
             all.into_iter().flatten().collect()
         }
@@ -141,25 +141,25 @@ fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_
 }
 
 /// Reports that auth was disabled after the last apply. Clients keep working, so nobody would notice otherwise.
-fn disabled_auth_problem(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
+fn disabled_auth_problem(desired: &Desired, observed: &Observed, etcd_state: &EtcdState) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
+    let is_off = etcd_state.auth.found().is_some_and(|auth| !auth.enabled);
     (wanted && is_off && observed.live.journal.found().is_some_and(plan::had_auth)).then(|| {
         "auth was disabled since the last apply: every client with a certificate can read and write everything"
             .to_owned()
     })
 }
 
-pub fn quorum_problem(reading: &EtcdReading, healthy_voters: usize) -> Option<String> {
-    let voters = reading.membership.voters();
+pub fn quorum_problem(etcd_state: &EtcdState, healthy_voters: usize) -> Option<String> {
+    let voters = etcd_state.membership.voters();
     let needed = quorum(voters);
-    if !reading.linearizable && healthy_voters < needed {
+    if !etcd_state.linearizable && healthy_voters < needed {
         return Some(format!(
             "there is no quorum: {healthy_voters} of {voters} voters healthy, {needed} needed"
         ));
     }
-    if !reading.linearizable {
+    if !etcd_state.linearizable {
         return Some("the member list is not confirmed by a quorum".to_owned());
     }
-    reading.leader().is_none().then(|| "the members do not agree on a leader".to_owned())
+    etcd_state.leader().is_none().then(|| "the members do not agree on a leader".to_owned())
 }

@@ -9,7 +9,7 @@ use crate::{
     report::path::Likely,
     value::{member::Member, object::Object},
     world::{
-        observed::{EtcdReading, Observed},
+        observed::{EtcdState, Observed},
         roster::{MemberFacts, Roster},
         rules::health::complaint,
     },
@@ -24,7 +24,7 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     });
     let status_of = |facts: &MemberFacts<'_>| MemberStatus {
         cause: roster.cause_to_display(facts),
-        ..member_status(roster.reading, facts, roster.entry_by_url_or_name(facts), stateful_set)
+        ..member_status(roster.etcd_state, facts, roster.entry_by_url_or_name(facts), stateful_set)
     };
     let mut all: Vec<MemberStatus> = ours.map(status_of).collect();
     if roster.seems_healthy_but_unreachable() {
@@ -39,7 +39,7 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
         if all.iter().all(|status| status.name != other.name) {
             // A member has no name in etcd until it first starts.
             let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
-            all.push(member_status(roster.reading, &MemberFacts::named(&name), Some(other), None));
+            all.push(member_status(roster.etcd_state, &MemberFacts::named(&name), Some(other), None));
         }
     }
     all.sort_by(|status, other| status.name.cmp(&other.name));
@@ -47,26 +47,26 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
 }
 
 fn member_status(
-    reading: Option<&EtcdReading>,
+    etcd_state: Option<&EtcdState>,
     facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     stateful_set: Option<&Object>,
 ) -> MemberStatus {
     let answer = facts.answer();
-    let leads = |member: &Member| reading.and_then(EtcdReading::leader) == Some(member.id);
+    let leads = |member: &Member| etcd_state.and_then(EtcdState::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
     let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
     let problem =
-        facts.describe_mixup().or_else(|| describe_problem(reading, facts, listed, will_be_recreated));
+        facts.describe_mixup().or_else(|| describe_problem(etcd_state, facts, listed, will_be_recreated));
     MemberStatus {
         name: facts.name.clone(),
         id: listed.map(|member| member.id),
-        listed: reading.map(|_| listed.is_some()),
+        listed: etcd_state.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
-        leader: reading
+        leader: etcd_state
             .map(|_| (answer.is_some() || facts.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
         // If no member responds, health is unknown unless Kubernetes shows a problem.
-        healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
+        healthy: if problem.is_none() && etcd_state.is_none() { None } else { Some(problem.is_none()) },
         problem,
         cause: None,
         likely: facts.likely_cause().map(|cause| Likely(cause.to_string())),
@@ -80,15 +80,16 @@ fn member_status(
         restarts: facts.pod.map(|pod| pod.restarts),
         killed_for_memory: facts.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
-        performance: reading
-            .and_then(|reading| Some(reading.vitals.get(&facts.name)?.as_ref().ok()?.performance.clone())),
+        performance: etcd_state.and_then(|etcd_state| {
+            Some(etcd_state.metrics.get(&facts.name)?.as_ref().ok()?.performance.clone())
+        }),
     }
 }
 
 /// Describes a member's problem, as a phrase that follows its name. The pod's status is preferred, because it is
 /// more specific than a failure to respond.
 fn describe_problem(
-    reading: Option<&EtcdReading>,
+    etcd_state: Option<&EtcdState>,
     facts: &MemberFacts<'_>,
     listed: Option<&Member>,
     will_be_recreated: bool,
@@ -109,7 +110,7 @@ fn describe_problem(
         return Some(format!("is down: {cause}"));
     }
     let stopped = describe_stopped_pod(facts, will_be_recreated);
-    let Some(reading) = reading else {
+    let Some(etcd_state) = etcd_state else {
         let is_unready = facts.pod.is_some_and(|pod| pod.unready_since.is_some())
             && facts.not_ready_node_if_unresponsive().is_none();
         return stopped
@@ -118,7 +119,7 @@ fn describe_problem(
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
     };
-    let complaint = complaint(reading, member, &facts.name)?;
+    let complaint = complaint(etcd_state, member, &facts.name)?;
     if let Some(reason) = facts.query_error_if_otherwise_healthy() {
         return Some(format!("does not answer this tool, although its pod is Ready: {reason}"));
     }

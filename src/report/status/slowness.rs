@@ -12,8 +12,8 @@ use super::{ClusterStatus, MemberStatus};
 use crate::{
     stack::{Stack, StorageKind},
     value::{
+        metrics::{Latency, MANY_ELECTIONS, Performance, WINDOW_SECONDS},
         quantity::Quantity,
-        vitals::{Latency, MANY_ELECTIONS, Performance, WINDOW_SECONDS},
     },
     world::roster::Roster,
 };
@@ -158,7 +158,7 @@ fn memory_pressure_warning(measured: &Measured<'_>, roster: &Roster<'_>, stack: 
     let shares = measured.iter().filter_map(|(member, figures)| {
         let facts = roster.members().find(|facts| facts.name == member.name)?;
         let limit = *facts.pod?.counted.get("limits.memory")?;
-        let log = roster.vitals(facts)?.log_bytes;
+        let log = roster.metrics(facts)?.log_bytes;
         let files = facts.answer()?.db_size.unsigned_abs() + log;
         let held = figures.memory_bytes + if stack.storage.kind == StorageKind::Memory { files } else { 0 };
         Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))

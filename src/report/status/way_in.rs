@@ -73,7 +73,7 @@ pub fn check_client_path(
     let to_failures = |all: Vec<Mismatch<'_>>| {
         all.iter().map(|mismatch| endpoint_failure(desired, mismatch, now)).collect()
     };
-    let endpoints = match (&live.network.slices, roster.reading) {
+    let endpoints = match (&live.network.slices, roster.etcd_state) {
         _ if !service.is_empty() => Verdict::not_checked("they follow from the Service"),
         (Lookup::Found(_), Some(_)) => Verdict::from_failures_or(to_failures(of_clients), Verdict::Ok),
         (Lookup::Found(_), None) => {

@@ -28,19 +28,19 @@ pub fn check_cluster_stages(
     now: Timestamp,
 ) -> Vec<Checked> {
     let unreached = || Verdict::not_checked("this tool cannot reach enough members");
-    let is_known = roster.reading.is_some() && !roster.seems_healthy_but_unreachable();
+    let is_known = roster.etcd_state.is_some() && !roster.seems_healthy_but_unreachable();
     let unhealthy = members.iter().filter(|member| member.healthy == Some(false));
     let unhealthy = unhealthy.filter_map(|member| member_failure(member, now)).chain(other_cluster).collect();
-    let quorum = match roster.reading {
-        Some(reading) if is_known => {
+    let quorum = match roster.etcd_state {
+        Some(etcd_state) if is_known => {
             let seen = Seen::new(
                 THIS_TOOL,
                 now,
-                format!("{} voters answer", links::responding_voters(reading).count()),
+                format!("{} voters answer", links::responding_voters(etcd_state).count()),
             );
             Verdict::from_failures_or(
                 Vec::from_iter(
-                    quorum_problem(reading, healthy_voters).map(|problem| Failure::new(problem, seen)),
+                    quorum_problem(etcd_state, healthy_voters).map(|problem| Failure::new(problem, seen)),
                 ),
                 Verdict::Ok,
             )
@@ -88,7 +88,7 @@ pub fn wrong_cluster_id_failure(
     recorded: Option<Id>,
     now: Timestamp,
 ) -> Option<Failure> {
-    let actual = roster.reading?.membership.cluster_id;
+    let actual = roster.etcd_state?.membership.cluster_id;
     let recorded = recorded?;
     let seen = Seen::new("the member list", now, format!("cluster {actual}"));
     (actual != recorded).then(|| {
@@ -107,7 +107,7 @@ fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
 /// each other every five seconds.
 fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
     let mut failures: BTreeMap<Link, Vec<Failure>> = BTreeMap::new();
-    for cut in roster.reading.into_iter().flat_map(links::confirmed_failures) {
+    for cut in roster.etcd_state.into_iter().flat_map(links::confirmed_failures) {
         let link = cut.error.as_deref().and_then(Link::failed_stage).filter(|link| *link <= Link::Tls);
         let [first, second] = &cut.ends;
         let seen = Seen::new(format!("the metrics of {first}"), now, format!("no connection to {second}"));

@@ -8,8 +8,8 @@ use super::Lookup;
 use crate::value::{
     access::Auth,
     member::{Alarm, Id, Membership, Status, quorum},
+    metrics::MemberMetrics,
     version::Version,
-    vitals::Vitals,
 };
 
 /// What etcd itself reports.
@@ -19,14 +19,14 @@ pub enum Members {
     /// There is no pod to query.
     NotRunning,
     /// At least one member responded.
-    Read(EtcdReading),
+    Read(EtcdState),
     /// Pods exist, but none could be queried or none responded.
     Failed(String),
 }
 
 /// The cluster's status, as reported by its members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EtcdReading {
+pub struct EtcdState {
     /// The member list.
     pub membership: Membership,
     /// Whether a quorum confirmed the list. Otherwise the cluster has no quorum,
@@ -44,10 +44,10 @@ pub struct EtcdReading {
     /// Each voter's metrics or the error from reading them, by pod name. The metrics show peer connections. Only read
     /// for `status` and for plans that stop members. Not serialized.
     #[serde(skip)]
-    pub vitals: BTreeMap<String, Result<Vitals, String>>,
+    pub metrics: BTreeMap<String, Result<MemberMetrics, String>>,
 }
 
-impl EtcdReading {
+impl EtcdState {
     /// Whether any listed member is unresponsive, including members that have no pod.
     pub fn is_anybody_silent(&self) -> bool {
         let has_responded = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
@@ -62,7 +62,7 @@ impl EtcdReading {
     /// Returns the voter that most members report as leader. An isolated voter can still report a leader that is gone.
     /// So the result is `None` unless a quorum reports this leader, or a quorum confirmed the member list.
     pub fn leader(&self) -> Option<Id> {
-        let EtcdReading { membership, linearizable, statuses, .. } = self;
+        let EtcdState { membership, linearizable, statuses, .. } = self;
         let (id, votes) = membership.most_named(statuses.values().flatten())?;
         let required_votes = if *linearizable { 1 } else { quorum(membership.voters()) };
         (votes >= required_votes).then_some(id)

@@ -9,7 +9,7 @@ use crate::{
         access::Auth,
         member::{Alarm, Id, Member, Membership, Role, Status},
     },
-    world::observed::{EtcdReading, Lookup, Members},
+    world::observed::{EtcdState, Lookup, Members},
 };
 
 /// The member list and each member's status.
@@ -48,8 +48,8 @@ struct Answer {
 impl Etcd {
     /// Extracts the values to record. Returns `None` if no member was read.
     pub fn of(members: &Members) -> Option<Etcd> {
-        let Members::Read(reading) = members else { return None };
-        let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth, vitals: _ } = reading;
+        let Members::Read(etcd_state) = members else { return None };
+        let EtcdState { membership, linearizable, statuses, alarms, due: _, auth, metrics: _ } = etcd_state;
         let to_stored =
             |status: &Result<Status, String>| status.as_ref().map(status_to_stored).map_err(Clone::clone);
         Some(Etcd {
@@ -66,14 +66,14 @@ impl Etcd {
     pub fn members(&self) -> Members {
         let Etcd { cluster_id, members, linearizable, answers, alarms, auth } = self.clone();
         let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status_from_stored)));
-        Members::Read(EtcdReading {
+        Members::Read(EtcdState {
             membership: Membership { cluster_id, members },
             linearizable,
             statuses: statuses.collect(),
             alarms,
             due: 0,
             auth: auth.map_or(Lookup::Absent, Lookup::Found),
-            vitals: BTreeMap::new(),
+            metrics: BTreeMap::new(),
         })
     }
 }

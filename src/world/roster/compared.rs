@@ -7,17 +7,17 @@
 use std::collections::BTreeMap;
 
 use super::{MemberFacts, Roster};
-use crate::value::vitals::Vitals;
+use crate::value::metrics::MemberMetrics;
 
 impl Roster<'_> {
     /// Returns the member's metrics, if they were read.
-    pub(crate) fn vitals(&self, member: &MemberFacts<'_>) -> Option<&Vitals> {
-        self.reading?.vitals.get(&member.name)?.as_ref().ok()
+    pub(crate) fn metrics(&self, member: &MemberFacts<'_>) -> Option<&MemberMetrics> {
+        self.etcd_state?.metrics.get(&member.name)?.as_ref().ok()
     }
 
     /// Whether the member is sending a snapshot to a client right now.
     pub(crate) fn is_sending_snapshot(&self, member: &MemberFacts<'_>) -> bool {
-        self.vitals(member).is_some_and(|vitals| vitals.snapshots > 0)
+        self.metrics(member).is_some_and(|metrics| metrics.snapshots > 0)
     }
 
     /// Returns the members whose measurement exceeds the baseline by more than 50% and by more than `margin`. The

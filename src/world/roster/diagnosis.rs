@@ -21,7 +21,7 @@ use crate::{
     desired::{Names, bootstrap_data_dir},
     value::crash_log::{self, Hindrance, Loss},
     world::{
-        observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
+        observed::{Clue, EtcdState, Evidence, Live, Lookup, Mixup, Trouble},
         rules::{
             causes::{self, Cause},
             finalizers::Hold,
@@ -72,7 +72,7 @@ impl<'a> Diagnosis<'a> {
         member: &MemberFacts<'_>,
         names: &Names,
         live: &'a Live,
-        reading: Option<&EtcdReading>,
+        etcd_state: Option<&EtcdState>,
     ) -> Self {
         let MemberFacts { pod, pvc, record, .. } = *member;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
@@ -82,7 +82,7 @@ impl<'a> Diagnosis<'a> {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
             causes::find_in_evidence(&member.name, evidence, &pods, &names.peer_url(member.ordinal))
         });
-        let cut = reading
+        let cut = etcd_state
             .into_iter()
             .flat_map(links::confirmed_failures)
             .find(|cut| cut.involves_member(&member.name));
@@ -96,13 +96,13 @@ impl<'a> Diagnosis<'a> {
             live.object(&names.bootstrap()).and_then(bootstrap_data_dir).unwrap_or(names.default_data_dir());
         let is_suspected_mixup = names.has_unique_data_path(data_dir)
             && loss == Some(Loss::VolumeEmpty)
-            && member.may_have_wrong_volume(reading);
+            && member.may_have_wrong_volume(etcd_state);
         let mixup = live.mixups.get(&member.name).cloned().or_else(|| member.mixup_that_caused_stop());
         Diagnosis {
             evidence,
-            is_heard: reading
+            is_heard: etcd_state
                 .zip(member.id())
-                .is_some_and(|(reading, id)| links::is_heard_by_peers(reading, id)),
+                .is_some_and(|(etcd_state, id)| links::is_heard_by_peers(etcd_state, id)),
             mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
             cause,
             doubt: doubt(pvc, record, cluster),
@@ -117,7 +117,7 @@ impl<'a> Diagnosis<'a> {
             is_new_pod: names.data_in_pods
                 && pod.zip(record).is_some_and(|(pod, record)| record.pvc_uid != pod.uid),
             loss,
-            is_corrupt: reading.zip(member.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
+            is_corrupt: etcd_state.zip(member.id()).is_some_and(|(etcd_state, id)| etcd_state.is_corrupt(id)),
             cut,
         }
     }
@@ -176,8 +176,9 @@ impl MemberFacts<'_> {
     /// Whether a recorded member is down and might have the volume of another member or cluster. Returns `false` for a
     /// newly provisioned volume, which we recognise because its name ends in the new PVC's UID. Also returns
     /// `false` for the new PVC of a removed member, which is expected to be empty.
-    fn may_have_wrong_volume(&self, reading: Option<&EtcdReading>) -> bool {
-        let is_removed = self.listed.is_none() && reading.is_some_and(|reading| reading.linearizable);
+    fn may_have_wrong_volume(&self, etcd_state: Option<&EtcdState>) -> bool {
+        let is_removed =
+            self.listed.is_none() && etcd_state.is_some_and(|etcd_state| etcd_state.linearizable);
         self.pvc.zip(self.record).is_some_and(|(pvc, record)| {
             let is_provisioned = pvc.volume.as_ref().is_some_and(|name| name.ends_with(&pvc.uid));
             let is_new = pvc.uid != record.pvc_uid && (is_provisioned || is_removed);

@@ -36,10 +36,10 @@ impl Roster<'_> {
     /// unresponsive voters were really down, the responding voters would report having no leader after an election
     /// timeout.
     pub(crate) fn seems_healthy_but_unreachable(&self) -> bool {
-        let Some(reading) = self.reading else { return false };
+        let Some(etcd_state) = self.etcd_state else { return false };
         let mut unresponsive = self.members().filter(|member| member.is_voter() && member.answer().is_none());
-        links::responding_voters(reading).count() < quorum(self.voters())
-            && links::responding_voters(reading).all(|(_, status)| status.leader.0 != 0)
+        links::responding_voters(etcd_state).count() < quorum(self.voters())
+            && links::responding_voters(etcd_state).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
             && unresponsive.all(|member| member.query_error_if_otherwise_healthy().is_some())
     }

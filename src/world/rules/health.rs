@@ -15,26 +15,26 @@ use std::fmt;
 
 use crate::{
     value::member::{Ailment, Alarm, Id, Member, quorum, removal_needs, same_address},
-    world::{observed::EtcdReading, step::Precondition},
+    world::{observed::EtcdState, step::Precondition},
 };
 
 /// Returns the member's health problem, or `None` if it is healthy. `name` is the name of its pod.
-pub(crate) fn ailment(reading: &EtcdReading, member: &Member, name: &str) -> Option<Ailment> {
-    match reading.statuses.get(name) {
+pub(crate) fn ailment(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<Ailment> {
+    match etcd_state.statuses.get(name) {
         _ if member.name.is_empty() => Some(Ailment::NeverStarted),
         None => Some(Ailment::NoPod),
         Some(Err(reason)) => Some(Ailment::Silent(reason.clone())),
         Some(Ok(status)) => {
-            let leader = reading.leader().unwrap_or(Id(0));
-            Ailment::from_status(status, &reading.membership, member.id, leader, reading.due)
-                .or_else(|| reading.is_corrupt(member.id).then_some(Ailment::Corrupt))
+            let leader = etcd_state.leader().unwrap_or(Id(0));
+            Ailment::from_status(status, &etcd_state.membership, member.id, leader, etcd_state.due)
+                .or_else(|| etcd_state.is_corrupt(member.id).then_some(Ailment::Corrupt))
         }
     }
 }
 
 /// Describes the member's health problem as a phrase to put after its name. Returns `None` if it is healthy.
-pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
-    ailment(reading, member, name).as_ref().map(Ailment::to_string)
+pub fn complaint(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<String> {
+    ailment(etcd_state, member, name).as_ref().map(Ailment::to_string)
 }
 
 /// A voting member and its health.

@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A `Gap` is a connection failure that one voter reports. A single report is [not
-//! reliable](crate::value::vitals::Vitals::connected), so we look for a second piece of evidence. A confirmed
+//! reliable](crate::value::metrics::MemberMetrics::connected), so we look for a second piece of evidence. A confirmed
 //! failure is called a *cut*. In the diagram, the failure is confirmed once both 0 and 2 report it.
 //!
 //! A voter reports a failure in its metrics and in its log. The metrics only change when TCP gives up on the open
@@ -25,7 +25,7 @@ use crate::{
         object::ObjectKey,
         options::option,
     },
-    world::observed::{EtcdReading, Live, Pod},
+    world::observed::{EtcdState, Live, Pod},
 };
 
 /// A reported connection failure between two voters.
@@ -68,23 +68,23 @@ impl fmt::Display for Gap {
 
 /// Returns the connection failures reported between responding voters. Reports about a follower and its leader are
 /// ignored, because those two are evidently connected. The exception is when either voter cannot dial any peer.
-pub fn reported_failures(reading: &EtcdReading) -> Vec<Gap> {
-    let voters: Vec<(&String, &Status)> = responding_voters(reading).collect();
+pub fn reported_failures(etcd_state: &EtcdState) -> Vec<Gap> {
+    let voters: Vec<(&String, &Status)> = responding_voters(etcd_state).collect();
     let pairs = voters
         .iter()
         .enumerate()
         .flat_map(|(index, voter)| voters[..index].iter().map(move |earlier| [*earlier, *voter]));
-    pairs.filter_map(|pair| failure_between(reading, pair)).collect()
+    pairs.filter_map(|pair| failure_between(etcd_state, pair)).collect()
 }
 
 /// Returns the confirmed connection failures between voters.
-pub fn confirmed_failures(reading: &EtcdReading) -> Vec<Gap> {
-    reported_failures(reading).into_iter().filter(|gap| gap.is_cut).collect()
+pub fn confirmed_failures(etcd_state: &EtcdState) -> Vec<Gap> {
+    reported_failures(etcd_state).into_iter().filter(|gap| gap.is_cut).collect()
 }
 
 /// Returns the members whose logs could confirm or explain a reported connection failure.
-pub fn members_with_relevant_logs(reading: &EtcdReading) -> Vec<String> {
-    let mut names: Vec<String> = reported_failures(reading)
+pub fn members_with_relevant_logs(etcd_state: &EtcdState) -> Vec<String> {
+    let mut names: Vec<String> = reported_failures(etcd_state)
         .into_iter()
         .map(|Gap { ends: [first, second], is_one_way, .. }| if is_one_way { first } else { second })
         .collect();
@@ -98,8 +98,8 @@ pub(crate) type LoggedFailures = BTreeMap<String, BTreeMap<Id, String>>;
 
 /// Returns the voters whose logs could show a cut that no metric shows yet. A follower evidently reaches its leader, so
 /// the list is empty unless there are at least two followers.
-pub(crate) fn followers_to_check(reading: &EtcdReading) -> Vec<String> {
-    let followers = responding_voters(reading).filter(|(_, status)| status.leader != status.member_id);
+pub(crate) fn followers_to_check(etcd_state: &EtcdState) -> Vec<String> {
+    let followers = responding_voters(etcd_state).filter(|(_, status)| status.leader != status.member_id);
     let names: Vec<String> = followers.map(|(name, _)| name.clone()).collect();
     if names.len() < 2 { Vec::new() } else { names }
 }
@@ -125,15 +125,15 @@ pub(crate) fn why_logs_hide_failures(live: &Live, stateful_set: &ObjectKey) -> O
 ///
 /// A failure in only one log is left out. After every restart, the peers log the restarted member as unreachable until
 /// DNS returns its new address, although that member is already connected to them.
-pub(crate) fn add_mutual_failures(reading: &mut EtcdReading, logged: &LoggedFailures) {
+pub(crate) fn add_mutual_failures(etcd_state: &mut EtcdState, logged: &LoggedFailures) {
     let voters: Vec<(String, Id)> =
-        responding_voters(reading).map(|(name, status)| (name.clone(), status.member_id)).collect();
+        responding_voters(etcd_state).map(|(name, status)| (name.clone(), status.member_id)).collect();
     let error = |from: &String, to: &Id| logged.get(from)?.get(to);
     for (name, id) in &voters {
-        let Some(Ok(vitals)) = reading.vitals.get_mut(name) else { continue };
+        let Some(Ok(metrics)) = etcd_state.metrics.get_mut(name) else { continue };
         for (peer_name, peer_id) in &voters {
             if let (Some(error), Some(_)) = (error(name, peer_id), error(peer_name, id)) {
-                vitals.unreached.insert(*peer_id, error.clone());
+                metrics.unreached.insert(*peer_id, error.clone());
             }
         }
     }
@@ -149,20 +149,20 @@ pub(crate) fn add_mutual_failures(reading: &mut EtcdReading, logged: &LoggedFail
 ///   connection as lost, and the new pod never dials in to correct that.
 ///
 /// A real failure is still confirmed by the old member's log.
-pub(crate) fn excuse_one_way_connections(reading: &mut EtcdReading, pods: &[Pod]) {
+pub(crate) fn excuse_one_way_connections(etcd_state: &mut EtcdState, pods: &[Pod]) {
     let pod_of = |name: &str| pods.iter().find(|pod| pod.name == name);
     let is_restarted = |name: &str| pod_of(name).is_some_and(|pod| pod.plain.contains(&Side::Peer));
     let is_old = |name: &str| pod_of(name).is_some_and(|pod| pod.foreign.is_some()) && !is_restarted(name);
-    let restarted = responding_voters(reading).filter(|(name, _)| is_restarted(name));
+    let restarted = responding_voters(etcd_state).filter(|(name, _)| is_restarted(name));
     let restarted_ids = Vec::from_iter(restarted.map(|(_, status)| status.member_id));
-    let dialable = responding_voters(reading).filter(|(name, _)| !is_old(name)).count();
-    for (name, vitals) in &mut reading.vitals {
-        let Ok(vitals) = vitals else { continue };
+    let dialable = responding_voters(etcd_state).filter(|(name, _)| !is_old(name)).count();
+    for (name, metrics) in &mut etcd_state.metrics {
+        let Ok(metrics) = metrics else { continue };
         if is_restarted(name) && dialable == 1 {
-            vitals.dials_nobody = false;
+            metrics.dials_nobody = false;
         }
         if is_old(name)
-            && let Some(connected) = &mut vitals.connected
+            && let Some(connected) = &mut metrics.connected
         {
             connected.extend(&restarted_ids);
         }
@@ -170,26 +170,25 @@ pub(crate) fn excuse_one_way_connections(reading: &mut EtcdReading, pods: &[Pod]
 }
 
 /// Whether a cut is only confirmed because of a log. Such a cut may already have ended.
-pub(crate) fn has_cut_that_depends_on_logs(reading: &EtcdReading) -> bool {
-    let mut without_logs = reading.clone();
-    without_logs.vitals.values_mut().flatten().for_each(|vitals| vitals.unreached.clear());
-    confirmed_failures(reading).len() > confirmed_failures(&without_logs).len()
+pub(crate) fn has_cut_that_depends_on_logs(etcd_state: &EtcdState) -> bool {
+    let mut without_logs = etcd_state.clone();
+    without_logs.metrics.values_mut().flatten().for_each(|metrics| metrics.unreached.clear());
+    confirmed_failures(etcd_state).len() > confirmed_failures(&without_logs).len()
 }
 
 /// Whether the other members show that a voter is active, even if this tool cannot reach it. The cluster must have
 /// a quorum, and the voter must be the leader or be heard by a responding voter.
-pub fn is_heard_by_peers(reading: &EtcdReading, id: Id) -> bool {
-    let hears =
-        |name: &String| matches!(reading.vitals.get(name), Some(Ok(vitals)) if vitals.heard.contains(&id));
-    reading.linearizable
-        && (reading.leader() == Some(id) || responding_voters(reading).any(|(name, _)| hears(name)))
+pub fn is_heard_by_peers(etcd_state: &EtcdState, id: Id) -> bool {
+    let hears = |name: &String| matches!(etcd_state.metrics.get(name), Some(Ok(metrics)) if metrics.heard.contains(&id));
+    etcd_state.linearizable
+        && (etcd_state.leader() == Some(id) || responding_voters(etcd_state).any(|(name, _)| hears(name)))
 }
 
 /// Returns the name and status of each responding voter.
-pub fn responding_voters(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
-    let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
+pub fn responding_voters(etcd_state: &EtcdState) -> impl Iterator<Item = (&String, &Status)> {
+    let answers = etcd_state.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     answers.filter(|(_, status)| {
-        reading
+        etcd_state
             .membership
             .members
             .iter()
@@ -199,13 +198,13 @@ pub fn responding_voters(reading: &EtcdReading) -> impl Iterator<Item = (&String
 
 /// Returns the connection failure between two voters. The reporting voter comes first in `ends`. Returns `None` if
 /// neither voter reports a failure. Also returns `None` for a leader and its follower, if both can dial.
-fn failure_between(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
+fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
-    let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
+    let metrics = |name: &String| etcd_state.metrics.get(name)?.as_ref().ok();
     // A member that cannot dial still has a leader, because the others dial it. This is still a fault, because two
     // members that cannot dial could not connect to each other.
     let cannot_dial = |(name, status): (&String, &Status)| {
-        status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
+        status.leader != Id(0) && metrics(name).is_some_and(|metrics| metrics.dials_nobody)
     };
     let [first, second] = if cannot_dial(second) { [second, first] } else { [first, second] };
     // A follower reaches its leader, whatever its metrics say.
@@ -213,7 +212,7 @@ fn failure_between(reading: &EtcdReading, [first, second]: [(&String, &Status); 
         return None;
     }
     let reports_disconnected = |from: (&String, &Status), to: (&String, &Status)| {
-        vitals(from.0).is_some_and(|vitals| vitals.cannot_reach(to.1.member_id))
+        metrics(from.0).is_some_and(|metrics| metrics.cannot_reach(to.1.member_id))
     };
     let [first, second] = if reports_disconnected(first, second) { [first, second] } else { [second, first] };
     // A voter without a leader confirms the failure in two cases: the peer is the leader, or the peer has no leader
@@ -222,7 +221,7 @@ fn failure_between(reading: &EtcdReading, [first, second]: [(&String, &Status); 
         voter.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer))
     };
     let error = |from: (&String, &Status), to: (&String, &Status)| {
-        vitals(from.0)?.unreached.get(&to.1.member_id).cloned()
+        metrics(from.0)?.unreached.get(&to.1.member_id).cloned()
     };
     reports_disconnected(first, second).then(|| Gap {
         ends: [first.0.clone(), second.0.clone()],

@@ -13,7 +13,7 @@ use crate::value::{
     command::Command,
     member::Id,
     message::{Message, message},
-    source::{Answerer, Fence, SourceReading},
+    source::{Answerer, Fence, SourceState},
     version::{Version, minor_of},
 };
 
@@ -35,7 +35,7 @@ fn source_problem(reason: impl Into<String>, help: impl Into<Message>) -> Unfit 
 ///
 /// Once a move has started, `fence` identifies the alarm that it raises to block writes. That alarm is then
 /// ignored, and the source must still have the same cluster ID.
-pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
+pub fn find_move_blocker(source: &SourceState, fence: Option<Fence>) -> Option<Unfit> {
     // Check for learners first. They reject most requests, and would otherwise be reported as broken endpoints.
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(source_problem(
@@ -109,7 +109,7 @@ pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option
 
 /// Returns a problem if the endpoints do not reach each member of `cluster` exactly once. An unresponsive endpoint
 /// could be any member, so we assume that it reaches the right member.
-pub(crate) fn find_endpoint_mismatch(source: &SourceReading, cluster: Id) -> Option<Unfit> {
+pub(crate) fn find_endpoint_mismatch(source: &SourceState, cluster: Id) -> Option<Unfit> {
     let responds = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let unresponsive = source.endpoints.len() - source.statuses().count();
     let unreached_members: Vec<_> = source.members.iter().filter(|(id, _)| !responds(id)).collect();
@@ -150,7 +150,7 @@ pub(crate) fn find_endpoint_mismatch(source: &SourceReading, cluster: Id) -> Opt
 
 /// Returns the advice for an endpoint list that omits a member. Where possible, suggests an `ETCDCTL_ENDPOINTS`
 /// made of the members' advertised URLs. The user's endpoints are not reused, because they might be Services.
-fn missing_endpoint_help(source: &SourceReading) -> Message {
+fn missing_endpoint_help(source: &SourceState) -> Message {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
         let remove = remove_member_command(*id);
         return message!("member {id} has never started: start it, or run {remove}", id, remove);
@@ -173,11 +173,7 @@ fn remove_member_command(id: Id) -> Command {
 ///
 /// If the response has no cluster ID, we look for its member ID in `read`. That is the source's status, which this run
 /// read before the source stopped.
-pub(crate) fn is_source_member(
-    answerer: &Answerer,
-    cluster: Id,
-    read: Option<&SourceReading>,
-) -> Option<bool> {
+pub(crate) fn is_source_member(answerer: &Answerer, cluster: Id, read: Option<&SourceState>) -> Option<bool> {
     if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);
     }

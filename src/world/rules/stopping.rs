@@ -21,7 +21,7 @@ use super::{
 };
 use crate::{
     value::{command::Command, object::ObjectKey},
-    world::observed::{EtcdReading, Pod, Proposal, Pvc, SecretFacts},
+    world::observed::{EtcdState, Pod, Proposal, Pvc, SecretFacts},
 };
 
 /// Describes how a step stops a member, including what later steps do to that member.
@@ -39,7 +39,7 @@ pub struct Stop {
 
 /// The cluster state needed to decide whether a member is safe to stop.
 pub struct Evidence<'a> {
-    pub reading: Option<&'a EtcdReading>,
+    pub etcd_state: Option<&'a EtcdState>,
     pub pod: Option<&'a Pod>,
     pub pvc: Option<&'a Pvc>,
     /// The result of dry-running the replacement pod.
@@ -72,9 +72,9 @@ pub enum Obstacle {
 pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     let mut obstacles = Vec::new();
     if stop.others_serve
-        && let Some(reading) = evidence.reading
+        && let Some(etcd_state) = evidence.etcd_state
     {
-        let cuts = links::confirmed_failures(reading).into_iter();
+        let cuts = links::confirmed_failures(etcd_state).into_iter();
         obstacles.extend(cuts.filter(|cut| !cut.involves_member(&stop.name)).map(Obstacle::Cut));
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
@@ -115,14 +115,14 @@ impl Evidence<'_> {
     /// queried.
     pub fn serves(&self) -> bool {
         let Some(pod) = self.pod.filter(|pod| !pod.terminating) else { return false };
-        let Some(reading) = self.reading else { return pod.ready };
-        let Some(member) = reading.membership.members.iter().find(|member| member.name == pod.name) else {
+        let Some(etcd_state) = self.etcd_state else { return pod.ready };
+        let Some(member) = etcd_state.membership.members.iter().find(|member| member.name == pod.name) else {
             return false;
         };
-        match reading.statuses.get(&pod.name) {
+        match etcd_state.statuses.get(&pod.name) {
             Some(Ok(_)) => {
-                links::responding_voters(reading).any(|(name, _)| *name == pod.name)
-                    && health::complaint(reading, member, &pod.name).is_none()
+                links::responding_voters(etcd_state).any(|(name, _)| *name == pod.name)
+                    && health::complaint(etcd_state, member, &pod.name).is_none()
             }
             _ => pod.ready,
         }

@@ -175,7 +175,7 @@ fn destroy_without_a_journal_identifies_objects_by_their_labels() {
     assert!(plan.is_applicable() && plan.steps.len() == 6, "{:?}", plan.blocked);
     // The run records the voters that answer.
     assert_eq!(plan.warnings.len(), 1, "{:?}", plan.warnings);
-    world.reading().statuses.insert("orders-2".into(), Err("no answer".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("no answer".into()));
     let warnings = world.plan().warning_texts();
     assert!(warnings[0].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
 }
@@ -210,10 +210,10 @@ fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
 #[test]
 fn destroy_without_quorum_is_blocked_and_suggests_a_snapshot_of_the_surviving_member() {
     let mut world = destroyed(World::bootstrapped(), &[]);
-    let reading = world.reading();
-    reading.linearizable = false;
+    let etcd_state = world.etcd_state();
+    etcd_state.linearizable = false;
     for name in ["orders-0", "orders-1"] {
-        reading.statuses.insert(name.into(), Err("no such file".into()));
+        etcd_state.statuses.insert(name.into(), Err("no such file".into()));
     }
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_snapshot"]);
@@ -300,7 +300,7 @@ fn data_deletion_is_blocked_if_no_responding_member_runs_the_current_template() 
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));
     assert_eq!(world.plan().blocked, []);
-    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     let reason = "no snapshot can be saved before the data is deleted: members have to restart to disconnect \
                   clients, but no responding member runs the current pod template";
     assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);

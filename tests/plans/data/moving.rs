@@ -11,14 +11,14 @@ use etcdctl_stack::{
         certificate::Shows,
         member::{Contents, Id},
         object::{Kind, ObjectKey},
-        source::{Habits, SourceReading},
+        source::{Habits, SourceState},
     },
     world::observed::Lookup,
 };
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{World, empty, good, reading, reasons, stack, titles},
+    worlds::{World, empty, etcd_state, good, reasons, stack, titles},
 };
 
 const APPLICATION: &str = "[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'\n";
@@ -28,10 +28,10 @@ const READER: &str = "[auth]\nenabled = true\nusers = [{ name = 'app', roles = [
 /// A new stack with these lines, and a healthy source of three members whose clients have certificates.
 pub fn moving(rest: &str) -> World {
     let (mut world, desired) = (World::with_namespace(), stack(rest));
-    let etcd = reading(&desired, 3);
+    let etcd = etcd_state(&desired, 3);
     let url = |name: &str| format!("https://{name}:2379");
     let members = || etcd.membership.members.iter();
-    let source = SourceReading {
+    let source = SourceState {
         endpoints: etcd.statuses.iter().map(|(name, status)| (url(name), status.clone())).collect(),
         members: members().map(|member| (member.id, member.name.clone())).collect(),
         client_urls: members().map(|member| (member.id, url(&member.name))).collect(),
@@ -43,7 +43,7 @@ pub fn moving(rest: &str) -> World {
             quota: Some(2 << 30),
             has_v2_keys: Some(false),
         }),
-        ..SourceReading::default()
+        ..SourceState::default()
     };
     world.live = empty(&desired).live;
     world.store(desired.namespace.clone());
@@ -52,7 +52,7 @@ pub fn moving(rest: &str) -> World {
     world
 }
 
-fn source(world: &mut World) -> &mut SourceReading {
+fn source(world: &mut World) -> &mut SourceState {
     world.live.source.as_mut().expect("a source").as_mut().expect("a reading")
 }
 

@@ -99,7 +99,7 @@ fn resumed_rebuild_reads_the_volumes_again() {
 fn rebuild_skips_a_member_that_has_lost_its_volume() {
     let mut world = switched_back();
     losing(&mut world, &[1]);
-    world.reading().linearizable = true;
+    world.etcd_state().linearizable = true;
     let plan = world.plan();
     needs(&plan, 3, false);
     assert_eq!(volumes_read(&plan), ["orders-0", "orders-2"]);
@@ -115,11 +115,11 @@ fn rebuild_that_could_lose_writes_or_cannot_succeed_is_blocked_and_says_that_wat
         let help = plan.blocked.last().unwrap().help.as_ref().unwrap().text();
         assert!(help.contains(RESTART_WATCHERS) && help.contains("--abandon"), "{help}");
     };
-    blocked(&|world| world.reading().linearizable = false, "has no quorum");
+    blocked(&|world| world.etcd_state().linearizable = false, "has no quorum");
     blocked(&|world| world.pvcs()[1].terminating = true, "is being deleted");
     blocked(&|world| world.status("orders-0").db_size = 5 << 30, "does not fit");
     let corrupt = Alarm { member_id: Id(1), name: "CORRUPT".into() };
-    blocked(&|world| world.reading().alarms.push(corrupt.clone()), "CORRUPT alarm");
+    blocked(&|world| world.etcd_state().alarms.push(corrupt.clone()), "CORRUPT alarm");
 }
 
 #[test]

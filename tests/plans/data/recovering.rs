@@ -65,7 +65,7 @@ fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() 
     for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
         let mut world = World::bootstrapped();
         losing(&mut world, lost);
-        world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
         world.intent.restore = snapshot();
         let plan = world.plan();
         assert_eq!(titles(&plan)[0], saves);
@@ -84,7 +84,7 @@ fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() 
 #[test]
 fn restore_without_quorum_saves_snapshots_of_voters_but_not_learners() {
     let mut world = World::bootstrapped();
-    (world.reading().linearizable, world.intent.restore) = (false, snapshot());
+    (world.etcd_state().linearizable, world.intent.restore) = (false, snapshot());
     world.status("orders-2").role = Role::Learner;
     let saves = "save a snapshot of each voter that answers (orders-0, orders-1), and verify each one";
     assert_eq!(titles(&world.plan())[0], saves);
@@ -106,7 +106,7 @@ fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
     for lost in [&[][..], &[1, 2]] {
         let mut world = World::bootstrapped();
         losing(&mut world, lost);
-        world.reading().linearizable = lost.is_empty();
+        world.etcd_state().linearizable = lost.is_empty();
         let first = saved_by_a_restore(&mut world);
         let again = world.plan();
         assert_eq!((titles(&again), &again.saved), (titles(&first), &None));
@@ -135,7 +135,7 @@ fn restore_needs_a_new_approval_if_the_planned_snapshot_of_the_survivor_cannot_b
     let mut world = World::bootstrapped();
     losing(&mut world, &[1, 2]);
     let first = saved_by_a_restore(&mut world);
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
     let (plan, begun) = (world.plan(), world.journal().run.clone().expect("it began"));
     // The approval holds if the snapshot was saved, but not if it is still owed.
     assert!(is_left_of(&begun, &plan, false));
@@ -155,7 +155,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
     assert_eq!(refused(&|_| {}), "the cluster has a quorum, so there is nothing to recover");
     let silent = |world: &mut World| {
         losing(world, &[0]);
-        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
         world.pods().iter_mut().for_each(|pod| pod.ready = false);
     };
     assert_eq!(refused(&silent), "2 of 3 members still have their volumes: orders-1, orders-2");
@@ -171,9 +171,9 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
             let pod = &mut world.pods()[ordinal];
             pod.trouble = waiting("Unschedulable", message);
             let name = pod.name.clone();
-            world.reading().statuses.insert(name, Err("no pod".into()));
+            world.etcd_state().statuses.insert(name, Err("no pod".into()));
         }
-        world.reading().linearizable = false;
+        world.etcd_state().linearizable = false;
     };
     assert_eq!(refused(&unplaced), "3 of 3 members still have their volumes: orders-0, orders-1, orders-2");
     let on_a_dead_node = |world: &mut World| {

@@ -134,7 +134,7 @@ fn advice_for_a_member_on_a_cordoned_node_is_to_uncordon_it() {
     let pod = &mut world.pods()[1];
     pod.trouble = Some(Trouble { reason, message: message.into(), last_words: None, exit_code: None });
     (pod.ready, pod.node) = (false, None);
-    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     assert!(advice(&world).contains("`kubectl uncordon`"), "{}", advice(&world));
 }
 

@@ -265,8 +265,8 @@ fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_join
         let uid = world.pvcs()[2].uid.clone();
         world.pvcs()[2].cluster_id = None;
         world.journal().members.remove("orders-2");
-        world.reading().membership.members.truncate(2);
-        world.reading().statuses.remove("orders-2");
+        world.etcd_state().membership.members.truncate(2);
+        world.etcd_state().statuses.remove("orders-2");
         world.pods().truncate(2);
         world.stateful_set()["spec"]["replicas"] = 2.into();
         if was_used {
@@ -379,7 +379,7 @@ fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
     world.nodes()[2].ready = false;
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
 }
 
@@ -475,7 +475,7 @@ fn restore_is_blocked_if_a_member_that_it_needs_is_unscheduled() {
         let mut world = World::bootstrapped();
         world.intent.restore = snapshot();
         world.pods()[ordinal].node = None;
-        world.reading().linearizable = quorum;
+        world.etcd_state().linearizable = quorum;
         assert_eq!(codes(&world.plan()) == ["plan::cannot_restore"], is_blocked, "{ordinal} {quorum}");
     }
 }
@@ -495,7 +495,7 @@ fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
     world.pvcs()[2].cluster_id = Some(Id(0xa1));
     let invited = &mut world.listed()[2];
     (invited.role, invited.name, invited.client_urls) = (Role::Learner, String::new(), Vec::new());
-    world.reading().statuses.insert("orders-2".into(), Err("it has no node".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("it has no node".into()));
     (world.pods()[2].node, world.pods()[2].ready) = (None, false);
     assert_eq!(world.plan().needs().data_loss.len(), 0);
     world.intent.replace.insert("orders-2".into());

@@ -102,7 +102,7 @@ fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data
             if let Some(version) = answering.get(ordinal) {
                 run(&mut world, member, version);
             } else {
-                world.reading().statuses.insert(member.to_owned(), Err("connection refused".to_owned()));
+                world.etcd_state().statuses.insert(member.to_owned(), Err("connection refused".to_owned()));
                 world.pods()[ordinal].ready = false;
             }
         }

@@ -13,7 +13,7 @@ fn recovering(damaged: [usize; 2]) -> World {
     for ordinal in damaged {
         dies(&mut world, ordinal, "walpb: crc mismatch");
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     world.intent.restore = Some(Restore::Survivors);
     world
 }

@@ -113,7 +113,7 @@ table! { plans, compare_plan,
     blocked_requests: Live(asking(World::bootstrapped(), ask_for_the_impossible)),
     blocked_upgrade: Live(adopting_as("3.6.16")),
     blocked_gap: Live(with(edited(LARGER), |world| drop(world.listed().remove(1)))),
-    blocked_other_cluster: Live(with(edited(""), |world| world.reading().membership.cluster_id = Id(0xd2))),
+    blocked_other_cluster: Live(with(edited(""), |world| world.etcd_state().membership.cluster_id = Id(0xd2))),
     blocked_version_skew: Live(with(World::of(5, ""), |world| upgrading::run(world, "orders-1", "3.7.3"))),
     blocked_unhealthy: Live(with(edited(FIVE), |world| dies(world, 1, "out of memory"))),
     blocked_not_running: Live(not_running()),
@@ -196,7 +196,7 @@ fn expiring() -> World {
 
 fn corrupt() -> World {
     let alarm = Alarm { member_id: Id(0xa1), name: "CORRUPT".into() };
-    with(edited(FIVE), |world| world.reading().alarms.push(alarm))
+    with(edited(FIVE), |world| world.etcd_state().alarms.push(alarm))
 }
 
 fn not_running() -> World {

@@ -18,9 +18,9 @@ use crate::harness::worlds::{World, days, node, pod, pvc};
 /// etcd has raised NOSPACE, and this many bytes of each database are in use.
 pub fn full(in_use: u64) -> Guard {
     let mut guard = Guard::with("repairs = [\"space\", \"history\"]\n[etcd]\nquota = \"1000Mi\"");
-    let reading = guard.world.reading();
-    reading.alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
-    for status in reading.statuses.values_mut().flatten() {
+    let etcd_state = guard.world.etcd_state();
+    etcd_state.alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
+    for status in etcd_state.statuses.values_mut().flatten() {
         (status.db_size, status.db_size_in_use) = (1000 << 20, in_use.try_into().expect("a size"));
     }
     guard

@@ -34,7 +34,7 @@ pub fn on_another_pvc() -> Guard {
 fn tied_to(name: &str) -> Guard {
     let mut guard = Guard::with("repairs = [\"lost-node\"]");
     let world = &mut guard.world;
-    world.reading().statuses.remove("orders-1");
+    world.etcd_state().statuses.remove("orders-1");
     let pod = &mut world.pods()[1];
     (pod.ready, pod.node, pod.phase) = (false, None, "Pending".into());
     let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [name] }] });
@@ -77,9 +77,9 @@ fn guard_waits_five_minutes_before_replacing_a_member_whose_pvc_was_recreated() 
 
 #[test]
 fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
-    let answer = World::bootstrapped().reading().statuses.clone();
+    let answer = World::bootstrapped().etcd_state().statuses.clone();
     let cases: [(&str, Change); 8] = [
-        ("answers", &|world| world.reading().statuses = answer.clone()),
+        ("answers", &|world| world.etcd_state().statuses = answer.clone()),
         ("Ready", &|world| world.pods()[1].ready = true),
         ("terminating", &|world| world.pods()[1].terminating = true),
         ("killed", &|world| world.pods()[1].trouble.as_mut().unwrap().exit_code = Some(137)),
@@ -107,10 +107,10 @@ fn guard_reports_an_unresponsive_member_after_a_minute() {
 fn guard_replaces_a_member_only_if_two_other_voters_are_healthy() {
     let two_voters = |world: &mut World| {
         world.listed().pop();
-        world.reading().statuses.remove("orders-2");
+        world.etcd_state().statuses.remove("orders-2");
     };
     let cases: [(Change, &str); 3] = [
-        (&|world| world.reading().linearizable = false, "but there is no quorum"),
+        (&|world| world.etcd_state().linearizable = false, "but there is no quorum"),
         (&|world| world.status("orders-2").errors.push("a disk error".into()), "but orders-2 is not healthy"),
         (&two_voters, "but there are fewer than three voters"),
     ];

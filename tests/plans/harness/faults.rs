@@ -7,7 +7,7 @@ use crate::harness::worlds::World;
 /// A member whose process ends with these words.
 pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     let name = world.desired.names.member(ordinal);
-    world.reading().statuses.insert(name, Err("connection refused".into()));
+    world.etcd_state().statuses.insert(name, Err("connection refused".into()));
     let pod = &mut world.pods()[ordinal];
     let trouble = Trouble {
         reason: "CrashLoopBackOff".into(),
@@ -24,9 +24,9 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
         let member = format!("orders-{ordinal}");
         let pvc = &mut world.pvcs()[*ordinal];
         (pvc.uid, pvc.cluster_id) = (format!("new {ordinal}"), None);
-        world.reading().statuses.insert(member, Err("connection refused".into()));
+        world.etcd_state().statuses.insert(member, Err("connection refused".into()));
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
 }
 
 /// The trouble of a pod whose process has never run.

@@ -16,7 +16,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Proposal,
+        EtcdState, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Proposal,
         Pvc, SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, RecordedMember},
     },
@@ -70,7 +70,7 @@ impl World {
         let names = &desired.names;
         let mut world = World {
             live: empty(&desired).live,
-            members: Members::Read(reading(&desired, 3)),
+            members: Members::Read(etcd_state(&desired, 3)),
             handshakes: handshakes(&desired, 3),
             answers: BTreeMap::new(),
             intent: Intent::default(),
@@ -95,7 +95,7 @@ impl World {
     pub fn of(members: usize, rest: &str) -> World {
         let mut world = World::bootstrapped();
         let names = world.desired.names.clone();
-        world.members = Members::Read(reading(&world.desired, members));
+        world.members = Members::Read(etcd_state(&world.desired, members));
         world.handshakes = handshakes(&world.desired, members);
         world.live.pods = Lookup::Found((0..members).map(|ordinal| pod(&world.desired, ordinal)).collect());
         world.live.pvcs = Lookup::Found((0..members).map(|ordinal| pvc(&world.desired, ordinal)).collect());
@@ -245,19 +245,19 @@ impl World {
         found(&mut self.live.journal)
     }
 
-    pub fn reading(&mut self) -> &mut EtcdReading {
+    pub fn etcd_state(&mut self) -> &mut EtcdState {
         match &mut self.members {
-            Members::Read(reading) => reading,
+            Members::Read(etcd_state) => etcd_state,
             other => panic!("the members are {other:?}"),
         }
     }
 
     pub fn listed(&mut self) -> &mut Vec<Member> {
-        &mut self.reading().membership.members
+        &mut self.etcd_state().membership.members
     }
 
     pub fn status(&mut self, member: &str) -> &mut Status {
-        self.reading().statuses.get_mut(member).expect("a member").as_mut().expect("an answer")
+        self.etcd_state().statuses.get_mut(member).expect("a member").as_mut().expect("an answer")
     }
 }
 
@@ -451,7 +451,7 @@ pub fn stranger(role: Role) -> Member {
 }
 
 /// This many voters, the first of which leads.
-pub fn reading(desired: &Desired, voters: usize) -> EtcdReading {
+pub fn etcd_state(desired: &Desired, voters: usize) -> EtcdState {
     let members: Vec<Member> = (0..voters).map(|ordinal| voter(desired, ordinal)).collect();
     let status = |member: &Member| Status {
         cluster_id: CLUSTER,
@@ -472,14 +472,14 @@ pub fn reading(desired: &Desired, voters: usize) -> EtcdReading {
     };
     let statuses = members.iter().map(|member| (member.name.clone(), Ok(status(member)))).collect();
     let membership = Membership { cluster_id: CLUSTER, members };
-    EtcdReading {
+    EtcdState {
         membership,
         linearizable: true,
         statuses,
         alarms: Vec::new(),
         due: 7,
         auth: Lookup::Absent,
-        vitals: BTreeMap::new(),
+        metrics: BTreeMap::new(),
     }
 }
 

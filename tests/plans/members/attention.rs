@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     report::status::State,
-    value::{member::Role, vitals::Vitals},
+    value::{member::Role, metrics::MemberMetrics},
     world::observed::{LeaseHolder, Lookup, Node, ResolvedIntent},
 };
 
@@ -81,8 +81,8 @@ fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc
 fn status_shows_the_watcher_count_of_an_oom_killed_member() {
     let mut world = World::bootstrapped();
     world.pods()[1].killed_for_memory = Some(NOW);
-    let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
-    world.reading().vitals.insert("orders-1".into(), Ok(vitals));
+    let metrics = MemberMetrics::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
+    world.etcd_state().metrics.insert("orders-1".into(), Ok(metrics));
     let attention = world.report().attention.texts().concat();
     assert!(attention.contains("orders-1 now has 1959 watchers"), "{attention}");
 }

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::harness::{
     warnings::WarningTexts,
-    worlds::{NOW, World, codes, empty, pvc, reading, reasons, stack, titles},
+    worlds::{NOW, World, codes, empty, etcd_state, pvc, reasons, stack, titles},
 };
 
 #[test]
@@ -130,11 +130,11 @@ fn resumed_bootstrap_requires_its_original_pvc() {
 #[test]
 fn unrecorded_cluster_with_several_members_blocks_the_bootstrap() {
     let mut world = World::with_namespace();
-    world.members = Members::Read(reading(&world.desired, 2));
+    world.members = Members::Read(etcd_state(&world.desired, 2));
     let reason = "etcd lists 2 members, but no cluster is recorded";
     assert_eq!(reasons(&world.plan()), [("plan::unrecorded_members", reason)]);
     // A single member may be the first one, whose cluster ID is about to be recorded.
-    world.members = Members::Read(reading(&world.desired, 1));
+    world.members = Members::Read(etcd_state(&world.desired, 1));
     assert_eq!(reasons(&world.plan()), []);
 }
 

@@ -30,7 +30,7 @@ fn logged(level: &str, message: &str, error: Option<&str>) -> Vec<Line> {
 /// The member has run without answering for so many seconds. Returns what is reported about it.
 fn silent(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
     let name = world.desired.names.member(ordinal);
-    world.reading().statuses.insert(name.clone(), Err("no connection within 5 s".into()));
+    world.etcd_state().statuses.insert(name.clone(), Err("no connection within 5 s".into()));
     let pod = &mut world.pods()[ordinal];
     (pod.ready, pod.unready_since) = (false, Some(NOW - SignedDuration::from_secs(seconds)));
     pod.created = Some(NOW - SignedDuration::from_hours(1));
@@ -285,7 +285,7 @@ fn unschedulable() -> World {
         pod.phase = "Pending".into();
         pod.node = None;
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     world
 }
 
@@ -319,7 +319,7 @@ fn deleting_a_pvc_is_not_suggested_while_its_node_is_ready() {
 fn database_is_called_full_only_if_its_size_says_so() {
     let mut world = World::bootstrapped();
     let member_id = world.listed()[2].id;
-    world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
+    world.etcd_state().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     says(
         &world,
         &["well below its quota", "apply orders.toml\n      clears the NOSPACE alarm"],
@@ -333,7 +333,7 @@ fn database_is_called_full_only_if_its_size_says_so() {
 fn defragmenting_is_advised_if_it_frees_enough_space() {
     let mut world = World::bootstrapped();
     let member_id = world.listed()[2].id;
-    world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
+    world.etcd_state().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     let quota: i64 = world.desired.stack.etcd.quota.try_into().unwrap();
     world.status("orders-2").db_size = quota;
     world.status("orders-2").db_size_in_use = quota / 10 * 7;
@@ -352,7 +352,7 @@ fn filled(file_percent: i64, in_use_percent: i64) -> World {
     }
     if file_percent == 100 {
         let member_id = world.listed()[2].id;
-        world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
+        world.etcd_state().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     }
     world
 }

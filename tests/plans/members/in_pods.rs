@@ -40,7 +40,7 @@ fn use_pods_as_pvcs(world: &mut World) {
 fn lose(world: &mut World, member: &str) {
     let pod = world.pods().iter_mut().find(|pod| pod.name == member).expect("a pod");
     (pod.uid, pod.ready) = (format!("new {member}"), false);
-    world.reading().statuses.insert(member.to_owned(), Err("nobody listens".to_owned()));
+    world.etcd_state().statuses.insert(member.to_owned(), Err("nobody listens".to_owned()));
     world.handshakes.remove(member);
     use_pods_as_pvcs(world);
 }
@@ -100,7 +100,7 @@ fn interrupted_replacement_of_an_in_memory_member_resumes_by_adding_a_learner() 
 fn losing_most_in_memory_pods_is_reported_as_data_loss() {
     let lost_two: Change = &|world| {
         ["orders-1", "orders-2"].iter().for_each(|member| lose(world, member));
-        world.reading().linearizable = false;
+        world.etcd_state().linearizable = false;
     };
     let lost_all: Change = &|world| {
         world.pods().clear();
@@ -218,7 +218,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
     let survivor = |change: Change| {
         let mut world = bootstrapped();
         ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
-        world.reading().linearizable = false;
+        world.etcd_state().linearizable = false;
         world.intent.restore = Some(Restore::Survivors);
         change(&mut world);
         let plan = world.unchecked_plan();
@@ -242,7 +242,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
 fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
     let mut world = bootstrapped();
     ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let advice =
         |world: &World| format!("{:?}", remedy(&world.desired, &world.observed(), &world.plan(), NOW));
     world.live.snapshots.unread = Some("the bucket was not listed".into());
@@ -267,7 +267,7 @@ fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
             && steps[1].before.contains(&Precondition::SnapshotReadable)
     );
 
-    world.reading().statuses.insert("orders-0".to_owned(), Err("it hangs".to_owned()));
+    world.etcd_state().statuses.insert("orders-0".to_owned(), Err("it hangs".to_owned()));
     assert_eq!(codes(&world.unchecked_plan()), ["plan::cannot_recover"]);
     world.intent.restore = None;
     assert!(advice(&world).contains("keep the pod of orders-0") && !advice(&world).contains("destroy"));

@@ -102,7 +102,7 @@ fn interrupted_member_removal_resumes_whether_or_not_the_pod_is_gone() {
     // Removed, and nothing else.
     let mut world = World::of(5, THREE);
     world.listed().pop();
-    world.reading().statuses.insert("orders-4".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-4".into(), Err("connection refused".into()));
     saved_a_snapshot(&mut world, &whole);
     let plan = world.plan();
     assert_eq!(titles(&plan)[0], "replicas 5 -> 4: etcd does not list orders-4");
@@ -218,7 +218,7 @@ fn replacing_dead_members_requires_a_quorum_of_healthy_voters() {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         world.live.nodes = Lookup::Found((1..=9).map(node).collect());
         for name in silent {
-            world.reading().statuses.insert((*name).into(), Err("timed out".into()));
+            world.etcd_state().statuses.insert((*name).into(), Err("timed out".into()));
             world.intent.replace.insert((*name).into());
         }
         world.plan()
@@ -264,7 +264,7 @@ fn mixed_minor_versions_block_a_scale_down() {
 #[test]
 fn scale_down_removes_a_dead_member_before_healthy_ones() {
     let mut world = World::of(5, THREE);
-    world.reading().statuses.insert("orders-3".into(), Err("timed out".into()));
+    world.etcd_state().statuses.insert("orders-3".into(), Err("timed out".into()));
     let plan = world.applicable_plan();
     assert_eq!(
         titles(&plan)[1..],
@@ -302,7 +302,7 @@ fn stale_members_in_the_journal_do_not_raise_the_replica_count() {
 #[test]
 fn dead_member_can_be_replaced_even_if_its_pod_has_an_outdated_template() {
     let mut world = World::bootstrapped();
-    world.reading().statuses.insert("orders-1".into(), Err("timed out".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("timed out".into()));
     (world.pods()[1].ready, world.pods()[1].revision) = (false, Some("orders-5b".into()));
     world.intent.replace.insert("orders-1".into());
     assert_eq!(titles(&world.plan())[1], "remove orders-1, so that a new member can take its place");
@@ -340,14 +340,14 @@ fn scale_down_does_not_delete_a_pvc_of_unknown_origin() {
 fn alarm_blocks_a_scale_down_unless_the_corrupt_member_is_being_removed() {
     let mut world = World::of(5, THREE);
     let alarm = |id: u64, name: &str| Alarm { member_id: Id(id), name: name.into() };
-    world.reading().alarms = vec![alarm(0xa4, "CORRUPT")];
+    world.etcd_state().alarms = vec![alarm(0xa4, "CORRUPT")];
     assert!(world.plan().is_applicable(), "{:?}", reasons(&world.plan()));
     assert_eq!(world.plan().into_draft().etcd.map(|etcd| etcd.healthy.len()), Some(4));
     for (alarm, reason, help) in [
         (alarm(0xa1, "CORRUPT"), "CORRUPT on orders-1", "`etcdctl-stack apply FILE --replace orders-1`"),
         (alarm(0xa1, "9"), "9 on orders-1", "fix the cause"),
     ] {
-        world.reading().alarms = vec![alarm];
+        world.etcd_state().alarms = vec![alarm];
         let plan = world.plan();
         assert!(plan.blocked[0].reason.text().ends_with(reason), "{:?}", plan.blocked);
         assert!(plan.blocked[0].help.as_ref().is_some_and(|found| found.text().starts_with(help)));
@@ -358,11 +358,11 @@ fn alarm_blocks_a_scale_down_unless_the_corrupt_member_is_being_removed() {
 fn corrupt_member_is_removed_before_other_live_voters() {
     let corrupt = |id: u64| vec![Alarm { member_id: Id(id), name: "CORRUPT".into() }];
     let mut shrinks = World::of(5, THREE);
-    shrinks.reading().alarms = corrupt(0xa3);
+    shrinks.etcd_state().alarms = corrupt(0xa3);
     let mut one_is_dead = World::of(5, "[cluster]\nmembers = 5\n");
     one_is_dead.live.nodes = Lookup::Found((1..=5).map(node).collect());
-    one_is_dead.reading().alarms = corrupt(0xa3);
-    one_is_dead.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    one_is_dead.etcd_state().alarms = corrupt(0xa3);
+    one_is_dead.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     one_is_dead.intent.replace = ["orders-1", "orders-3"].map(str::to_owned).into();
     for (world, place, can_lose) in [(shrinks, 1, 1), (one_is_dead, 2, 0)] {
         let plan = world.unblocked_plan();
@@ -374,7 +374,7 @@ fn corrupt_member_is_removed_before_other_live_voters() {
 #[test]
 fn approval_to_remove_a_member_no_longer_applies_if_its_member_id_changes() {
     let mut world = World::of(5, THREE);
-    world.reading().statuses.insert("orders-4".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-4".into(), Err("connection refused".into()));
     let plan = world.plan();
     let approved = Run {
         actions: action_hashes(&plan.steps),

@@ -48,9 +48,9 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     dies(&mut world, 1, EMPTY);
     world.stateful_set()["spec"]["replicas"] = 2.into();
     world.pods().pop();
-    let reading = world.reading();
-    reading.linearizable = false;
-    reading.statuses.remove("orders-2");
+    let etcd_state = world.etcd_state();
+    etcd_state.linearizable = false;
+    etcd_state.statuses.remove("orders-2");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
     warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
@@ -60,7 +60,7 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
 fn single_member_is_reported_to_have_lost_its_data_only_once_its_pvc_is_recreated() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
     dies(&mut world, 0, EMPTY);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     // It says the same if only its log is gone.
     let reason = "the cluster has no quorum, because orders-0 cannot start again";
     assert_eq!(reasons(&world.plan()), [("plan::no_quorum", reason)]);
@@ -76,7 +76,7 @@ fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wi
     let mut world = World::bootstrapped();
     dies(&mut world, 0, EMPTY);
     dies(&mut world, 1, EMPTY);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     world.intent.replace = ["orders-0".to_owned(), "orders-1".to_owned()].into();
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::no_quorum"]);
@@ -93,9 +93,9 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
     let mut world = World::bootstrapped();
     dies(&mut world, 1, EMPTY);
     // Between two starts, it does not answer.
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
     world.pods()[0].ready = false;
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::member_lost", "plan::no_quorum"]);
     let silent = "not answering: orders-0, orders-1 (exit code 1: its volume is empty";
@@ -116,10 +116,10 @@ fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
     let mut world = World::bootstrapped();
     world.pvcs()[0].uid = "claim 0 anew".into();
     for name in ["orders-0", "orders-1"] {
-        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(name.into(), Err("connection refused".into()));
     }
     world.pods().iter_mut().take(2).for_each(|pod| pod.ready = false);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     world.intent.restart = true;
     world.intent.replace.insert("orders-0".into());
     assert_eq!(world.plan().restarts(), ["orders-1"]);
@@ -129,10 +129,10 @@ fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
 fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_crash() {
     let mut world = World::bootstrapped();
     (world.listed()[2].role, world.status("orders-2").role) = (Role::Learner, Role::Learner);
-    let answers = world.reading().statuses.clone();
+    let answers = world.etcd_state().statuses.clone();
     dies(&mut world, 2, EMPTY);
     assert_eq!(codes(&world.plan()), ["plan::member_lost"]);
-    world.reading().statuses = answers;
+    world.etcd_state().statuses = answers;
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
 }
 
@@ -160,6 +160,6 @@ fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_membe
         titles(&world.plan()),
         [0, 1, 2].map(|ordinal| format!("record orders-{ordinal} in the journal"))
     );
-    world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
     assert_eq!(codes(&world.plan()), ["plan::claim_lost"], "only a member that answers shows its data");
 }

@@ -46,12 +46,12 @@ fn maintain_clears_a_nospace_alarm_but_is_blocked_by_a_corrupt_alarm() {
     for member in ["orders-0", "orders-1", "orders-2"] {
         world.status(member).db_size = quota;
     }
-    let alarms = &mut world.reading().alarms;
+    let alarms = &mut world.etcd_state().alarms;
     alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
     let plan = world.unblocked_plan();
     assert_eq!(titles(&plan).last(), Some(&"clear the NOSPACE alarm, so that etcd accepts writes again"));
     // The data of one member differs, and another copy of it helps nobody.
-    world.reading().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });
+    world.etcd_state().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });
     assert_eq!(codes(&world.plan()), ["plan::alarm"]);
 }
 
@@ -163,7 +163,7 @@ fn hibernation_continues_while_pods_are_still_terminating() {
 fn dead_member_is_removed_before_the_other_members_are_defragmented() {
     let mut world = World::bootstrapped();
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
-    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     let trouble =
         Trouble { reason: "Error".into(), message: String::new(), last_words: None, exit_code: Some(1) };
     world.pods()[1].trouble = Some(trouble);
@@ -177,8 +177,8 @@ fn dead_member_is_removed_before_the_other_members_are_defragmented() {
 fn dead_member_can_be_replaced_during_a_nospace_alarm() {
     let mut world = World::bootstrapped();
     world.intent.maintain = true;
-    world.reading().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
-    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    world.etcd_state().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
+    world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     let blocked = format!("{:?}", world.plan().blocked);
     assert!(blocked.contains("orders-1"), "{blocked}");
     world.intent.replace = ["orders-1".to_owned()].into();

@@ -65,7 +65,7 @@ fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
         take_replicas(&mut world);
         world.pods().truncate(lost);
         world.pvcs().remove(lost);
-        (lost..members).for_each(|gone| drop(world.reading().statuses.remove(&format!("orders-{gone}"))));
+        (lost..members).for_each(|gone| drop(world.etcd_state().statuses.remove(&format!("orders-{gone}"))));
         world.intent.replace.insert(format!("orders-{lost}"));
         let plan = world.unblocked_plan();
         let back = (members == 5).then_some("replicas 3 -> 5: bring orders-4 back with its data");

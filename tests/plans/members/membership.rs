@@ -27,9 +27,9 @@ fn three_healthy_members_leave_nothing_to_do() {
 #[test]
 fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
     let mut world = World::bootstrapped();
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     for silent in ["orders-1", "orders-2"] {
-        world.reading().statuses.insert(silent.into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(silent.into(), Err("connection refused".into()));
     }
     let trouble = |reason: &str, message: &str, last_words: Option<&str>| {
         let [reason, message] = [reason, message].map(str::to_owned);
@@ -55,14 +55,14 @@ fn recorded_cluster_without_pods_is_reported_as_not_running() {
 #[test]
 fn pods_with_another_cluster_id_block_the_plan() {
     let mut world = World::bootstrapped();
-    world.reading().membership.cluster_id = Id(0xd2);
+    world.etcd_state().membership.cluster_id = Id(0xd2);
     stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
 }
 
 #[test]
 fn restore_requires_skip_snapshot_if_members_report_another_cluster_id() {
     let mut world = World::bootstrapped();
-    world.reading().membership.cluster_id = Id(0xd2);
+    world.etcd_state().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();
     let reason = "the members belong to cluster d2, but the journal records cluster c1, so their data \
          cannot be saved automatically before the restore";
@@ -74,7 +74,7 @@ fn restore_requires_skip_snapshot_if_members_report_another_cluster_id() {
 #[test]
 fn member_list_of_another_cluster_causes_no_additional_errors() {
     let mut world = World::bootstrapped();
-    world.reading().membership.cluster_id = Id(0xd2);
+    world.etcd_state().membership.cluster_id = Id(0xd2);
     world.listed().truncate(1);
     stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
 }
@@ -184,10 +184,10 @@ fn scale_up_resumes_when_the_learner_has_no_pod_yet() {
 fn membership_does_not_change_while_a_voter_is_unhealthy() {
     let sick: [(&str, Change<'_>); 7] = [
         ("has no pod", &|world| {
-            world.reading().statuses.remove("orders-2");
+            world.etcd_state().statuses.remove("orders-2");
         }),
         ("does not answer: timed out", &|world| {
-            world.reading().statuses.insert("orders-2".into(), Err("timed out".into()));
+            world.etcd_state().statuses.insert("orders-2".into(), Err("timed out".into()));
         }),
         ("reports etcdserver: corrupt", &|world| {
             world.status("orders-2").errors = vec!["etcdserver: corrupt".into()];
@@ -221,10 +221,10 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
 fn membership_does_not_change_while_an_alarm_is_raised() {
     let alarm = Alarm { member_id: Id(0xa1), name: "CORRUPT".into() };
     let mut world = World::wanting(FIVE);
-    world.reading().alarms = vec![alarm.clone()];
+    world.etcd_state().alarms = vec![alarm.clone()];
     assert_eq!(reasons(&world.plan()), [("plan::alarm", "active alarms: CORRUPT on orders-1")]);
     let mut world = World::bootstrapped();
-    world.reading().alarms = vec![alarm];
+    world.etcd_state().alarms = vec![alarm];
     assert!(world.plan().is_empty());
 }
 
@@ -282,6 +282,6 @@ fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
 #[test]
 fn plan_suggests_disarming_an_alarm_that_a_former_member_raised() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
-    world.reading().alarms = vec![Alarm { member_id: Id(0xabc), name: "CORRUPT".into() }];
+    world.etcd_state().alarms = vec![Alarm { member_id: Id(0xabc), name: "CORRUPT".into() }];
     assert!(format!("{:?}", world.plan().blocked).contains("alarm disarm"));
 }

@@ -280,9 +280,9 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
 fn status_is_unknown_if_only_this_tool_cannot_reach_ready_members() {
     let mut world = routed();
     for name in ["orders-1", "orders-2"] {
-        world.reading().statuses.insert(name.into(), Err("no connection within 5 s".into()));
+        world.etcd_state().statuses.insert(name.into(), Err("no connection within 5 s".into()));
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     says(
         &world,
         State::Unknown,
@@ -298,7 +298,7 @@ fn status_is_unknown_if_only_this_tool_cannot_reach_ready_members() {
 fn status_suggests_patching_a_service_that_routes_to_an_unready_pod() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
-    world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
     let pod = &mut world.pods()[2];
     (pod.ready, pod.readiness_changed) = (false, Some(NOW - SignedDuration::from_mins(1)));
     world.body(&world.desired.names.client_service())["spec"]["publishNotReadyAddresses"] = json!(true);
@@ -324,8 +324,8 @@ fn status_suggests_patching_the_peer_service_if_no_member_responds() {
 #[test]
 fn status_is_unhealthy_if_members_report_another_cluster_id() {
     let mut world = routed();
-    world.reading().membership.cluster_id = Id(7);
-    world.reading().statuses.values_mut().flatten().for_each(|status| status.cluster_id = Id(7));
+    world.etcd_state().membership.cluster_id = Id(7);
+    world.etcd_state().statuses.values_mut().flatten().for_each(|status| status.cluster_id = Id(7));
     says(
         &world,
         State::Unhealthy,
@@ -431,11 +431,11 @@ fn plan_reports_quorum_as_unknown_if_only_connections_from_this_tool_time_out() 
     for is_list_confirmed in [true, false] {
         let mut world = World::bootstrapped();
         world
-            .reading()
+            .etcd_state()
             .statuses
             .values_mut()
             .for_each(|status| *status = Err("no connection within 5 s".into()));
-        world.reading().linearizable = is_list_confirmed;
+        world.etcd_state().linearizable = is_list_confirmed;
         world.intent.restart = true;
         let about = render::About { file: "orders.toml", permissions: &Default::default(), unfinished: None };
         let text = told::text(&world.plan(), about, None, 1000);

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     output::render::{self, About, Hint},
     plan::{Allowances, Change, Confidence, Digest, Draft, Plan, Verb},
     report::in_numbers,
-    value::{command::Target, vitals::Vitals},
+    value::{command::Target, metrics::MemberMetrics},
     world::observed::Permission,
 };
 use jiff::Timestamp;
@@ -91,10 +91,10 @@ fn scale_down_plan_text_matches_the_golden_file() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     world.live.target.context = "prod-eu".into();
     let connected = Some(world.listed().iter().map(|member| member.id).collect());
-    let vitals = Vitals { connected, ..Vitals::default() };
-    world.reading().vitals =
-        (0..5).map(|ordinal| (format!("orders-{ordinal}"), Ok(vitals.clone()))).collect();
-    world.reading().statuses.values_mut().flatten().for_each(|status| status.db_size = 1_288_490_189);
+    let metrics = MemberMetrics { connected, ..MemberMetrics::default() };
+    world.etcd_state().metrics =
+        (0..5).map(|ordinal| (format!("orders-{ordinal}"), Ok(metrics.clone()))).collect();
+    world.etcd_state().statuses.values_mut().flatten().for_each(|status| status.db_size = 1_288_490_189);
     let first = world.live.rights[0].clone();
     world.live.rights =
         (0..30).map(|n| Permission { resource: format!("kind{n}"), ..first.clone() }).collect();

@@ -110,7 +110,7 @@ fn restarting_a_cluster_of_one_or_two_members_requires_downtime() {
 #[test]
 fn unavailable_members_restart_first_even_without_quorum() {
     let mut world = World::wanting(QUOTA);
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
     world.pods()[0].ready = false;
     let plan = world.plan();
     assert_eq!(titles(&plan)[1], "restart orders-0, which currently serves no requests");
@@ -118,9 +118,9 @@ fn unavailable_members_restart_first_even_without_quorum() {
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
 
     let mut world = World::wanting(QUOTA);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     for (ordinal, name) in [(1, "orders-1"), (2, "orders-2")] {
-        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(name.into(), Err("connection refused".into()));
         world.pods()[ordinal].ready = false;
     }
     world.status("orders-0").leader = etcdctl_stack::value::member::Id(0);
@@ -139,7 +139,7 @@ fn unavailable_members_restart_first_even_without_quorum() {
 fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     // The pod is Ready: only our connection to it is broken.
     let mut world = World::wanting(QUOTA);
-    world.reading().statuses.insert("orders-0".into(), Err("forbidden".into()));
+    world.etcd_state().statuses.insert("orders-0".into(), Err("forbidden".into()));
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
     // Its node does not report, but its peers may still reach it.
     world.pods()[0].ready = false;
@@ -150,8 +150,8 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     let mut world = World::wanting(QUOTA);
     world.live.nodes = Lookup::Failed("forbidden".into());
     world.pods()[0].ready = false;
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
-    world.reading().linearizable = false;
+    world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.etcd_state().linearizable = false;
     let plan = world.plan();
     let warned = plan.warning_texts().iter().any(|warning| warning.contains("no quorum"));
     assert!(warned && plan.restarts().is_empty(), "{plan:?}");
@@ -172,7 +172,7 @@ fn small_cluster_without_nodes(members: usize, evidence: Evidence) -> World {
         pod.phase = "Pending".into();
         pod.trouble = waiting("ImagePullBackOff", "Back-off pulling image");
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     if members == 1 {
         world.members = Members::Failed("connection refused".into());
     }
@@ -210,7 +210,10 @@ fn lock_out(world: &mut World, ordinals: &[usize]) {
     for ordinal in ordinals {
         let pod = &mut world.pods()[*ordinal];
         (pod.revision, pod.created) = (Some("orders-5b".into()), Some(jiff::Timestamp::MAX));
-        world.reading().statuses.insert(format!("orders-{ordinal}"), Err("the connection was closed".into()));
+        world
+            .etcd_state()
+            .statuses
+            .insert(format!("orders-{ordinal}"), Err("the connection was closed".into()));
     }
 }
 
@@ -304,7 +307,7 @@ fn replace_is_suggested_for_a_learner_that_rejects_this_tool() {
 fn template_change_is_allowed_while_a_member_has_no_pod() {
     let mut world = World::wanting(QUOTA);
     world.pods().pop();
-    world.reading().statuses.remove("orders-2");
+    world.etcd_state().statuses.remove("orders-2");
     let plan = world.applicable_plan();
     assert_eq!(titles(&plan)[1], "restart orders-2, which currently serves no requests");
 }
@@ -314,9 +317,9 @@ fn deleted_peer_service_is_created_again_without_quorum() {
     let mut world = World::bootstrapped();
     let key = world.desired.names.peer_service();
     world.delete(&key);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     for name in ["orders-1", "orders-2"] {
-        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(name.into(), Err("connection refused".into()));
     }
     world.status("orders-0").leader.0 = 0;
     let plan = world.plan();
@@ -340,7 +343,7 @@ fn member_that_reports_corruption_blocks_a_restart() {
 fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     let mut world = World::bootstrapped();
     world.intent.restart = true;
-    world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("refused".into()));
     world.pods()[2].trouble = waiting("ImagePullBackOff", "no such image");
     let help = world.plan().blocked[0].help.clone().expect("a way out");
     assert!(
@@ -378,7 +381,7 @@ pub fn grown(mut world: World) -> World {
 
 pub fn full(mut world: World) -> World {
     let member_id = etcdctl_stack::value::member::Id(0xa1);
-    world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".into() }];
+    world.etcd_state().alarms = vec![Alarm { member_id, name: "NOSPACE".into() }];
     world
 }
 
@@ -443,12 +446,12 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
 fn nospace_alarm_allows_restarts_but_a_corrupt_alarm_blocks_them() {
     let alarm = |name: &str| Alarm { member_id: etcdctl_stack::value::member::Id(0xa1), name: name.into() };
     let mut world = World::wanting(QUOTA);
-    world.reading().alarms = vec![alarm("NOSPACE")];
+    world.etcd_state().alarms = vec![alarm("NOSPACE")];
     for member in ["orders-0", "orders-1", "orders-2"] {
         world.status(member).errors = vec!["memberID:161 alarm:NOSPACE ".into()];
     }
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
-    world.reading().alarms = vec![alarm("CORRUPT")];
+    world.etcd_state().alarms = vec![alarm("CORRUPT")];
     assert_eq!(codes(&world.plan()), ["plan::alarm"]);
 }
 
@@ -490,7 +493,7 @@ fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
         same.body(&key)["spec"]["template"] = body["spec"]["template"].clone();
         assert_eq!(codes(&same.plan()), Vec::<&str>::new(), "{image}");
         // Nor is it a downgrade to the default version.
-        for status in same.reading().statuses.values_mut().flatten() {
+        for status in same.etcd_state().statuses.values_mut().flatten() {
             (status.version, status.storage_version) = ("3.7.3".into(), "3.7.0".into());
         }
         let plan = same.plan();

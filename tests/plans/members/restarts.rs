@@ -196,8 +196,8 @@ fn one_liveness_kill_after_two_exits_while_joining_is_only_a_note() {
 #[test]
 fn clearing_an_alarm_is_advised_before_investigating_restarts() {
     let mut world = exited(20, third_kill());
-    let member_id = world.reading().membership.members[0].id;
-    world.reading().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
+    let member_id = world.etcd_state().membership.members[0].id;
+    world.etcd_state().alarms.push(Alarm { member_id, name: "NOSPACE".into() });
     let remedy = format!("{:?}", world.report().remedy);
     assert!(remedy.contains("clears the NOSPACE alarm"), "{remedy}");
 }

@@ -16,7 +16,7 @@ fn retry_is_told_to_wait_for_the_member_that_the_killed_run_has_restarted() {
     let mut world = World::applied(EDIT);
     world.keeps_template("orders-7d");
     world.journal().run = Some(run(ResolvedIntent::default(), None));
-    world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
     let pod = &mut world.pods()[2];
     pod.ready = false;
     pod.created = Some(NOW);

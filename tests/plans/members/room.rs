@@ -94,7 +94,7 @@ fn scale_down_frees_a_node_for_the_replacement_of_a_member() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     *world.nodes() = [1, 3, 4, 5].map(node).into();
     world.pods()[1].node = None;
-    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());
     let plan = world.unblocked_plan();
     let changes =
@@ -354,7 +354,7 @@ fn scale_down_on_two_nodes_removes_both_members_before_adding_the_replacement() 
     let mut world = World::of(3, "[cluster]\nmembers = 2\n");
     *world.nodes() = [1, 3].map(node).into();
     world.pods()[1].node = None;
-    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     world.intent.replace.insert("orders-1".into());
     let plan = world.unblocked_plan();
     let at = |words: &str| titles(&plan).iter().position(|title| title.starts_with(words)).expect(words);

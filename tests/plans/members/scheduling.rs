@@ -78,7 +78,7 @@ fn foreign_node_selector_blocks_a_restart_and_names_the_flag_that_removes_it() {
 #[test]
 fn member_that_a_foreign_node_selector_keeps_pending_gets_the_flag_as_advice() {
     let mut world = with_foreign_selector();
-    world.reading().statuses.insert("orders-2".into(), Err("its pod is Pending".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("its pod is Pending".into()));
     let pod = &mut world.pods()[2];
     let message = "3 node(s) didn't match Pod's node affinity/selector";
     pod.trouble = waiting("Unschedulable", message);

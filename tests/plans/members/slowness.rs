@@ -4,8 +4,8 @@
 use etcdctl_stack::{
     report::status::ClusterStatus,
     value::{
+        metrics::{MemberMetrics, Recent},
         quantity::Quantity,
-        vitals::{Recent, Vitals},
     },
 };
 
@@ -28,9 +28,9 @@ fn status(page: &str, recent: Option<Recent>) -> ClusterStatus {
 }
 
 fn status_in(mut world: World, page: &str, recent: Option<Recent>) -> ClusterStatus {
-    let mut vitals = Vitals::of_metrics(page);
-    vitals.performance.recent = recent;
-    world.reading().vitals.insert("orders-1".into(), Ok(vitals));
+    let mut metrics = MemberMetrics::of_metrics(page);
+    metrics.performance.recent = recent;
+    world.etcd_state().metrics.insert("orders-1".into(), Ok(metrics));
     world.pods()[1].counted.insert("limits.memory".into(), Quantity::mebi(100));
     world.report()
 }
@@ -84,7 +84,7 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
     killed.pods()[2].killed_for_memory = Some(NOW);
     assert_eq!(blamed(killed, ""), [false, false]);
     let mut down = World::bootstrapped();
-    down.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    down.etcd_state().statuses.insert("orders-2".into(), Err("connection refused".into()));
     assert_eq!(blamed(down, ""), [true, false]);
 }
 

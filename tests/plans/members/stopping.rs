@@ -8,7 +8,7 @@ use etcdctl_stack::{
     value::{
         certificate::{Refused, Side},
         member::{Id, Role},
-        vitals::Vitals,
+        metrics::MemberMetrics,
     },
     world::{
         observed::{Eviction, Lookup, Members, Proposal, Pvc, Trouble},
@@ -46,9 +46,11 @@ fn checked(plan: &Plan, name: &str) -> (Outcome, String) {
 fn reporting(mut world: World, lacking: &[(u64, u64)]) -> World {
     for from in 0..3 {
         let others = (0..3).filter(|to| *to != from && !lacking.contains(&(from, *to)));
-        let vitals =
-            Vitals { connected: Some(others.map(|to| Id(0xa0 + to)).collect()), ..Vitals::default() };
-        world.reading().vitals.insert(format!("orders-{from}"), Ok(vitals));
+        let metrics = MemberMetrics {
+            connected: Some(others.map(|to| Id(0xa0 + to)).collect()),
+            ..MemberMetrics::default()
+        };
+        world.etcd_state().metrics.insert(format!("orders-{from}"), Ok(metrics));
     }
     world
 }
@@ -60,7 +62,7 @@ fn replacing(mut world: World, member: &str) -> World {
 
 pub fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
     let name = format!("orders-{ordinal}");
-    world.reading().statuses.insert(name.clone(), Err("nobody listens".to_owned()));
+    world.etcd_state().statuses.insert(name.clone(), Err("nobody listens".to_owned()));
     world.handshakes.remove(&name);
     let pod = &mut world.pods()[ordinal];
     pod.ready = false;
@@ -73,8 +75,8 @@ pub fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
 }
 
 fn without_leader(world: &mut World) {
-    world.reading().linearizable = false;
-    world.reading().statuses.values_mut().flatten().for_each(|status| status.leader = Id(0));
+    world.etcd_state().linearizable = false;
+    world.etcd_state().statuses.values_mut().flatten().for_each(|status| status.leader = Id(0));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
 }
 
@@ -102,8 +104,8 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
         (status(&world).state, status(&world).notes.texts()),
         (State::Healthy, vec![doubt.to_owned()])
     );
-    let vitals = world.reading().vitals.get_mut("orders-2").expect("read").as_mut().expect("an answer");
-    vitals.unreached.insert(Id(0xa1), "no such host".into());
+    let metrics = world.etcd_state().metrics.get_mut("orders-2").expect("read").as_mut().expect("an answer");
+    metrics.unreached.insert(Id(0xa1), "no such host".into());
     assert!(planned(&world).blocked[0].reason.text().ends_with("cannot reach each other (no such host)"));
 }
 
@@ -111,7 +113,7 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
 fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_metrics() {
     let mut world = replacing(reporting(World::bootstrapped(), &[(0, 1), (1, 0)]), "orders-2");
     assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
-    world.reading().vitals.insert("orders-1".into(), Err("404".into()));
+    world.etcd_state().metrics.insert("orders-1".into(), Err("404".into()));
     let unread = (Outcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
     assert_eq!((checked(&planned(&world), "links"), codes(&planned(&world))), (unread, Vec::new()));
 }
@@ -150,7 +152,7 @@ fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_templa
 fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() {
     let mut world = World::bootstrapped();
     world.pods().pop();
-    world.reading().statuses.remove("orders-2");
+    world.etcd_state().statuses.remove("orders-2");
     let refusal = Proposal::Rejected { message: "no webhook".into(), fields: Vec::new() };
     world.answers.insert(world.desired.names.pod(2), refusal);
     let cause = "the StatefulSet could not create its pod: no webhook";
@@ -337,7 +339,10 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
 fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
     let with_log = |log_bytes: u64| {
         let mut world = World::bootstrapped();
-        world.reading().vitals.insert("orders-1".into(), Ok(Vitals { log_bytes, ..Vitals::default() }));
+        world
+            .etcd_state()
+            .metrics
+            .insert("orders-1".into(), Ok(MemberMetrics { log_bytes, ..MemberMetrics::default() }));
         status(&world).attention.texts().concat()
     };
     assert_eq!(with_log(1 << 30), "");

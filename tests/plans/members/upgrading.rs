@@ -130,7 +130,7 @@ fn upgrade_can_be_rolled_back_if_the_last_member_fails_to_start() {
     let mut early = titles(&world.plan()).into_iter().map(str::to_owned).collect::<Vec<_>>();
     early.truncate(3);
     assert!(early.iter().any(|title| title.starts_with("convert the data to the 3.6 format")), "{early:?}");
-    world.reading().statuses.insert("orders-0".to_owned(), Err("nobody listens".to_owned()));
+    world.etcd_state().statuses.insert("orders-0".to_owned(), Err("nobody listens".to_owned()));
     world.pods()[0].ready = false;
     let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[..2], [SAVE, APPLY]);
@@ -150,7 +150,7 @@ fn unfinished_downgrade_is_completed_or_cancelled() {
     }
     assert_eq!(titles(&world.plan()).len(), 1);
     // A silent voter is no reason to cancel.
-    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods()[2].ready = false;
     assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
     // A learner cannot join until the downgrade ends, and the downgrade cannot end until it joins.
@@ -172,7 +172,7 @@ fn downgrade_can_be_cancelled_if_the_first_or_last_member_fails_to_start() {
             let status = world.status(member);
             (status.version, status.downgrade) = (others_run.to_owned(), Some("3.6.0".to_owned()));
         }
-        world.reading().statuses.insert("orders-2".to_owned(), Err("nobody listens".to_owned()));
+        world.etcd_state().statuses.insert("orders-2".to_owned(), Err("nobody listens".to_owned()));
         world.pods()[2].ready = false;
         let plan = world.plan();
         assert_eq!(reasons(&plan), [], "{others_run}");
@@ -204,7 +204,7 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
     let old = "plan::upgrade etcd cannot change from 3.5.21 to 3.6.16 now: that needs 3.5.32 or newer";
     assert_eq!(code(&own_image("3.5.21", "3.6.16")), old);
     let mut sick = world("3.5.35", "3.6.16");
-    sick.reading().statuses.insert("orders-1".to_owned(), Err("timed out".to_owned()));
+    sick.etcd_state().statuses.insert("orders-1".to_owned(), Err("timed out".to_owned()));
     sick.pods()[1].ready = false;
     let what = "plan::upgrade etcd cannot change from 3.5.35 to 3.6.16 now: orders-1 ";
     assert!(code(&sick).starts_with(what), "{:?}", reasons(&sick.plan()));
@@ -320,7 +320,7 @@ fn unresponsive_learner_does_not_allow_a_rollback_to_3_4() {
     let mut world = adopted("3.5.35", "3.4.35");
     unfinished_from(&mut world, "3.4.35");
     world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
-    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
 }
 
@@ -329,9 +329,9 @@ fn upgrade_stalled_by_a_missing_pod_can_be_rolled_back_without_a_downgrade() {
     for (before, runs) in [("3.4.35", "3.5.35"), ("3.5.35", "3.6.16")] {
         let mut world = adopted(runs, before);
         unfinished_from(&mut world, before);
-        world.reading().statuses.values_mut().flatten().for_each(|status| status.storage_version.clear());
+        world.etcd_state().statuses.values_mut().flatten().for_each(|status| status.storage_version.clear());
         world.pods().remove(0);
-        world.reading().statuses.remove("orders-0");
+        world.etcd_state().statuses.remove("orders-0");
         let plan = world.plan();
         assert_eq!(reasons(&plan), [], "{runs}");
         assert_eq!(plan.warning_texts().concat().contains("has already run 3.5"), before == "3.4.35");
@@ -345,7 +345,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     unfinished_from(&mut world, "3.5.35");
     run(&mut world, "orders-0", "3.5.35");
     crate::harness::faults::losing(&mut world, &[1]);
-    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
     warns_of(&plan, "`etcdctl-stack apply FILE --replace orders-1`");
@@ -384,7 +384,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
     for member in ["orders-0", "orders-1"] {
         run(&mut world, member, "3.6.16");
     }
-    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.desired = settle(&stack(""), &world.live);
     assert!(is_told(&world), "{:?}", world.plan().warnings);
 }
@@ -413,7 +413,7 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     let mut world = adopted("3.5.35", "3.4.35");
     let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read the newer data format";
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
-    world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
+    world.etcd_state().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
     world.pods()[0].ready = false;
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
     // A run that began with 3.5, such as a failed `--replace`, was not the upgrade.

@@ -184,9 +184,9 @@ fn missing_prune_protection_is_drift_only_if_it_was_applied_before() {
 #[test]
 fn lost_quorum_blocks_the_plan_even_when_prune_protection_is_pending() {
     let mut world = unprotected();
-    let Members::Read(reading) = &mut world.members else { unreachable!() };
-    reading.linearizable = false;
-    reading.statuses.values_mut().skip(1).for_each(|status| *status = Err("connection refused".into()));
+    let Members::Read(etcd_state) = &mut world.members else { unreachable!() };
+    etcd_state.linearizable = false;
+    etcd_state.statuses.values_mut().skip(1).for_each(|status| *status = Err("connection refused".into()));
     assert_eq!(codes(&world.plan()), ["plan::no_quorum"]);
 }
 

@@ -257,7 +257,7 @@ fn volume_of_a_pending_pod_grows_after_the_new_template_has_started_that_pod() {
     let mut world = expandable("[storage]\nsize = \"16Gi\"\n");
     world.pods()[1].phase = "Pending".to_owned();
     world.pods()[1].ready = false;
-    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     assert_eq!(verbs(&world.unblocked_plan())[..5], ["grow", "grow", "apply", "restart", "grow"]);
 }
 
@@ -436,9 +436,9 @@ fn full_volumes_are_expanded_even_without_a_quorum() {
         let pod = &mut world.pods()[ordinal];
         pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
         pod.ready = false;
-        world.reading().statuses.insert(format!("orders-{ordinal}"), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(format!("orders-{ordinal}"), Err("connection refused".into()));
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let plan = world.unblocked_plan();
     assert_eq!(titles(&plan).iter().filter(|title| title.starts_with("grow")).count(), 2, "{plan:?}");
 }
@@ -446,7 +446,7 @@ fn full_volumes_are_expanded_even_without_a_quorum() {
 #[test]
 fn pvcs_and_their_template_are_resized_before_a_dead_member_is_replaced() {
     let mut world = expandable(LARGER);
-    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     world.intent.replace = ["orders-1".to_owned()].into();
     let plan = world.plan();
     let step = |start: &str| titles(&plan).iter().position(|title| title.starts_with(start)).expect(start);

@@ -79,7 +79,7 @@ pub fn theirs() -> World {
 /// The same, after a run has recorded the cluster and before it has replaced the StatefulSet.
 pub fn interrupted() -> World {
     let mut world = theirs();
-    let cluster_id = Some(world.reading().membership.cluster_id);
+    let cluster_id = Some(world.etcd_state().membership.cluster_id);
     world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
     let key = world.desired.names.stateful_set();
     let adopt = [Adopted { uid: uid(&key), object: key }].into();
@@ -144,7 +144,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
     type Change<'a> = &'a dyn Fn(&mut World);
     let names = theirs().desired.names;
     let set = names.stateful_set();
-    let auth = |found: Lookup<Auth>| move |world: &mut World| world.reading().auth = found.clone();
+    let auth = |found: Lookup<Auth>| move |world: &mut World| world.etcd_state().auth = found.clone();
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed(etcd::Error::Refused(etcd::NO_USER.to_owned()).to_string()));
@@ -221,7 +221,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
             "its members have no volumes, so each must rejoin as a new member. New members cannot join, \
              because the cluster uses self-signed peer certificates",
         ),
-        (&|world| world.reading().linearizable = false, "its members have no quorum"),
+        (&|world| world.etcd_state().linearizable = false, "its members have no quorum"),
         (
             &|world| world.members = Members::Failed("no answer".to_owned()),
             "its members cannot be reached: no answer",
@@ -236,7 +236,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
         (
             &|world| {
                 let member_id = world.listed()[0].id;
-                world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".to_owned() }];
+                world.etcd_state().alarms = vec![Alarm { member_id, name: "NOSPACE".to_owned() }];
             },
             "NOSPACE alarm on member a0: etcd refuses every write until the alarm is cleared",
         ),
@@ -279,9 +279,9 @@ fn auth_error_during_adoption_says_that_no_password_was_sent() {
     let mut world = theirs();
     world.desired =
         settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);
-    world.reading().auth = Lookup::Failed("user name is empty".into());
+    world.etcd_state().auth = Lookup::Failed("user name is empty".into());
     assert!(format!("{:?}", world.plan().blocked).contains("instead of a password"));
-    world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
     assert!(!format!("{:?}", world.plan().blocked).contains("password"));
 }
 
@@ -309,9 +309,9 @@ fn unmounted_pvc_is_not_mistaken_for_the_data_of_an_adopted_member() {
     assert!(steps.contains("recreate the pod of orders-1") && !steps.contains("record orders-1"), "{steps}");
     // Without a quorum, these pods may have the only copies.
     for name in ["orders-1", "orders-2"] {
-        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert(name.into(), Err("connection refused".into()));
     }
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let steps = titles(&world.plan()).join("\n");
     assert!(!steps.contains("orders-1"), "{steps}");
 }
@@ -354,8 +354,8 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     let mut world = interrupted();
     world.stateful_set()["spec"]["replicas"] = json!(1);
     world.pods().truncate(1);
-    world.reading().statuses.retain(|name, _| name == "orders-0");
-    world.reading().linearizable = false;
+    world.etcd_state().statuses.retain(|name, _| name == "orders-0");
+    world.etcd_state().linearizable = false;
     let help = |world: &World| {
         world
             .plan()

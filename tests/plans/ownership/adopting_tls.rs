@@ -35,7 +35,7 @@ fn adoption_with_a_member_down_can_disable_peer_tls_only_if_it_uses_auto_tls() {
         }
         world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
         world.pods()[1].ready = false;
-        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+        world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
         world.intent.replace.insert("orders-1".into());
         let plan = world.plan();
         assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
@@ -141,7 +141,7 @@ fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
         crate::members::upgrading::run(&mut world, member, "3.5.35");
     }
     (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-0".into(), Err("connection refused".into()));
     let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
     assert_eq!(titles(&plan).last(), Some(&"register a single peer URL, with TLS, for each member"));

@@ -10,7 +10,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::{
-        observed::{EtcdReading, Lookup, Members, Traits},
+        observed::{EtcdState, Lookup, Members, Traits},
         recording::{Recording, Unreadable},
     },
 };
@@ -94,8 +94,8 @@ fn actions(plan: &Plan) -> Vec<&Action> {
 /// Whether a part of a world that a recording needs could not be read.
 fn misses_something(world: &World) -> bool {
     let failed = |lookup: &Lookup<Object>| matches!(lookup, Lookup::Failed(_));
-    let no_users = |reading: &EtcdReading| matches!(reading.auth, Lookup::Failed(_));
-    matches!(&world.members, Members::Read(reading) if no_users(reading))
+    let no_users = |etcd_state: &EtcdState| matches!(etcd_state.auth, Lookup::Failed(_));
+    matches!(&world.members, Members::Read(etcd_state) if no_users(etcd_state))
         || world.live.passwords.values().any(|found| matches!(found, Lookup::Failed(_)))
         || matches!(world.members, Members::Failed(_))
         || matches!(world.live.pods, Lookup::Failed(_))
@@ -118,11 +118,11 @@ fn needs_more_than_is_recorded(world: &World) -> bool {
     {
         return true;
     }
-    let Members::Read(reading) = &world.members else { return false };
+    let Members::Read(etcd_state) = &world.members else { return false };
     let etcd = &world.desired.stack.etcd;
     let is_full = |status: &Status| status.db_size.cast_unsigned() + etcd.max_request >= etcd.quota;
-    let mut answers = reading.statuses.values().flatten();
-    answers.any(|status| reading.membership.lags(status, reading.due) || is_full(status))
+    let mut answers = etcd_state.statuses.values().flatten();
+    answers.any(|status| etcd_state.membership.lags(status, etcd_state.due) || is_full(status))
 }
 
 /// A world's plan, after checking that its recording gives the same one, unless it

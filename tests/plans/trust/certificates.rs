@@ -476,7 +476,7 @@ fn only_renewal_is_planned_when_an_expired_peer_certificate_breaks_quorum() {
     let mut world = World::bootstrapped();
     let key = world.desired.names.peer_secret();
     world.certificate(&key).not_after = days(-3);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     only_certificates(&world.plan(), IssueReason::Expiring(-3));
 }
 

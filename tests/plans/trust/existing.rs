@@ -343,7 +343,7 @@ fn advice(world: &World) -> String {
 fn advice_on_an_expired_peer_certificate_claims_no_quorum_that_is_lost() {
     let mut world = running();
     world.certificate(&key("peer-cert")).not_after = days(-1);
-    world.reading().linearizable = false;
+    world.etcd_state().linearizable = false;
     let text = advice(&world);
     assert!(text.contains("in Secret peer-cert") && !text.contains("keep the quorum"), "{text}");
 }
@@ -355,7 +355,7 @@ fn not_ready_node_outranks_an_expired_client_certificate_but_not_an_expired_peer
     assert!(advice(&world).contains("in Secret server-cert"), "{}", advice(&world));
 
     world.nodes()[2].ready = false;
-    world.reading().statuses.insert("orders-2".into(), Err("no connection within 5 s".into()));
+    world.etcd_state().statuses.insert("orders-2".into(), Err("no connection within 5 s".into()));
     assert!(advice(&world).contains("node-3"), "{}", advice(&world));
 
     world.certificate(&key("peer-cert")).not_after = days(-1);

@@ -128,7 +128,7 @@ fn peer_tls_switch_is_blocked_during_scale_up_or_without_quorum() {
     for (from, to, advice) in [("", PLAIN, "without `mode = \"off\"`"), (PLAIN, "", "with `mode = \"off\"`")]
     {
         let mut lost = changed(from, to);
-        lost.reading().linearizable = false;
+        lost.etcd_state().linearizable = false;
         let stop = lost.plan().into_draft().blocked.into_iter().find(|stop| stop.code == "plan::peer_tls");
         let help = stop.map(|stop| stop.help_message().text()).unwrap_or_default();
         assert!(help.contains(advice), "{help}");
@@ -142,7 +142,7 @@ fn peer_tls_switch_is_blocked_while_a_member_is_down() {
     world.desired = settle(&stack(""), &world.live);
     assert_eq!(reasons(&world.plan()), []);
     world.pods()[1].ready = false;
-    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     assert_eq!(codes(&world.plan()), ["plan::peer_tls"]);
 }
 

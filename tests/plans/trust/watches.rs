@@ -146,7 +146,7 @@ fn members_without_pvcs_keep_running_and_the_plan_says_which_watches_stay_open()
     let mut world = in_pods::bootstrapped_with(&format!("{}[storage]\nkind = 'memory'\n", without_role()));
     world.live.passwords = applied.live.passwords.clone();
     world.journal().auth = applied.journal().auth.clone();
-    world.reading().auth = applied.reading().auth.clone();
+    world.etcd_state().auth = applied.etcd_state().auth.clone();
     let plan = world.applicable_plan();
     assert_eq!(verbs(&plan), ["revoke"]);
     warns_of(&plan, "the open watches of `app` keep receiving changes");

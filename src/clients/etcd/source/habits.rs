@@ -13,8 +13,8 @@ use crate::{
     },
     value::{
         certificate::Shows,
+        metrics,
         source::{Habits, RequestLimits},
-        vitals,
     },
 };
 
@@ -36,7 +36,7 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
         cas: cas.into_iter().map(|ca| ca.key_sha256).collect(),
         takes_larger_requests,
         takes_more_operations,
-        quota: metrics.ok().and_then(|page| vitals::parse_quota_bytes(&page)),
+        quota: metrics.ok().and_then(|page| metrics::parse_quota_bytes(&page)),
         has_v2_keys,
     }
 }

@@ -12,13 +12,13 @@ use crate::{
     value::{
         certificate::Shows,
         quantity::Quantity,
-        source::{Habits, SourceReading},
+        source::{Habits, SourceState},
     },
     world::observed::Live,
 };
 
 /// Returns a warning for each difference from the source. Also warns if the source's certificate was not verified.
-pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<Warning> {
+pub fn warnings(desired: &Desired, live: &Live, source: &SourceState) -> Vec<Warning> {
     let mut warnings = Vec::from_iter(
         source.is_unverified.then(|| WarningCode::SourceTlsUnverified.warning(UNVERIFIED_TLS_WARNING)),
     );

@@ -17,7 +17,7 @@ use crate::{
     value::{
         message::{Message, message},
         object::{Kind, Named},
-        source::{Moving, Phase, SourceReading},
+        source::{Moving, Phase, SourceState},
     },
     world::{
         observed::{Journal, Observed, Pvc, Served},
@@ -31,7 +31,7 @@ pub struct Unfinished<'a> {
     pub moving: &'a Moving,
     pub stage: Stage,
     /// The source cluster's status, or `None` if it does not respond.
-    pub source: Option<&'a SourceReading>,
+    pub source: Option<&'a SourceState>,
     /// The PVCs that are known to exist.
     pvcs: &'a [Pvc],
 }
@@ -111,10 +111,10 @@ impl<'a> Unfinished<'a> {
         let fence = recorded.moving.fence;
         let roster = Roster::of(&desired.names, observed);
         let serves = roster.has_quorum()
-            && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
+            && roster.etcd_state.is_some_and(|etcd_state| !etcd_state.alarms.contains(&fence.alarm()));
         // Check the cluster ID, because the source's address may already route to the new member.
         let is_the_source =
-            |source: &&SourceReading| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
+            |source: &&SourceState| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
         Some(Unfinished {
             stage: if serves { Stage::Serves } else { recorded.stage },
             source: live.source.iter().flatten().find(is_the_source),
@@ -140,7 +140,7 @@ impl<'a> Unfinished<'a> {
 
     /// Returns true if the source responds, and either accepts writes or has changed since it was copied.
     pub(super) fn has_source_changed(self) -> bool {
-        let mut statuses = self.source.into_iter().flat_map(SourceReading::statuses);
+        let mut statuses = self.source.into_iter().flat_map(SourceState::statuses);
         self.is_source_writable() || statuses.any(|status| Some(status.revision) > self.copied_revision())
     }
 

@@ -34,7 +34,7 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     if !recorded.is_empty() || has_recorded_bootstrap || !has_cluster_annotation || is_half_adopted {
         return recorded;
     }
-    let is_voter = |member: &&MemberFacts<'_>| match roster.reading {
+    let is_voter = |member: &&MemberFacts<'_>| match roster.etcd_state {
         Some(_) => member.is_voter(),
         None => member.pod.is_some() || member.ordinal < estimate_cluster_size(desired, live, roster),
     };
@@ -108,7 +108,7 @@ fn has_too_few_voters(
     // counts as removed if its process also keeps exiting, which is what removed members do.
     let is_removed = |member: &MemberFacts<'_>| {
         let exits = member.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
-        roster.reading.is_some() && member.listed.is_none() && exits
+        roster.etcd_state.is_some() && member.listed.is_none() && exits
     };
     let left = all_voters.iter().filter(|member| !is_lost(member) && !is_removed(member)).count();
     // If no data is lost, `--replace` can restore the quorum by starting a voter that someone added by hand.

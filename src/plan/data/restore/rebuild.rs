@@ -59,7 +59,7 @@ pub(super) fn resolve(
             });
         } else if resolved_intent.owes_rebuild() && roster.has_quorum() {
             let old_version =
-                version_for_data(desired, live, roster.reading).map(|version| version.to_string());
+                version_for_data(desired, live, roster.etcd_state).map(|version| version.to_string());
             resolved_intent.restore =
                 Some(Restored { source: Source::Rebuild, instead_of: active, old_version });
         }
@@ -129,7 +129,7 @@ pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
     if volumes_to_copy(context).is_empty() {
         return refuse("no volume is known to have the members' data".to_owned());
     }
-    let alarm = roster.reading?.alarms.first()?;
+    let alarm = roster.etcd_state?.alarms.first()?;
     refuse(format!("the revision cannot be raised while the {} alarm is active", alarm.name))
 }
 

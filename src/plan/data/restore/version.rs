@@ -21,7 +21,7 @@ use crate::{
     value::version::Version,
     world::{
         observed::{
-            EtcdReading, Live, Members,
+            EtcdState, Live, Members,
             journal::{Restored, Source},
         },
         roster::Roster,
@@ -33,9 +33,9 @@ use crate::{
 pub(super) fn version_for_data(
     desired: &Desired,
     live: &Live,
-    reading: Option<&EtcdReading>,
+    etcd_state: Option<&EtcdState>,
 ) -> Option<Version> {
-    let reported = reading.map(EtcdReading::versions).unwrap_or_default();
+    let reported = etcd_state.map(EtcdState::versions).unwrap_or_default();
     let replaced = version_of_replaced_data(desired, live);
     let configured = configured_version(desired, live);
     let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);
@@ -77,7 +77,7 @@ pub fn old_version(context: PlanContext<'_>) -> Option<Version> {
         None => {
             version_of_replaced_data(desired, live)?;
             untested_rollback_version(context)
-                .or_else(|| version_for_data(desired, live, context.roster.reading))
+                .or_else(|| version_for_data(desired, live, context.roster.etcd_state))
         }
     }
 }

@@ -32,11 +32,11 @@ pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
 /// restart would switch the members to that untested template.
 pub fn has_untested_template(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
-    let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
+    let (Members::Read(etcd_state), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
         return false;
     };
     let Some(current) = current_revision(live, set) else { return false };
-    let responding = reading.statuses.iter().filter(|(_, status)| status.is_ok());
+    let responding = etcd_state.statuses.iter().filter(|(_, status)| status.is_ok());
     let mut revisions = responding.filter_map(|(name, _)| live.pod(name)?.revision.as_deref());
     !blocks_clients(set) && !revisions.any(|revision| revision == current)
 }
@@ -72,8 +72,8 @@ pub fn plan_disconnect(desired: &Desired, observed: &Observed, deletions: &Delet
 /// Returns true if a member responds now and its pod can be scheduled again. Scheduling is not checked if the
 /// nodes could not be read.
 pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
-    let Members::Read(reading) = &observed.members else { return false };
-    let responds = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
+    let Members::Read(etcd_state) = &observed.members else { return false };
+    let responds = etcd_state.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
     let nodes_are_known = observed.live.nodes.found().is_some();
     responds
         && (!nodes_are_known

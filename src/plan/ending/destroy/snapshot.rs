@@ -13,7 +13,7 @@ use crate::{
     },
     world::{
         observed::{
-            EtcdReading, Lookup, Unread,
+            EtcdState, Lookup, Unread,
             journal::{Run, Snapshot},
         },
         roster::Roster,
@@ -43,8 +43,8 @@ pub fn snapshot(
         return false;
     }
     let obstacle = match &observed.members {
-        Members::Read(reading) if !reading.linearizable => {
-            plan.blocked.push(no_quorum_reason(reading));
+        Members::Read(etcd_state) if !etcd_state.linearizable => {
+            plan.blocked.push(no_quorum_reason(etcd_state));
             return false;
         }
         Members::Read(_) if desired.names.data_in_pods => return true,
@@ -65,8 +65,8 @@ pub fn snapshot(
     false
 }
 
-fn no_quorum_reason(reading: &EtcdReading) -> Blocked {
-    let responding = reading.statuses.iter().find(|(_, status)| status.is_ok());
+fn no_quorum_reason(etcd_state: &EtcdState) -> Blocked {
+    let responding = etcd_state.statuses.iter().find(|(_, status)| status.is_ok());
     let save = responding.map(|(name, _)| Message::from(Command::save_member_snapshot(name)));
     Blocked::because(
         Code::NoSnapshot,

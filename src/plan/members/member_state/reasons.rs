@@ -17,14 +17,14 @@ use crate::{
         message::{Message, message},
     },
     world::{
-        observed::{EtcdReading, Journal, Lookup, Pvc},
+        observed::{EtcdState, Journal, Lookup, Pvc},
         roster::{MemberFacts, Roster},
         rules::{links, pvcs::Doubt},
     },
 };
 
 pub fn block_if_cluster_id_differs(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
-    let serves = roster.reading?.membership.cluster_id;
+    let serves = roster.etcd_state?.membership.cluster_id;
     (serves != id).then(|| {
         Blocked::because(
             Code::OtherCluster,
@@ -510,7 +510,7 @@ pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) ->
         );
         Blocked::because(Code::PvcExists, reason, &help)
     }));
-    let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
+    let listed = roster.etcd_state.map_or(0, |etcd_state| etcd_state.membership.members.len());
     if listed > 1 {
         blocked.push(Blocked::because(
             Code::UnrecordedMembers,
@@ -525,9 +525,9 @@ pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) ->
 /// without a quorum they would not respond after a restart.
 pub fn no_quorum_reason(
     PlanContext { desired, roster, .. }: PlanContext<'_>,
-    reading: &EtcdReading,
+    etcd_state: &EtcdState,
 ) -> Blocked {
-    let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
+    let voters = etcd_state.membership.members.iter().filter(|member| member.role == Role::Voter);
     let mut answer = Vec::new();
     let mut silent = Vec::new();
     for member in voters {
@@ -560,7 +560,8 @@ pub fn no_quorum_reason(
             answer.first().map(|name| Message::from(Command::save_member_snapshot(name))).unwrap_or_default()
     );
     if answer.len() >= quorum(voters) {
-        let cuts: Vec<String> = links::confirmed_failures(reading).iter().map(ToString::to_string).collect();
+        let cuts: Vec<String> =
+            links::confirmed_failures(etcd_state).iter().map(ToString::to_string).collect();
         let unproven = "they cannot reach each other, or their disks are too slow for an election".to_owned();
         let why = if cuts.is_empty() { unproven } else { cuts.join("; ") };
         return Blocked::because(

@@ -30,7 +30,7 @@ fn misaddressed_members<'a>(
     desired: &Desired,
     roster: &'a Roster<'a>,
 ) -> Vec<(&'a MemberFacts<'a>, &'a Member)> {
-    let cluster = roster.reading.map(|reading| reading.membership.cluster_id);
+    let cluster = roster.etcd_state.map(|etcd_state| etcd_state.membership.cluster_id);
     let in_pod = |member: &'a Member| {
         let reports_member_id = |facts: &&MemberFacts<'_>| {
             facts
@@ -117,11 +117,12 @@ pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observe
         return observed;
     }
     let mut changed = Observed::clone(&observed);
-    if let (Members::Read(reading), Lookup::Found(former)) = (&mut changed.members, &mut changed.live.former)
+    if let (Members::Read(etcd_state), Lookup::Found(former)) =
+        (&mut changed.members, &mut changed.live.former)
     {
         for (facts, member) in misaddressed {
             former.listed_elsewhere.insert(facts.name.clone(), member.peer_urls.join(", "));
-            for listed in reading.membership.members.iter_mut().filter(|listed| listed.id == member.id) {
+            for listed in etcd_state.membership.members.iter_mut().filter(|listed| listed.id == member.id) {
                 listed.peer_urls = vec![pod_peer_url(desired, facts.ordinal, member)];
             }
         }

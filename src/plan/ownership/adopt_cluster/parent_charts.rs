@@ -98,8 +98,9 @@ impl<'a> ParentValues<'a> {
         if observed.live.pods.found()?.iter().any(|pod| !pod.plain.contains(&Side::Client)) {
             return None;
         }
-        let Members::Read(reading) = &observed.members else { return None };
-        let login = if reading.auth.found()?.enabled { chart.with_password } else { chart.without_password };
+        let Members::Read(etcd_state) = &observed.members else { return None };
+        let login =
+            if etcd_state.auth.found()?.enabled { chart.with_password } else { chart.without_password };
         let address = stable_service_address(desired, observed);
         let mut values = Vec::new();
         for (key, setting) in chart.always.iter().chain(login) {

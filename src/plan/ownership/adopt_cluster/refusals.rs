@@ -171,7 +171,7 @@ fn member_refusals(
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
         return vec![refusal(why, format!("set `ports.peer` to {port}"))];
     }
-    let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else {
+    let Some(etcd_state) = roster.etcd_state.filter(|etcd_state| etcd_state.linearizable) else {
         return vec![no_quorum_refusal(observed)];
     };
     if let Some(address_refusal) = addresses::refusal(desired, observed, roster) {
@@ -199,7 +199,7 @@ fn member_refusals(
             format!("set `cluster.members` to {replicas}. You can scale the cluster after the adoption"),
         ));
     }
-    why.extend(auth_refusal(desired, &reading.auth));
+    why.extend(auth_refusal(desired, &etcd_state.auth));
     why.extend(peer_tls_refusal(desired, &observed.live, roster));
     let others = observed.live.pods.found().into_iter().flatten();
     let others = others.filter(|pod| desired.names.ordinal_named(&pod.name).is_none());
@@ -230,7 +230,8 @@ fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
             member.peer_urls.join(", ")
         )
     });
-    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms).map(|alarm| alarm.describe());
+    let alarms =
+        roster.etcd_state.into_iter().flat_map(|etcd_state| &etcd_state.alarms).map(|alarm| alarm.describe());
     roster.members().take(replicas).filter_map(complaint).chain(unknown).chain(alarms).collect()
 }
 
@@ -319,7 +320,7 @@ fn directly_mounted_pvc(set: &Object) -> Option<&str> {
 
 /// The peer port of the first member that etcd lists.
 fn listed_peer_port(roster: &Roster<'_>) -> Option<u16> {
-    port_of(roster.reading?.membership.members.first()?.peer_urls.first()?)
+    port_of(roster.etcd_state?.membership.members.first()?.peer_urls.first()?)
 }
 
 /// Checks that members without PVCs can rejoin, each with a new volume.

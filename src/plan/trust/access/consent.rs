@@ -21,8 +21,8 @@ use crate::{
 /// Adds the costs and warnings of disabling or enabling auth.
 pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed) {
     check_disabling(plan, desired, &observed.live);
-    if let Members::Read(reading) = &observed.members
-        && let Some(current) = reading.auth.found()
+    if let Members::Read(etcd_state) = &observed.members
+        && let Some(current) = etcd_state.auth.found()
     {
         check_enabling(plan, desired, &observed.live, current);
     }

@@ -13,7 +13,7 @@ use crate::{
     value::member::{Alarm, Id, Role},
     world::{
         observed::{
-            EtcdReading, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Pvc, Traits, Trouble,
+            EtcdState, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Pvc, Traits, Trouble,
             journal::RecordedMember,
         },
         recording::Recording,
@@ -53,7 +53,7 @@ const PVCS: &[State] = &[
 const PROCESSES: &[State] = &[
     ("answers", |_| {}),
     ("answers, corrupt", |case| {
-        case.reading().alarms.push(Alarm { member_id: Id(1), name: "CORRUPT".into() })
+        case.etcd_state().alarms.push(Alarm { member_id: Id(1), name: "CORRUPT".into() })
     }),
     ("answers after an exit", |case| case.set_exit_status(1, EMPTY).pod().ready = false),
     ("answers after a full disk", |case| {
@@ -68,7 +68,7 @@ const PROCESSES: &[State] = &[
     }),
     ("silent, node silent", |case| case.make_unresponsive().nodes[0].ready = false),
     ("silent, node unknown", |case| case.make_unresponsive().nodes.clear()),
-    ("silent, nobody answers", |case| case.make_unresponsive().reading = None),
+    ("silent, nobody answers", |case| case.make_unresponsive().etcd_state = None),
     ("exits, empty", |case| case.crash_with(1, EMPTY)),
     ("exits, damaged", |case| case.crash_with(1, "walpb: crc mismatch")),
     ("exits, removed", |case| case.crash_with(1, "the member has been permanently removed")),
@@ -170,7 +170,7 @@ struct Case {
     journal: Journal,
     pod: Option<Pod>,
     is_refused: bool,
-    reading: Option<EtcdReading>,
+    etcd_state: Option<EtcdState>,
     nodes: Vec<Node>,
     node_of_volume: &'static str,
 }
@@ -205,7 +205,7 @@ impl Case {
                 "terminating": false, "restarts": 0,
             })),
             is_refused: false,
-            reading: from_json(json!({
+            etcd_state: from_json(json!({
                 "membership": { "cluster_id": cluster, "members": [member] }, "linearizable": true,
                 "statuses": { NAME: { "Ok": status } }, "alarms": [], "due": 0, "auth": "absent",
             })),
@@ -234,7 +234,7 @@ impl Case {
         Observed {
             live,
             proposals: self.is_refused.then_some(refusal).into_iter().collect(),
-            members: self.reading.map_or(Members::Failed("nobody listens".into()), Members::Read),
+            members: self.etcd_state.map_or(Members::Failed("nobody listens".into()), Members::Read),
             handshakes: [].into(),
         }
     }
@@ -252,12 +252,12 @@ impl Case {
         self.pod.as_mut().unwrap()
     }
 
-    fn reading(&mut self) -> &mut EtcdReading {
-        self.reading.as_mut().unwrap()
+    fn etcd_state(&mut self) -> &mut EtcdState {
+        self.etcd_state.as_mut().unwrap()
     }
 
     fn make_unresponsive(&mut self) -> &mut Self {
-        self.reading().statuses.insert(NAME.into(), Err("nobody listens".into()));
+        self.etcd_state().statuses.insert(NAME.into(), Err("nobody listens".into()));
         self.pod().ready = false;
         self
     }

@@ -29,7 +29,7 @@ fn subchart_of(chart: &str, mut world: World) -> World {
     former(&mut world).charts = [chart.to_owned()].into();
     let release = former(&mut world).release.as_mut().expect("a release");
     release.part.as_mut().expect("a subchart").switch = Some("etcd.enabled".to_owned());
-    world.reading().auth = Lookup::Found(Auth::default());
+    world.etcd_state().auth = Lookup::Found(Auth::default());
     world
 }
 
@@ -68,7 +68,7 @@ fn later_minor_version_of_a_known_chart_gets_the_values_and_the_advice_to_compar
 fn suggested_apisix_values_reference_the_root_password_secret() {
     let mut world = helm_release_of("apisix-2.14.0");
     world.desired = settle(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
-    world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
     let plan = world.plan();
     let login = r#""user":"root","existingSecret":"login","secretPasswordKey":"key""#;
     assert!(plan.warning_texts().concat().contains(login), "{:?} {:?}", plan.warnings, reasons(&plan));

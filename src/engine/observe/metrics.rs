@@ -14,10 +14,10 @@ use crate::{
     desired::{Desired, Names},
     value::{
         member::{Id, Role},
-        vitals::{RECENT_SECONDS, Vitals},
+        metrics::{MemberMetrics, RECENT_SECONDS},
     },
     world::{
-        observed::{EtcdReading, Members, Observed},
+        observed::{EtcdState, Members, Observed},
         rules::links,
     },
 };
@@ -37,24 +37,24 @@ pub async fn read_with_follower_logs(
     desired: &Desired,
     observed: &Observed,
     clients: &Clients,
-) -> BTreeMap<String, Result<Vitals, String>> {
-    let Members::Read(mut reading) = observed.members.clone() else { return BTreeMap::new() };
+) -> BTreeMap<String, Result<MemberMetrics, String>> {
+    let Members::Read(mut etcd_state) = observed.members.clone() else { return BTreeMap::new() };
     let began = Instant::now();
     loop {
         let are_logs_fresh = began.elapsed() >= STALE_LOG_TIME;
-        let logs = read_follower_logs(reader, &desired.names, &reading);
-        let (vitals, logged) = join(read(reader, desired, observed, clients), logs).await;
-        reading.vitals = vitals;
-        links::add_mutual_failures(&mut reading, &logged);
-        if are_logs_fresh || !links::has_cut_that_depends_on_logs(&reading) {
-            return reading.vitals;
+        let logs = read_follower_logs(reader, &desired.names, &etcd_state);
+        let (metrics, logged) = join(read(reader, desired, observed, clients), logs).await;
+        etcd_state.metrics = metrics;
+        links::add_mutual_failures(&mut etcd_state, &logged);
+        if are_logs_fresh || !links::has_cut_that_depends_on_logs(&etcd_state) {
+            return etcd_state.metrics;
         }
         sleep(STALE_LOG_PAUSE).await;
     }
 }
 
-async fn read_follower_logs(reader: &Reader, names: &Names, reading: &EtcdReading) -> links::LoggedFailures {
-    let requests = links::followers_to_check(reading).into_iter().filter_map(|name| {
+async fn read_follower_logs(reader: &Reader, names: &Names, etcd_state: &EtcdState) -> links::LoggedFailures {
+    let requests = links::followers_to_check(etcd_state).into_iter().filter_map(|name| {
         let pod = names.pod(names.ordinal_named(&name)?);
         Some(async move { (name, reader.unreachable_peers_from_log(&pod).await) })
     });
@@ -67,56 +67,58 @@ pub async fn read(
     Desired { names, .. }: &Desired,
     observed: &Observed,
     clients: &Clients,
-) -> BTreeMap<String, Result<Vitals, String>> {
-    let (Members::Read(reading), Some(pods)) = (&observed.members, observed.live.pods.found()) else {
+) -> BTreeMap<String, Result<MemberMetrics, String>> {
+    let (Members::Read(etcd_state), Some(pods)) = (&observed.members, observed.live.pods.found()) else {
         return BTreeMap::new();
     };
     // Metrics come over HTTP/1.1, so each member gets another connection.
-    reader.preconnect_for_forwards(links::responding_voters(reading).count());
+    reader.preconnect_for_forwards(links::responding_voters(etcd_state).count());
     let clients =
         if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
-    let requests = links::responding_voters(reading).filter_map(|(name, _)| clients.get_key_value(name));
-    let requests = requests
-        .map(async |(name, client)| (name.clone(), client.vitals().await.map_err(|error| error.to_string())));
-    let mut reading =
-        EtcdReading { vitals: join_all(requests).await.into_iter().collect(), ..reading.clone() };
-    links::excuse_one_way_connections(&mut reading, pods);
-    for name in links::members_with_relevant_logs(&reading) {
-        if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
+    let requests = links::responding_voters(etcd_state).filter_map(|(name, _)| clients.get_key_value(name));
+    let requests = requests.map(async |(name, client)| {
+        (name.clone(), client.metrics().await.map_err(|error| error.to_string()))
+    });
+    let mut etcd_state =
+        EtcdState { metrics: join_all(requests).await.into_iter().collect(), ..etcd_state.clone() };
+    links::excuse_one_way_connections(&mut etcd_state, pods);
+    for name in links::members_with_relevant_logs(&etcd_state) {
+        if let (Some(ordinal), Some(Ok(metrics))) =
+            (names.ordinal_named(&name), etcd_state.metrics.get_mut(&name))
         {
-            vitals.unreached = reader.unreachable_peers_from_log(&names.pod(ordinal)).await;
+            metrics.unreached = reader.unreachable_peers_from_log(&names.pod(ordinal)).await;
         }
     }
     let answering: BTreeSet<Id> =
-        links::responding_voters(&reading).map(|(_, status)| status.member_id).collect();
-    let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
+        links::responding_voters(&etcd_state).map(|(_, status)| status.member_id).collect();
+    let voters = etcd_state.membership.members.iter().filter(|member| member.role == Role::Voter);
     let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
     let logs_warnings = links::why_logs_hide_failures(&observed.live, &names.stateful_set()).is_none();
     // The guard has no permission to read logs.
     if !logs_warnings || reader.has_direct_pod_access() {
-        return reading.vitals;
+        return etcd_state.metrics;
     }
-    for (name, vitals) in &mut reading.vitals {
-        if let (Some(ordinal), Ok(Vitals { connected: Some(connected), heard, .. })) =
-            (names.ordinal_named(name), vitals)
+    for (name, metrics) in &mut etcd_state.metrics {
+        if let (Some(ordinal), Ok(MemberMetrics { connected: Some(connected), heard, .. })) =
+            (names.ordinal_named(name), metrics)
             && !connected.is_disjoint(&unresponsive)
         {
             *heard = reader.peers_without_warnings(&names.pod(ordinal), &*connected & &unresponsive).await;
         }
     }
-    reading.vitals
+    etcd_state.metrics
 }
 
 /// Reads a member's recent log if its counters alone cannot show whether a problem is ongoing. Adds the findings to
-/// `reading`.
-pub async fn add_recent_log_findings(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
-    let all = reading
-        .vitals
+/// `etcd_state`.
+pub async fn add_recent_log_findings(reader: &Reader, names: &Names, etcd_state: &mut EtcdState) {
+    let all = etcd_state
+        .metrics
         .iter_mut()
-        .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
-    let requests = all.filter(|(_, vitals)| vitals.performance.needs_log_to_confirm_problems()).map(
-        async |(ordinal, vitals)| {
-            vitals.performance.recent = reader.summarize_recent_log(&names.pod(ordinal)).await;
+        .filter_map(|(name, metrics)| Some((names.ordinal_named(name)?, metrics.as_mut().ok()?)));
+    let requests = all.filter(|(_, metrics)| metrics.performance.needs_log_to_confirm_problems()).map(
+        async |(ordinal, metrics)| {
+            metrics.performance.recent = reader.summarize_recent_log(&names.pod(ordinal)).await;
         },
     );
     join_all(requests).await;

@@ -13,7 +13,7 @@ pub use performance::{Latency, Performance, Recent};
 
 /// Connectivity, load and performance data from one member's metrics and log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Vitals {
+pub struct MemberMetrics {
     /// The peers that the member reports as connected, or `None` if the metric is missing.
     ///
     /// This metric is unreliable on its own. A newly joined member double-counts the first peer to contact it, so that
@@ -39,7 +39,7 @@ pub struct Vitals {
     pub performance: Performance,
 }
 
-impl Vitals {
+impl MemberMetrics {
     /// Parses a member's `/metrics` page.
     pub fn of_metrics(page: &str) -> Self {
         let refused = count_failed_requests(page);
@@ -66,7 +66,7 @@ impl Vitals {
         // etcd counts stream heartbeats under sender 0. Only the member that opened a stream receives heartbeats, so
         // this series proves that the member has dialled a peer.
         let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
-        Vitals {
+        MemberMetrics {
             refused,
             heard: BTreeSet::new(),
             dials_nobody: !peers.is_empty() && connected.clone().next().is_none() && !has_dialled,
@@ -157,11 +157,11 @@ mod tests {
                     etcd_disk_wal_write_bytes_total_of_something_else 5\n\
                     etcd_disk_wal_write_bytes_total 3e+06\n\
                     etcd_debugging_snap_save_total_duration_seconds_count 2\n";
-        let vitals = Vitals::of_metrics(page);
+        let metrics = MemberMetrics::of_metrics(page);
         let connected = Some([Id(0xa1)].into());
-        assert_eq!(vitals, Vitals { connected, log_bytes: 1_000_000, ..Vitals::default() });
-        assert_eq!([0xa1, 0xa2, 0xa3].map(|id| vitals.cannot_reach(Id(id))), [false, true, true]);
-        assert!(!Vitals::of_metrics("404 page not found").cannot_reach(Id(0xa1)));
+        assert_eq!(metrics, MemberMetrics { connected, log_bytes: 1_000_000, ..MemberMetrics::default() });
+        assert_eq!([0xa1, 0xa2, 0xa3].map(|id| metrics.cannot_reach(Id(id))), [false, true, true]);
+        assert!(!MemberMetrics::of_metrics("404 page not found").cannot_reach(Id(0xa1)));
     }
 
     #[test]
