@@ -236,7 +236,7 @@ impl Source<'_> {
         let candidate = |member: &MemberFacts<'_>| {
             let status = match roster.complaint(member) {
                 Some(complaint) => Err(format!("{} {complaint}", member.name)),
-                None => Ok(member.answer()?.clone()),
+                None => Ok(member.response()?.clone()),
             };
             Some(Candidate { ordinal: member.ordinal, name: member.name.clone(), status })
         };
@@ -244,7 +244,7 @@ impl Source<'_> {
             roster.members().filter(|member| member.is_voter()).filter_map(candidate).collect();
         let sender = |ordinal: usize| {
             let member = roster.at(ordinal)?;
-            let bytes = u64::try_from(member.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
+            let bytes = u64::try_from(member.response()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
             Some(Sender { ordinal, pod: member.pod?, bytes })
         };
         // `Roster::complaint` has already checked the cluster ID and the alarms.

@@ -94,7 +94,7 @@ pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
 pub(crate) use approval::same_action::destroys_different_data;
-pub use approval::same_action::{action_hashes, is_left_of, not_ours, removed, resumes};
+pub use approval::same_action::{action_hashes, fields_set_by_others, is_left_of, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
 pub(crate) use check::{applications, eviction};
 pub use compare::predict::predict;
@@ -126,11 +126,11 @@ pub use model::safeguards::{settings_after_success, settings_before};
 pub use model::source::{FieldChange, Source};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode, WhyNoConsent};
+pub use objects::adjust::adjust_to_live;
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
-pub use objects::dry_runs::questions;
+pub use objects::dry_runs::objects_to_dry_run;
 pub use objects::immutable::never_changes;
 pub(crate) use objects::plaintext_stage::describe_unfinished_adoption;
-pub use objects::settle::settle;
 pub use offline::Against;
 pub use ownership::adopt::{adoptions, makers};
 pub use ownership::drift::{Drift, Drifted, SetBy, drift};
@@ -340,7 +340,7 @@ impl Draft {
 
     /// Returns true if the plan is blocked by a missing ServiceAccount. This happens briefly in a new namespace.
     pub(crate) fn lacks_service_account(&self, observed: &Observed) -> bool {
-        let mut rejections = observed.proposals.values().filter_map(|dry_run| dry_run.rejection());
+        let mut rejections = observed.dry_runs.values().filter_map(|dry_run| dry_run.rejection());
         self.blocked.iter().any(|blocked| blocked.is(Code::PodRefused))
             && rejections.any(model::admission_help::is_missing_service_account)
     }

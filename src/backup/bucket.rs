@@ -229,9 +229,9 @@ impl Bucket {
         let has_responded = Cell::new(false);
         let ask =
             async || match tokio::time::timeout(FIRST_RESPONSE_TIMEOUT, self.store.head(&probe_key)).await {
-                Ok(answer) => {
-                    has_responded.set(!answer.as_ref().is_err_and(outage::has_no_response));
-                    answer.map_err(|error| request_error(what(), &error))
+                Ok(response) => {
+                    has_responded.set(!response.as_ref().is_err_and(outage::has_no_response));
+                    response.map_err(|error| request_error(what(), &error))
                 }
                 Err(elapsed) => Err(Error::Refused { what: what(), reason: elapsed.to_string() }),
             };

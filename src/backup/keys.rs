@@ -49,7 +49,7 @@ pub enum Purpose {
 impl From<etcd::Error> for NotCompared {
     fn from(error: etcd::Error) -> Self {
         if error.is_transient() || error.is_ambiguous() {
-            NotCompared::NoAnswer(error.to_string())
+            NotCompared::NoResponse(error.to_string())
         } else {
             NotCompared::Failed(error.message(), None)
         }

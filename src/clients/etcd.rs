@@ -6,7 +6,6 @@
 //!
 //! This module knows nothing about Kubernetes and makes no decisions. It is the only user of `tonic`.
 
-mod answer;
 mod auth;
 mod change;
 mod channel;
@@ -19,6 +18,7 @@ mod login;
 mod metrics;
 mod pages;
 mod receiver;
+mod response;
 mod snapshot;
 mod source;
 mod tls;
@@ -33,7 +33,6 @@ use std::{io, sync::Arc};
 use futures::future::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-pub(crate) use answer::decode_stored_alarm;
 pub(crate) use auth::{decode_stored_role, decode_stored_user};
 pub use change::Change;
 pub use client::Client;
@@ -43,6 +42,7 @@ pub(crate) use http::fetch_body;
 pub use keys::KeyWrite;
 pub(crate) use keys::{Reach, Record};
 pub use receiver::{send_mark, send_snapshot};
+pub(crate) use response::decode_stored_alarm;
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
 pub(crate) use source::{Source, dial_tcp};
 pub use tls::{Hello, hello};

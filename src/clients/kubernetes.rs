@@ -8,7 +8,6 @@
 //! Requests and responses are plain JSON, because a typed read would drop the fields that a newer server has.
 
 mod adopt;
-mod answers;
 mod audit;
 mod backup_job;
 mod backup_test;
@@ -52,6 +51,7 @@ mod refusal;
 mod release;
 mod remove;
 mod request;
+mod response_cache;
 mod restore_template;
 mod secret;
 mod session;
@@ -63,7 +63,6 @@ mod volumes;
 mod webhook;
 mod write;
 
-pub use answers::Answers;
 pub(crate) use binding::BindingOutcome;
 pub(crate) use changes::Since;
 pub use clock::Clock;
@@ -74,6 +73,7 @@ pub use journal::Version;
 pub use lease::{Held, Lock};
 pub(crate) use probe::{Printed, ProbeFailure};
 pub use request::Heard;
+pub use response_cache::ResponseCache;
 pub use their_cluster::TheirCluster;
 pub use write::{Claimed, Expect};
 
@@ -121,8 +121,8 @@ impl Cluster {
     }
 
     /// Caches responses in `answers`, so that data shared by several stacks is fetched only once.
-    pub(crate) fn with_response_cache(mut self, answers: &Answers) -> Self {
-        self.http.answers = Some(answers.clone());
+    pub(crate) fn with_response_cache(mut self, cache: &ResponseCache) -> Self {
+        self.http.response_cache = Some(cache.clone());
         self
     }
 

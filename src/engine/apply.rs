@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{
     execute::{Person, Stop},
-    handle::{Handle, Proposal, Ready},
+    handle::{Handle, PendingApply, Ready},
     observe::Planned,
 };
 use crate::{
@@ -55,7 +55,7 @@ pub trait Supervisor {
     /// # Errors
     ///
     /// Fails unless the changed plan is approved, and has the allowances that it needs.
-    fn approve_changed_plan<'a>(&self, changed: Proposal<'a>) -> Result<Ready<'a>, Self::Abort>;
+    fn approve_changed_plan<'a>(&self, changed: PendingApply<'a>) -> Result<Ready<'a>, Self::Abort>;
 
     /// Reports why no step was started under the lock. `steps_before` counts the steps that came before the lock.
     fn on_refusal(&self, refused: &Refused, steps_before: usize) -> Self::Abort;
@@ -113,7 +113,7 @@ async fn run_under_lock<S: Supervisor>(
     Ok(match replanned {
         Replanned::Approved(planned) => execute(&planned, ready).await,
         Replanned::Changed(planned) => {
-            let changed = supervisor.approve_changed_plan(ready.propose_newer_plan(planned))?;
+            let changed = supervisor.approve_changed_plan(ready.pending_apply_for(planned))?;
             execute(changed.planned(), &changed).await
         }
     })

@@ -21,7 +21,7 @@ use super::{
 };
 use crate::{
     backup::snapshot,
-    clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
+    clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, ResponseCache, Writer},
     plan::move_in::{Stage, Unfinished},
     plan::{Action, Approval, Caller, Intent, NotApproved, Plan, SnapshotFile, WarningCode},
     stack::{Cloud, Stack},
@@ -43,7 +43,7 @@ pub struct Handle {
 }
 
 /// A plan that is meant to be applied.
-pub struct Proposal<'a> {
+pub struct PendingApply<'a> {
     /// The plan, with the desired and observed state behind it.
     pub planned: Planned,
     pub(super) file: &'a StackFile,
@@ -54,7 +54,7 @@ pub struct Proposal<'a> {
 
 /// A proposal that has passed the checks before a run.
 pub struct Ready<'a> {
-    pub(super) proposal: Proposal<'a>,
+    pub(super) pending: PendingApply<'a>,
     pub(super) digest: String,
 }
 
@@ -97,8 +97,8 @@ impl Handle {
     /// Returns a handle for reading many stacks in one pass. The handle caches the API responses that the stacks
     /// share. The cache is never refreshed, so do not apply plans with this handle.
     #[must_use]
-    pub fn sharing(self, answers: &Answers) -> Self {
-        Handle { cluster: self.cluster.with_response_cache(answers), ..self }
+    pub fn sharing(self, cache: &ResponseCache) -> Self {
+        Handle { cluster: self.cluster.with_response_cache(cache), ..self }
     }
 
     /// Returns the current time. Once the API server has responded, the time is corrected to match the server's
@@ -183,13 +183,13 @@ impl Handle {
     /// # Errors
     ///
     /// [`NotReady::Cluster`] or [`NotReady::Clock`].
-    pub async fn propose<'a>(
+    pub async fn plan_to_apply<'a>(
         &self,
         file: &'a StackFile,
         mut intent: Intent,
         mut caller: Caller,
         approval: Option<&'a Approval>,
-    ) -> Result<Proposal<'a>, NotReady> {
+    ) -> Result<PendingApply<'a>, NotReady> {
         let mut planned = self.plan(file, &intent, &caller).await?;
         // A later plan can come long after this one.
         caller.listed_backups = None;
@@ -208,11 +208,11 @@ impl Handle {
             planned = self.plan(file, &intent, &caller).await?;
         }
         intent.pin_key_revision(&planned.plan.resolved_intent);
-        Ok(Proposal { planned, file, intent, caller, approval })
+        Ok(PendingApply { planned, file, intent, caller, approval })
     }
 }
 
-impl<'a> Proposal<'a> {
+impl<'a> PendingApply<'a> {
     /// Returns the digest for the run to record. Fails unless the plan is approved and can be applied.
     pub(crate) fn digest(&self) -> Result<String, NotReady> {
         let Planned { plan, observed, .. } = &self.planned;
@@ -247,7 +247,7 @@ impl<'a> Proposal<'a> {
         }
         match find_missing_local_snapshot(plan) {
             Some(path) => Err(NotReady::NoSnapshot(path.to_owned())),
-            None => Ok(Some(Ready { proposal: self, digest })),
+            None => Ok(Some(Ready { pending: self, digest })),
         }
     }
 }
@@ -255,18 +255,18 @@ impl<'a> Proposal<'a> {
 impl<'a> Ready<'a> {
     /// The plan, with the desired and observed state behind it.
     pub fn planned(&self) -> &Planned {
-        &self.proposal.planned
+        &self.pending.planned
     }
 
     /// Returns the one-time operations that were requested.
     pub(crate) fn intent(&self) -> &Intent {
-        &self.proposal.intent
+        &self.pending.intent
     }
 
     /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
-    pub(super) fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
-        let Proposal { file, intent, caller, .. } = &self.proposal;
-        Proposal { planned, file, intent: intent.clone(), caller: caller.clone(), approval: None }
+    pub(super) fn pending_apply_for(&self, planned: Planned) -> PendingApply<'a> {
+        let PendingApply { file, intent, caller, .. } = &self.pending;
+        PendingApply { planned, file, intent: intent.clone(), caller: caller.clone(), approval: None }
     }
 }
 

@@ -31,7 +31,7 @@ use crate::{
 
 pub(crate) use beside::{Pulse, observe_for_guard};
 pub use planning::{Gathered, Purpose, gather};
-pub(crate) use planning::{gather_with_kept_defaults, observe_settled};
+pub(crate) use planning::{gather_with_kept_defaults, observe_adjusted};
 pub use snapshots::Backups;
 use survey::Survey;
 pub(crate) use their_cluster::adoption_blockers;

@@ -25,7 +25,7 @@ use crate::{
         object::ObjectKey,
         quantity::count,
     },
-    world::observed::{Lookup, Observed, Proposal},
+    world::observed::{DryRun, Lookup, Observed},
 };
 
 pub mod ambient;
@@ -100,7 +100,7 @@ pub fn run_preflight_checks(
             let Some(object) = object else { continue };
             let (check, blocker) = check_dry_run(name, &object.key, observed, adds_members);
             // Report an exceeded quota only once.
-            let rejection = observed.proposals.get(&object.key).and_then(Proposal::rejection);
+            let rejection = observed.dry_runs.get(&object.key).and_then(DryRun::rejection);
             let is_duplicate =
                 is_blocked_by_quota && rejection.is_some_and(admission_help::is_quota_exceeded);
             results.push((check, if is_duplicate { None } else { blocker }));
@@ -298,17 +298,17 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
         .objects
         .iter()
         .any(|(key, found)| is_own_namespace(key) && !matches!(found, Lookup::Absent));
-    match observed.proposals.get(key) {
+    match observed.dry_runs.get(key) {
         None if namespace_exists => unchecked(name, NOBODY_ASKED),
-        None | Some(Proposal::NamespaceMissing) => unchecked(
+        None | Some(DryRun::NamespaceMissing) => unchecked(
             name,
             "the namespace does not exist yet; this is checked again once it has been created",
         ),
-        Some(Proposal::Accepted { warnings, .. }) if !warnings.is_empty() => {
+        Some(DryRun::Accepted { warnings, .. }) if !warnings.is_empty() => {
             passed(name, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
         }
         // An exceeded quota only matters when adding members, because a restarted pod frees its own share first.
-        Some(Proposal::Rejected { message, .. })
+        Some(DryRun::Rejected { message, .. })
             if adds_members || !admission_help::is_quota_exceeded(message) =>
         {
             let blocked = if adds_members {
@@ -318,13 +318,9 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
             };
             (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
         }
-        Some(Proposal::Accepted { .. } | Proposal::Rejected { .. }) => {
-            passed(name, format!("{kind} dry-run"))
-        }
+        Some(DryRun::Accepted { .. } | DryRun::Rejected { .. }) => passed(name, format!("{kind} dry-run")),
         // The failure itself is reported in `Plan::unread`.
-        Some(Proposal::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
-        Some(Proposal::Conflict { .. } | Proposal::Exists) => {
-            unchecked(name, format!("{kind} already exists"))
-        }
+        Some(DryRun::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
+        Some(DryRun::Conflict { .. } | DryRun::Exists) => unchecked(name, format!("{kind} already exists")),
     }
 }

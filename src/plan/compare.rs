@@ -39,12 +39,12 @@ use crate::{
         message::message,
         object::{Object, ObjectKey},
     },
-    world::observed::{Live, Lookup, Members, Observed, Proposal, Unread},
+    world::observed::{DryRun, Live, Lookup, Members, Observed, Unread},
 };
 
-mod answer;
 mod clients;
 mod disk;
+mod dry_run;
 mod existing;
 mod memory;
 mod mesh;
@@ -183,8 +183,8 @@ pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<
 fn failed_dry_runs(context: PlanContext<'_>) -> impl Iterator<Item = Unread> {
     let PlanContext { desired, observed, .. } = context;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_pvc(desired, &observed.live));
-    next.map(|object| object.key).filter_map(|key| match observed.proposals.get(&key)? {
-        Proposal::Failed(reason) => Some(Unread::check(format!("`{key}`"), reason)),
+    next.map(|object| object.key).filter_map(|key| match observed.dry_runs.get(&key)? {
+        DryRun::Failed(reason) => Some(Unread::check(format!("`{key}`"), reason)),
         _ => None,
     })
 }

@@ -224,7 +224,7 @@ fn is_down_with_sound_volume(member: &MemberFacts<'_>) -> bool {
     let is_learner = member.listed.is_some_and(|entry| entry.role == Role::Learner);
     let has_fault =
         member.cannot_start_again() || member.recorded_pvc_problem().is_some() || member.is_out_of_disk();
-    member.record.is_some() && !is_learner && member.answer().is_none() && !has_fault
+    member.record.is_some() && !is_learner && member.response().is_none() && !has_fault
 }
 
 /// Tells the user to wait or to revert if a plan meets a member that a run has restarted. The usual help for an
@@ -272,7 +272,7 @@ fn restarting_member<'a>(
     now: Timestamp,
 ) -> Option<&'a str> {
     let run = live.journal.found().and_then(Journal::unfinished)?;
-    let is_down = |member: &&MemberFacts<'_>| member.record.is_some() && member.answer().is_none();
+    let is_down = |member: &&MemberFacts<'_>| member.record.is_some() && member.response().is_none();
     let down = Vec::from_iter(roster.members().filter(is_down));
     let [member] = down.as_slice() else { return None };
     let is_recent = |at: Timestamp| now.duration_since(at) < RESTART_TIME;

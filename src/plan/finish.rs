@@ -26,9 +26,9 @@ use crate::{
 /// Everything that a plan depends on.
 #[derive(Clone, Copy)]
 pub struct PlanInputs<'a> {
-    /// The desired state, as [`settle`](super::settle()) returns it.
+    /// The desired state, as [`adjust_to_live`](super::adjust_to_live()) returns it.
     pub desired: &'a Desired,
-    /// The observed state, with the result of each dry run that [`questions`](super::questions()) lists. Its journal
+    /// The observed state, with the result of each dry run that [`objects_to_dry_run`](super::questions()) lists. Its journal
     /// holds the previous stack file.
     pub observed: &'a Observed,
     /// The requested one-time operations.

@@ -96,7 +96,7 @@ struct GuardContext<'a> {
 
 /// Decides what the guard does and reports after one observation.
 ///
-/// `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a dry-run result or
+/// `desired` is the approved stack after [`adjust_to_live`](super::adjust_to_live()), and `observed` has a dry-run result or
 /// prediction for each of its objects. `waits` carries state between observations, so pass the same value to every
 /// call.
 pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {

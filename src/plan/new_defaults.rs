@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::{
     Action, Blocked, Code, Cost, Draft, Intent, Warning, WarningCode, data::restore, model::facts::replicas,
-    objects::settle::settle_with_new_defaults,
+    objects::adjust::adjust_with_new_defaults,
 };
 use crate::{
     desired::{DISK, Desired, NewDefault},
@@ -30,7 +30,7 @@ pub fn renewed(
     }
     let restores = restore::pending(kept, live, &plan.resolved_intent).is_some();
     (intent.restart || restores || deletes_every_pod(kept, plan, live))
-        .then(|| settle_with_new_defaults(wanted, live))
+        .then(|| adjust_with_new_defaults(wanted, live))
 }
 
 /// Which defaults a plan uses.

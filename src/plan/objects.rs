@@ -1,5 +1,6 @@
 //! Works out which body to apply for each Kubernetes object, and predicts what the API server will store.
 
+pub mod adjust;
 pub mod as_applied;
 pub mod between_moves;
 pub mod changes_by_moves;
@@ -10,6 +11,5 @@ pub mod plaintext_stage;
 pub mod quantities;
 pub mod recreate;
 pub mod same_value;
-pub mod settle;
 mod size;
 pub mod versions;

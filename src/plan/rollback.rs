@@ -47,7 +47,7 @@ impl<'a> Previous<'a> {
             return None;
         }
         let stack = parse_applied_stack(&run.stack)?;
-        Some(Previous { run, desired: super::settle(&desired(&stack), live) })
+        Some(Previous { run, desired: super::adjust_to_live(&desired(&stack), live) })
     }
 }
 

@@ -17,7 +17,7 @@ use crate::{
     desired::{Desired, Names, ORDINALS},
     value::{certificate::Side, message::message, object::ObjectKey},
     world::{
-        observed::{EtcdState, Lookup, Observed, Pod, Proposal},
+        observed::{DryRun, EtcdState, Lookup, Observed, Pod},
         roster::Roster,
         rules::{
             admission::{self, Admission},
@@ -242,14 +242,14 @@ fn ordinal_to_dry_run(observed: &Observed, stops: &[Stop]) -> Option<usize> {
 ///
 /// A plan that adds pods or changes the pod template has its own dry run. We prefer that one, because it uses
 /// the template that the members will restart with.
-fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a Proposal> {
+fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a DryRun> {
     if let Some(pod) = next_pod(desired, &observed.live)
-        && let Some(response) = observed.proposals.get(&pod.key)
+        && let Some(response) = observed.dry_runs.get(&pod.key)
     {
         return Some(response);
     }
     let ordinal = ordinal_to_dry_run(observed, stops)?;
-    observed.proposals.get(&desired.names.pod(ordinal))
+    observed.dry_runs.get(&desired.names.pod(ordinal))
 }
 
 /// Checks every stop in the plan, and adds the results to its `blocked`, `warnings` and `checks`.
@@ -307,7 +307,7 @@ fn shared_evidence<'a>(
     desired: &'a Desired,
     observed: &'a Observed,
     roster: &'a Roster<'_>,
-    dry_run: Option<&'a Proposal>,
+    dry_run: Option<&'a DryRun>,
     now: Timestamp,
 ) -> Evidence<'a> {
     let mut evidence = Evidence {
@@ -497,7 +497,7 @@ fn missing_peer_metrics(etcd_state: &EtcdState) -> Option<String> {
 ///
 /// `current_pod` still counts against any ResourceQuota during the dry run. It will be deleted before its
 /// replacement is created, so we credit its share back.
-fn admission_check(dry_run: Option<&Proposal>, current_pod: Option<&Pod>) -> Check {
+fn admission_check(dry_run: Option<&DryRun>, current_pod: Option<&Pod>) -> Check {
     let verdict = match dry_run {
         Some(response) => admission::of_replacement_pod(response, current_pod.map(|pod| &pod.counted)),
         None => Admission::Unknown(NOBODY_ASKED),

@@ -47,8 +47,9 @@ fn has_applied_current_file(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
     // Compare as JSON, which omits the location of the stack file.
     let wanted = serde_json::json!(wanted.stack);
-    applied
-        .is_ok_and(|checked| serde_json::json!(plan::settle(&desired(&checked.stack), live).stack) == wanted)
+    applied.is_ok_and(|checked| {
+        serde_json::json!(plan::adjust_to_live(&desired(&checked.stack), live).stack) == wanted
+    })
 }
 
 /// Returns the latest changes from these sources: drift, Secrets, foreign NetworkPolicies, the last run, pods and

@@ -138,7 +138,7 @@ pub enum NotCompared {
     /// Any other failure, with an error message and optional advice.
     Failed(Message, Option<Message>),
     /// A member is currently unresponsive.
-    NoAnswer(String),
+    NoResponse(String),
 }
 
 /// Estimates the bytes that one key and its value add to a transaction. The key counts twice, because it also appears

@@ -464,7 +464,7 @@ impl LeaseHolder {
 /// The result of a server-side dry run for one object.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Proposal {
+pub enum DryRun {
     /// The server would accept the object.
     Accepted {
         /// The object that would be stored, without Secret values.
@@ -477,7 +477,7 @@ pub enum Proposal {
         /// The conflicting fields.
         conflicts: Vec<Conflict>,
         /// The dry-run result when all conflicting fields are taken.
-        forced: Box<Proposal>,
+        forced: Box<DryRun>,
     },
     /// A pod or PVC with that name already exists.
     Exists,
@@ -494,11 +494,11 @@ pub enum Proposal {
     Failed(String),
 }
 
-impl Proposal {
+impl DryRun {
     /// The API server's message, if it would reject the object.
     pub(crate) fn rejection(&self) -> Option<&str> {
         match self {
-            Proposal::Rejected { message, .. } => Some(message),
+            DryRun::Rejected { message, .. } => Some(message),
             _ => None,
         }
     }
@@ -506,8 +506,8 @@ impl Proposal {
     /// The object that would be stored if all foreign fields were taken.
     pub fn stored(&self) -> Option<&Object> {
         match self {
-            Proposal::Accepted { object, .. } => Some(object),
-            Proposal::Conflict { forced, .. } => forced.stored(),
+            DryRun::Accepted { object, .. } => Some(object),
+            DryRun::Conflict { forced, .. } => forced.stored(),
             _ => None,
         }
     }
@@ -529,7 +529,8 @@ pub struct Observed {
     pub live: Live,
     /// The dry-run result for each object. For a member's missing pod, the entry instead holds the response that the
     /// StatefulSet controller got when it last tried to create the pod.
-    pub proposals: BTreeMap<ObjectKey, Proposal>,
+    #[serde(rename = "proposals")]
+    pub dry_runs: BTreeMap<ObjectKey, DryRun>,
     /// What etcd reports.
     pub members: Members,
     /// The results of TLS handshakes with running members, by pod name.

@@ -132,7 +132,7 @@ impl Recording {
     ///
     /// Returns one message for each required read that failed. A recording must be complete.
     pub fn of(stack: &str, namespace: &str, observed: &Observed) -> Result<Recording, Vec<String>> {
-        let Observed { live, members, handshakes, proposals: _ } = observed;
+        let Observed { live, members, handshakes, dry_runs: _ } = observed;
         let unread = describe_failed_reads(live, members);
         if !unread.is_empty() {
             return Err(unread);
@@ -231,7 +231,7 @@ impl Recording {
     pub fn observed(&self) -> Observed {
         Observed {
             live: self.live(),
-            proposals: BTreeMap::new(),
+            dry_runs: BTreeMap::new(),
             members: self.etcd.as_ref().map_or(Members::NotRunning, Etcd::members),
             handshakes: self.handshakes.clone(),
         }

@@ -11,9 +11,7 @@ use crate::{
     desired::{Names, ORDINALS},
     value::member::{Ailment, Alarm, Id, Member, Role, Status, quorum, same_address},
     world::{
-        observed::{
-            EtcdState, Members, Node, Observed, Pod, Proposal, Pvc, Trouble, journal::RecordedMember,
-        },
+        observed::{DryRun, EtcdState, Members, Node, Observed, Pod, Pvc, Trouble, journal::RecordedMember},
         rules::{health, links},
     },
 };
@@ -85,8 +83,8 @@ impl<'a> Roster<'a> {
                 listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
                 status: etcd_state.and_then(|etcd_state| etcd_state.statuses.get(&name)),
                 pod,
-                refusal: match observed.proposals.get(&names.pod(ordinal)) {
-                    Some(Proposal::Rejected { message, .. }) if pod.is_none() && ordinal < replicas => {
+                refusal: match observed.dry_runs.get(&names.pod(ordinal)) {
+                    Some(DryRun::Rejected { message, .. }) if pod.is_none() && ordinal < replicas => {
                         Some(message)
                     }
                     _ => None,
@@ -178,8 +176,8 @@ impl<'a> Roster<'a> {
     }
 
     /// Whether at least one member responds, with or without a quorum.
-    pub fn has_answers(&self) -> bool {
-        self.members().any(|member| member.answer().is_some())
+    pub fn has_responses(&self) -> bool {
+        self.members().any(|member| member.response().is_some())
     }
 
     /// Whether some member appears to serve clients even though this tool could not query any member. Such a cluster
@@ -267,7 +265,7 @@ impl MemberFacts<'_> {
     }
 
     /// Returns the member's etcd status, or `None` if it did not respond or was not queried.
-    pub fn answer(&self) -> Option<&Status> {
+    pub fn response(&self) -> Option<&Status> {
         self.status?.as_ref().ok()
     }
 }

@@ -118,8 +118,8 @@ async fn signed(server: &Server, request: Request<Incoming>) -> Response<String>
     let data = format!("@{}", file.path().display());
     let arguments =
         ["-i", "-X", head.method.as_str(), "-H", "Expect:", "-H", "Content-Type:", "--data-binary", &data];
-    let answer = server.curl(&path[1..], &arguments);
-    let (headers, body) = answer.split_once("\r\n\r\n").expect("an answer");
+    let response = server.curl(&path[1..], &arguments);
+    let (headers, body) = response.split_once("\r\n\r\n").expect("an answer");
     let tag = headers
         .lines()
         .find_map(|line| line.split_once(": ").filter(|(name, _)| name.eq_ignore_ascii_case("etag")));
@@ -139,7 +139,7 @@ async fn gcs_client_stores_a_snapshot_with_a_multipart_upload() {
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
             let behind = behind.clone();
-            let answer = service_fn(move |request: Request<Incoming>| {
+            let service = service_fn(move |request: Request<Incoming>| {
                 let behind = behind.clone();
                 async move {
                     match request.method().as_str() {
@@ -148,7 +148,7 @@ async fn gcs_client_stores_a_snapshot_with_a_multipart_upload() {
                     }
                 }
             });
-            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), answer));
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service));
         }
     });
     let below = "gs://backups/etcd".parse().expect("an address");

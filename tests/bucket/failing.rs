@@ -17,7 +17,7 @@ use crate::{
     streaming::value,
 };
 
-fn answer(status: u16, body: &str) -> Vec<u8> {
+fn http_response(status: u16, body: &str) -> Vec<u8> {
     format!("HTTP/1.1 {status} -\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}", body.len()).into()
 }
 
@@ -33,12 +33,12 @@ fn proxy(rig: &Rig, mut reply: impl FnMut(&str, &dyn Fn() -> Vec<u8>) -> Vec<u8>
         let mut request = format!("{}\r\nconnection: close\r\n\r\n", head.join("\r\n")).into_bytes();
         reader.take(length.unwrap_or(0)).read_to_end(&mut request)?;
         let forward = || {
-            let mut answer = Vec::new();
+            let mut response = Vec::new();
             let server = TcpStream::connect(("127.0.0.1", port));
             drop(server.and_then(|mut server| {
-                server.write_all(&request).and_then(|()| server.read_to_end(&mut answer))
+                server.write_all(&request).and_then(|()| server.read_to_end(&mut response))
             }));
-            answer
+            response
         };
         (&client).write_all(&reply(head.first().ok_or(io::ErrorKind::UnexpectedEof)?, &forward))
     };
@@ -52,7 +52,7 @@ async fn streamer_continues_when_a_write_once_bucket_loses_the_response_to_an_up
     let (rig, mut stored) = (Rig::new(&versions()[1], 1).await, BTreeSet::new());
     let url = proxy(&rig, move |request, forward| match request.starts_with("PUT") {
         true if stored.insert(request.to_owned()) => forward()[..0].to_vec(),
-        true => answer(403, "<Error><Code>AccessDenied</Code></Error>"),
+        true => http_response(403, "<Error><Code>AccessDenied</Code></Error>"),
         false => forward(),
     });
     let _streamer = rig.streamer_of("spool", &rig.members, &url);
@@ -69,7 +69,11 @@ async fn soak_streamer_with_an_expired_token_exits_and_keeps_its_segments() {
     let (rig, has_expired) = (Rig::new(&versions()[1], 1).await, Arc::new(AtomicBool::new(false)));
     let expired = has_expired.clone();
     let url = proxy(&rig, move |_, forward| {
-        if expired.load(SeqCst) { answer(400, "<Error><Code>ExpiredToken</Code></Error>") } else { forward() }
+        if expired.load(SeqCst) {
+            http_response(400, "<Error><Code>ExpiredToken</Code></Error>")
+        } else {
+            forward()
+        }
     });
     let mut streamer = rig.streamer_of("spool", &rig.members, &url);
     rig.has_stored(1, 1);

@@ -117,9 +117,9 @@ impl Server {
         curl.args(["--user", &format!("test:{SECRET}"), "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]);
         let output =
             curl.args(arguments).arg(format!("{}/{path}", self.url())).output().expect("curl starts");
-        let answer = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(output.status.success(), "{answer}");
-        answer
+        let response = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert!(output.status.success(), "{response}");
+        response
     }
 }
 

@@ -36,15 +36,15 @@ pub async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Sen
             let judge = judge.clone();
             tokio::spawn(async move {
                 let mut server = TcpStream::connect(("127.0.0.1", to)).await.ok()?;
-                let (mut question, mut answer) = (vec![0; 65536], vec![0; 65536]);
+                let (mut request, mut response) = (vec![0; 65536], vec![0; 65536]);
                 loop {
-                    let (piece, is_answer) = tokio::select! {
-                        read = client.read(&mut question) => (&question[..read.ok()?], false),
-                        read = server.read(&mut answer) => (&answer[..read.ok()?], true),
+                    let (piece, is_response) = tokio::select! {
+                        read = client.read(&mut request) => (&request[..read.ok()?], false),
+                        read = server.read(&mut response) => (&response[..read.ok()?], true),
                     };
-                    match judge(piece, is_answer) {
+                    match judge(piece, is_response) {
                         _ if piece.is_empty() => return None,
-                        Verdict::Pass if is_answer => client.write_all(piece).await.ok()?,
+                        Verdict::Pass if is_response => client.write_all(piece).await.ok()?,
                         Verdict::Pass => server.write_all(piece).await.ok()?,
                         Verdict::Cut => return None,
                         Verdict::Unavailable => {
@@ -114,10 +114,10 @@ async fn s3_upload_and_download_resume_after_broken_connections() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let passed = Arc::new([AtomicUsize::new(0), AtomicUsize::new(0)]);
     let counted = passed.clone();
-    let breaking = proxy(&server, move |piece, is_answer| {
+    let breaking = proxy(&server, move |piece, is_response| {
         let (every, before) = (
-            if is_answer { 3 << 20 } else { 20 << 20 },
-            counted[usize::from(is_answer)].fetch_add(piece.len(), SeqCst),
+            if is_response { 3 << 20 } else { 20 << 20 },
+            counted[usize::from(is_response)].fetch_add(piece.len(), SeqCst),
         );
         if before / every == (before + piece.len()) / every { Verdict::Pass } else { Verdict::Cut }
     });

@@ -44,7 +44,7 @@ pub fn write_kubeconfig(dir: &Path, cluster: &Value, user: &Value) {
 }
 
 /// Starts a server that answers every request with this function, and returns its URL.
-pub fn server(answer: fn(&mut TcpStream, &str) -> std::io::Result<()>) -> String {
+pub fn server(respond: fn(&mut TcpStream, &str) -> std::io::Result<()>) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("an address"));
     std::thread::spawn(move || {
@@ -52,7 +52,7 @@ pub fn server(answer: fn(&mut TcpStream, &str) -> std::io::Result<()>) -> String
             let mut request = [0; 8192];
             let length = stream.read(&mut request).unwrap_or(0);
             // The tool hangs up when it has read enough.
-            let _hung_up = answer(&mut stream, &String::from_utf8_lossy(&request[..length]));
+            let _hung_up = respond(&mut stream, &String::from_utf8_lossy(&request[..length]));
             let _closed = stream.shutdown(Shutdown::Write);
         }
     });

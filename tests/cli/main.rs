@@ -442,8 +442,8 @@ fn a_plan_is_printed_in_the_requested_format() {
         (&["good.toml", "--json", "--format", "markdown"][..], "--format"),
         (&["good.toml", "--drift", "--format", "markdown"], "leave out `--format`"),
     ] {
-        let (answer, error) = printed(arguments);
-        assert!(answer.is_empty() && error.contains(why), "{error}");
+        let (stdout, error) = printed(arguments);
+        assert!(stdout.is_empty() && error.contains(why), "{error}");
     }
 }
 

@@ -45,7 +45,7 @@ async fn eventually_not(mut ask: impl AsyncFnMut() -> Result<(), Error>) -> Resu
             Err(error) if error.is_transient() => {
                 tokio::time::sleep(std::time::Duration::from_millis(100)).await
             }
-            answer => return answer,
+            response => return response,
         }
     }
 }

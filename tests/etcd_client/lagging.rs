@@ -76,8 +76,8 @@ async fn pass(
     let length = asker.read(&mut head).await?;
     member.write_all(&head[..length]).await?;
     let head = String::from_utf8_lossy(&head[..length]).to_lowercase();
-    let ((mut questions, mut answers), (mut from, mut into)) = (asker.split(), member.split());
-    let up = copy(&mut questions, &mut into);
+    let ((mut requests, mut responses), (mut from, mut into)) = (asker.split(), member.split());
+    let up = copy(&mut requests, &mut into);
     let down = async {
         let mut piece = vec![0; 64 << 10];
         loop {
@@ -88,7 +88,7 @@ async fn pass(
             if length == 0 || held.wait_for(by).await.is_err() {
                 return std::io::Result::Ok(());
             }
-            answers.write_all(&piece[..length]).await?;
+            responses.write_all(&piece[..length]).await?;
         }
     };
     tokio::select! { _ = up => Ok(()), ended = down => ended }

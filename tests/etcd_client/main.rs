@@ -242,7 +242,7 @@ async fn eventually<T>(mut ask: impl AsyncFnMut() -> Result<T, Error>) -> T {
     let until = Instant::now() + Duration::from_secs(30);
     loop {
         match ask().await {
-            Ok(answer) => return answer,
+            Ok(response) => return response,
             Err(error) if Instant::now() > until => panic!("{error:?}"),
             Err(_) => tokio::time::sleep(Duration::from_millis(200)).await,
         }

@@ -33,7 +33,7 @@ async fn interrupted_snapshot_transfer_leaves_no_file_and_a_retry_succeeds() {
 #[tokio::test]
 async fn snapshot_transfer_succeeds_only_if_the_response_shows_that_etcd_kept_the_file() {
     let etcd = World::new().first_member();
-    for (answer, is_kept) in [
+    for (response, is_kept) in [
         (Some((204, "")), true),
         (Some((500, "cannot process message to mismatch member")), true),
         (Some((500, "no space left on device")), false),
@@ -45,19 +45,19 @@ async fn snapshot_transfer_succeeds_only_if_the_response_shows_that_etcd_kept_th
         let dial = etcd.dial(listener.local_addr().unwrap().port());
         let serve = async {
             // The mark of its arrival takes two requests as well.
-            for answer in [Some((200, "[]")), answer].repeat(1 + usize::from(is_kept)) {
+            for response in [Some((200, "[]")), response].repeat(1 + usize::from(is_kept)) {
                 let reply = service_fn(|request: Request<Incoming>| async move {
                     request.into_body().collect().await.unwrap();
-                    let (status, words) = answer.ok_or("broken off")?;
+                    let (status, words) = response.ok_or("broken off")?;
                     let head = Response::builder().status(status).header("x-etcd-cluster-id", "c1");
                     Ok::<_, &str>(head.body(words.to_owned()).unwrap())
                 });
                 let stream = TokioIo::new(listener.accept().await.unwrap().0);
                 let served = http1::Builder::new().keep_alive(false).serve_connection(stream, reply).await;
-                assert_eq!(served.is_ok(), answer.is_some());
+                assert_eq!(served.is_ok(), response.is_some());
             }
         };
         let (sent, ()) = tokio::join!(send_snapshot(&dial, &b"data"[..], 4), serve);
-        assert_eq!(sent.is_ok(), is_kept, "{answer:?}: {sent:?}");
+        assert_eq!(sent.is_ok(), is_kept, "{response:?}: {sent:?}");
     }
 }

@@ -152,14 +152,14 @@ impl Half {
                 let mut far = TcpStream::connect(("127.0.0.1", port)).await?;
                 let (near, middle) = duplex(64 << 10);
                 tokio::spawn(async move {
-                    let (mut answers, mut questions) = far.split();
+                    let (mut responses, mut requests) = far.split();
                     let (mut asked, mut answered) = split(middle);
-                    let up = copy(&mut asked, &mut questions);
+                    let up = copy(&mut asked, &mut requests);
                     let down = async {
-                        copy(&mut (&mut answers).take(bytes as u64), &mut answered).await?;
+                        copy(&mut (&mut responses).take(bytes as u64), &mut answered).await?;
                         half.reached.notify_one();
                         half.go_on.notified().await;
-                        copy(&mut answers, &mut answered).await
+                        copy(&mut responses, &mut answered).await
                     };
                     tokio::select! { _ = up => (), _ = down => () }
                 });

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::server::{Answer, Asked, Rules, Server};
+use crate::server::{Asked, MockResponse, Rules, Server};
 
 pub const HEAD: &str = "41d9e0a1c2b3d4e5f60718293a4b5c6d7e8f9012";
 pub const BASE: &str = "9be2f10000000000000000000000000000000000";
@@ -88,7 +88,7 @@ impl Default for GitHub {
 const COMMENTS: &str = "/repos/acme/etcd/issues/7/comments";
 
 impl Rules for GitHub {
-    fn answer(&mut self, asked: &Asked) -> Answer {
+    fn answer(&mut self, asked: &Asked) -> MockResponse {
         if let Some(refusal) = headers(asked) {
             return refusal;
         }
@@ -114,11 +114,11 @@ impl Rules for GitHub {
 }
 
 /// <https://docs.github.com/en/rest/using-the-rest-api/getting-started-with-the-rest-api#headers>
-fn headers(asked: &Asked) -> Option<Answer> {
+fn headers(asked: &Asked) -> Option<MockResponse> {
     if asked.header("user-agent").is_none_or(str::is_empty) {
         let body = "Request forbidden by administrative rules. Please make sure your request has a \
                     User-Agent header";
-        return Some(Answer { status: 403, headers: Vec::new(), body: body.to_owned() });
+        return Some(MockResponse { status: 403, headers: Vec::new(), body: body.to_owned() });
     }
     if asked.header("accept") != Some("application/vnd.github+json") {
         return Some(refusal(415, "Unsupported 'Accept' header"));
@@ -128,9 +128,9 @@ fn headers(asked: &Asked) -> Option<Answer> {
         .then(|| refusal(400, "The API version is not supported"))
 }
 
-pub fn refusal(status: u16, message: &str) -> Answer {
+pub fn refusal(status: u16, message: &str) -> MockResponse {
     let page = "https://docs.github.com/rest";
-    Answer::json(
+    MockResponse::json(
         status,
         json!({ "message": message, "documentation_url": page, "status": status.to_string() }),
     )
@@ -156,7 +156,7 @@ impl GitHub {
         id
     }
 
-    fn read(&self, asked: &Asked, rest: &[&str]) -> Answer {
+    fn read(&self, asked: &Asked, rest: &[&str]) -> MockResponse {
         // https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files
         let files = |name| paged(asked, vec![json!({ "filename": name, "status": "modified" })]);
         let mut later = self.pull();
@@ -164,14 +164,14 @@ impl GitHub {
         match rest {
             ["pulls", "7", "files"] => files(Some("infra/orders.toml")),
             ["pulls" | "issues", "8", ..] if self.later.is_none() => refusal(404, "Not Found"),
-            ["pulls", "8"] => Answer::json(200, later),
+            ["pulls", "8"] => MockResponse::json(200, later),
             ["pulls", "8", "files"] => files(self.later),
             ["issues", "8", "comments"] | ["pulls", "8", "reviews"] => paged(asked, Vec::new()),
             ["commits", LATER | "a-commit-of-8", "pulls"] if self.later.is_some() => {
                 paged(asked, vec![later])
             }
             ["issues", "7", "comments"] => paged(asked, self.comments.iter().map(shown).collect()),
-            ["pulls", "7"] => Answer::json(200, self.pull()),
+            ["pulls", "7"] => MockResponse::json(200, self.pull()),
             ["pulls", "7", "reviews"] => paged(asked, self.reviews.iter().map(review).collect()),
             ["commits", commit, "pulls"] if self.merged && *commit == self.merge => {
                 paged(asked, vec![self.pull()])
@@ -180,7 +180,9 @@ impl GitHub {
             // https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
             ["collaborators", user, "permission"] => {
                 match self.levels.get(user.replace("%5Bbot%5D", "[bot]").as_str()) {
-                    Some(level) => Answer::json(200, json!({ "permission": level, "role_name": level })),
+                    Some(level) => {
+                        MockResponse::json(200, json!({ "permission": level, "role_name": level }))
+                    }
                     None => refusal(404, "Not Found"),
                 }
             }
@@ -203,19 +205,19 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#create-an-issue-comment>
-    fn create(&mut self, asked: &Asked, login: &str) -> Answer {
+    fn create(&mut self, asked: &Asked, login: &str) -> MockResponse {
         match body(asked) {
             Err(refusal) => refusal,
             Ok(text) => {
                 let id = self.add(login, &text);
                 let made = self.comments.iter().find(|one| one.id == id).map(shown);
-                Answer::json(201, json!(made))
+                MockResponse::json(201, json!(made))
             }
         }
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#update-an-issue-comment>
-    fn update(&mut self, asked: &Asked, id: &str, login: &str) -> Answer {
+    fn update(&mut self, asked: &Asked, id: &str, login: &str) -> MockResponse {
         self.now += 1;
         let now = self.now;
         let found = self.comments.iter_mut().find(|one| one.id.to_string() == id);
@@ -224,14 +226,14 @@ impl GitHub {
             (_, Err(refusal)) => refusal,
             (Some(one), Ok(text)) => {
                 (one.body, one.updated_at, one.editor) = (text, now, Some(login.to_owned()));
-                Answer::json(200, shown(one))
+                MockResponse::json(200, shown(one))
             }
         }
     }
 
     /// Those queries that are asked here; any other field is unknown.
     /// <https://docs.github.com/en/graphql/reference/objects#issuecomment>
-    fn graphql(&mut self, asked: &Asked, login: &str, writes: bool) -> Answer {
+    fn graphql(&mut self, asked: &Asked, login: &str, writes: bool) -> MockResponse {
         const KNOWN: &[&str] = &[
             "query",
             "mutation",
@@ -257,7 +259,7 @@ impl GitHub {
             return refusal(400, "Problems parsing JSON");
         };
         let error = |kind: &str, message: &str| {
-            Answer::json(200, json!({ "data": null, "errors": [{ "type": kind, "message": message }] }))
+            MockResponse::json(200, json!({ "data": null, "errors": [{ "type": kind, "message": message }] }))
         };
         let query = sent["query"].as_str().unwrap_or_default();
         let words = query.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
@@ -266,7 +268,7 @@ impl GitHub {
         }
         let variables = &sent["variables"];
         if query.contains("viewer") {
-            Answer::json(200, json!({ "data": { "viewer": { "login": login } } }))
+            MockResponse::json(200, json!({ "data": { "viewer": { "login": login } } }))
         } else if query.contains("nodes(ids: $ids)") {
             let ids: Vec<&str> =
                 variables["ids"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
@@ -275,7 +277,7 @@ impl GitHub {
                 return error("ARGUMENT_LIMIT", "You may not provide more than 100 node ids");
             }
             let nodes: Vec<Value> = ids.iter().map(|id| self.node(id)).collect();
-            Answer::json(200, json!({ "data": { "nodes": nodes } }))
+            MockResponse::json(200, json!({ "data": { "nodes": nodes } }))
         } else if query.contains("minimizeComment") && !writes {
             error("FORBIDDEN", "Resource not accessible by integration")
         } else if query.contains("minimizeComment") {
@@ -284,7 +286,7 @@ impl GitHub {
                 Some(one) => {
                     one.is_minimized = true;
                     let done = json!({ "minimizedComment": { "isMinimized": true } });
-                    Answer::json(200, json!({ "data": { "minimizeComment": done } }))
+                    MockResponse::json(200, json!({ "data": { "minimizeComment": done } }))
                 }
             }
         } else {
@@ -341,7 +343,7 @@ fn review(one: &Review) -> Value {
 
 /// The text of a comment. What is too long is refused in these words
 /// (seen in `suzuki-shunsuke/github-comment#124`, `easybuilders/easybuild-easyconfigs#24647`).
-fn body(asked: &Asked) -> Result<String, Answer> {
+fn body(asked: &Asked) -> Result<String, MockResponse> {
     let sent: Value = serde_json::from_str(&asked.body).map_err(|_| refusal(400, "Problems parsing JSON"))?;
     let object = sent.as_object().ok_or_else(|| refusal(400, "Body should be a JSON object"))?;
     let text = object.get("body").and_then(Value::as_str).ok_or_else(|| refusal(422, "Invalid request."))?;
@@ -359,23 +361,23 @@ fn body(asked: &Asked) -> Result<String, Answer> {
     });
     let page = "https://docs.github.com/rest/issues/comments#create-an-issue-comment";
     let body = json!({ "message": "Validation Failed", "errors": [error], "documentation_url": page, "status": "422" });
-    Err(Answer::json(422, body))
+    Err(MockResponse::json(422, body))
 }
 
 /// Thirty a page, at most a hundred, and a link to the next.
 /// <https://docs.github.com/en/rest/using-the-rest-api/using-pagination-in-the-rest-api>
-fn paged(asked: &Asked, all: Vec<Value>) -> Answer {
+fn paged(asked: &Asked, all: Vec<Value>) -> MockResponse {
     if asked.query.iter().any(|(name, _)| !["per_page", "page"].contains(&name.as_str())) {
         return refusal(422, "Invalid request.");
     }
     let (size, page) = (asked.number("per_page", 30).clamp(1, 100), asked.number("page", 1).max(1));
     let some: Vec<&Value> = all.iter().skip((page - 1) * size).take(size).collect();
-    let answer = Answer::json(200, json!(some));
+    let response = MockResponse::json(200, json!(some));
     if page * size >= all.len() {
-        return answer;
+        return response;
     }
     let link = |page: usize, rel: &str| {
         format!("<https://api.github.com{}?per_page={size}&page={page}>; rel=\"{rel}\"", asked.path)
     };
-    answer.with("link", format!("{}, {}", link(page + 1, "next"), link(all.len().div_ceil(size), "last")))
+    response.with("link", format!("{}, {}", link(page + 1, "next"), link(all.len().div_ceil(size), "last")))
 }

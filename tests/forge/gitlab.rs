@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::{
     github::{HEAD, MERGE},
-    server::{Answer, Asked, Rules},
+    server::{Asked, MockResponse, Rules},
 };
 
 /// The user of a project access token.
@@ -64,7 +64,7 @@ impl Default for GitLab {
 }
 
 impl Rules for GitLab {
-    fn answer(&mut self, asked: &Asked) -> Answer {
+    fn answer(&mut self, asked: &Asked) -> MockResponse {
         let Some((id, name, writes)) =
             asked.header("private-token").and_then(|token| self.tokens.get(token)).copied()
         else {
@@ -73,11 +73,11 @@ impl Rules for GitLab {
         let parts: Vec<&str> = asked.path.trim_start_matches('/').split('/').collect();
         let ["api", "v4", rest @ ..] = parts.as_slice() else { return unknown() };
         match (asked.method.as_str(), rest) {
-            ("GET", ["user"]) => Answer::json(200, user(id, name)),
+            ("GET", ["user"]) => MockResponse::json(200, user(id, name)),
             // https://docs.gitlab.com/api/users/
             ("GET", ["users", id]) => {
                 let id: u64 = id.parse().expect("a number");
-                Answer::json(200, json!({ "id": id, "bot": id == OTHER_BOT }))
+                MockResponse::json(200, json!({ "id": id, "bot": id == OTHER_BOT }))
             }
             ("GET", ["projects", "10", rest @ ..]) => self.read(asked, rest),
             ("POST" | "PUT", ["projects", "10", ..]) if !writes => refusal(403, "403 Forbidden"),
@@ -85,7 +85,7 @@ impl Rules for GitLab {
                 Err(refusal) => refusal,
                 Ok(text) => {
                     let id = self.add((id, name), &text, false);
-                    Answer::json(201, json!(self.notes.iter().find(|note| note.id == id).map(shown)))
+                    MockResponse::json(201, json!(self.notes.iter().find(|note| note.id == id).map(shown)))
                 }
             },
             ("PUT", ["projects", "10", "merge_requests", "3", "notes", id]) => self.update(asked, id),
@@ -95,13 +95,13 @@ impl Rules for GitLab {
     }
 }
 
-fn refusal(status: u16, message: &str) -> Answer {
-    Answer::json(status, json!({ "message": message }))
+fn refusal(status: u16, message: &str) -> MockResponse {
+    MockResponse::json(status, json!({ "message": message }))
 }
 
 /// A path that is none.
-fn unknown() -> Answer {
-    Answer::json(404, json!({ "error": "404 Not Found" }))
+fn unknown() -> MockResponse {
+    MockResponse::json(404, json!({ "error": "404 Not Found" }))
 }
 
 impl GitLab {
@@ -114,9 +114,9 @@ impl GitLab {
         id
     }
 
-    fn read(&self, asked: &Asked, rest: &[&str]) -> Answer {
+    fn read(&self, asked: &Asked, rest: &[&str]) -> MockResponse {
         match rest {
-            ["merge_requests", "3"] => Answer::json(200, self.request()),
+            ["merge_requests", "3"] => MockResponse::json(200, self.request()),
             ["merge_requests", "3", "notes"] => {
                 let mut notes: Vec<&Note> = self.notes.iter().collect();
                 // The newest first, unless asked otherwise.
@@ -133,7 +133,7 @@ impl GitLab {
                     }
                     one
                 };
-                Answer::json(
+                MockResponse::json(
                     200,
                     json!({ "approved_by": self.approved_by.iter().map(one).collect::<Vec<_>>() }),
                 )
@@ -143,11 +143,13 @@ impl GitLab {
                 paged(asked, &[], self.versions.iter().rev().map(one).collect())
             }
             ["members", "all", id] => match id.parse().ok().and_then(|id: u64| self.levels.get(&id)) {
-                Some(level) => Answer::json(200, json!({ "access_level": level })),
+                Some(level) => MockResponse::json(200, json!({ "access_level": level })),
                 None => refusal(404, "404 Not found"),
             },
-            ["repository", "commits", MERGE, "merge_requests"] => Answer::json(200, json!([self.request()])),
-            ["repository", "commits", _, "merge_requests"] => Answer::json(200, json!([])),
+            ["repository", "commits", MERGE, "merge_requests"] => {
+                MockResponse::json(200, json!([self.request()]))
+            }
+            ["repository", "commits", _, "merge_requests"] => MockResponse::json(200, json!([])),
             _ => unknown(),
         }
     }
@@ -164,7 +166,7 @@ impl GitLab {
         })
     }
 
-    fn update(&mut self, asked: &Asked, id: &str) -> Answer {
+    fn update(&mut self, asked: &Asked, id: &str) -> MockResponse {
         self.now += 1;
         let now = self.now;
         match (self.notes.iter_mut().find(|note| note.id.to_string() == id), body(asked)) {
@@ -172,7 +174,7 @@ impl GitLab {
             (_, Err(refusal)) => refusal,
             (Some(note), Ok(text)) => {
                 (note.body, note.updated_at) = (text, now);
-                Answer::json(200, shown(note))
+                MockResponse::json(200, shown(note))
             }
         }
     }
@@ -201,12 +203,12 @@ fn shown(note: &Note) -> Value {
 
 /// The text of a note. What is too long is refused in these words
 /// (seen in `NARKOZ/gitlab#610`, `renovatebot/renovate#7775`).
-fn body(asked: &Asked) -> Result<String, Answer> {
+fn body(asked: &Asked) -> Result<String, MockResponse> {
     let sent: Value = serde_json::from_str(&asked.body).map_err(|_| refusal(400, "400 Bad request"))?;
     let text = sent["body"].as_str();
     let known = sent.as_object().is_some_and(|object| object.len() == 1);
     let text = text.filter(|_| known && asked.header("content-type") == Some("application/json"));
-    let text = text.ok_or_else(|| Answer::json(400, json!({ "error": "body is missing" })))?;
+    let text = text.ok_or_else(|| MockResponse::json(400, json!({ "error": "body is missing" })))?;
     match text.chars().count() {
         0..=1_000_000 => Ok(text.to_owned()),
         _ => Err(refusal(
@@ -218,13 +220,13 @@ fn body(asked: &Asked) -> Result<String, Answer> {
 
 /// Twenty a page, at most a hundred; `x-next-page` is empty on the last.
 /// <https://docs.gitlab.com/api/rest/#pagination>
-fn paged(asked: &Asked, known: &[&str], all: Vec<Value>) -> Answer {
+fn paged(asked: &Asked, known: &[&str], all: Vec<Value>) -> MockResponse {
     let is_known = |name: &str| ["per_page", "page"].contains(&name) || known.contains(&name);
     if let Some((name, _)) = asked.query.iter().find(|(name, _)| !is_known(name)) {
-        return Answer::json(400, json!({ "error": format!("{name} is unknown") }));
+        return MockResponse::json(400, json!({ "error": format!("{name} is unknown") }));
     }
     let (size, page) = (asked.number("per_page", 20).clamp(1, 100), asked.number("page", 1).max(1));
     let some: Vec<&Value> = all.iter().skip((page - 1) * size).take(size).collect();
     let next = if page * size < all.len() { (page + 1).to_string() } else { String::new() };
-    Answer::json(200, json!(some)).with("x-next-page", next)
+    MockResponse::json(200, json!(some)).with("x-next-page", next)
 }

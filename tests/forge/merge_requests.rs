@@ -3,7 +3,7 @@
 use crate::{
     github::{HEAD, MERGE},
     gitlab::{BOT, GitLab},
-    server::{Answer, Fault, Server},
+    server::{Fault, MockResponse, Server},
     world::{digest, dir_with_plans, gitlab, ran, saved, text},
 };
 
@@ -91,7 +91,7 @@ fn gitlab_errors_about_the_token_or_the_project_or_a_long_note_are_explained() {
     let gone = gone.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(gone.contains("projects/acme%2Fother/merge_requests/3/notes does not exist"), "{gone}");
     let words = "400 Bad request - Note {:note=>[\"is too long (maximum is 1000000 characters)\"]}";
-    let long = Answer::json(400, serde_json::json!({ "message": words }));
+    let long = MockResponse::json(400, serde_json::json!({ "message": words }));
     server.fault(Fault::Instead("POST /api/v4/projects/10/merge_requests/3/notes", long));
     assert!(said(&server, "writer").contains("the comment is too long"));
 }
@@ -110,7 +110,7 @@ fn gitlab_job_in_a_fork_prints_the_plan_when_it_has_no_token() {
 fn gitlab_note_is_created_once_despite_a_rate_limit_and_a_lost_response() {
     let server = Server::start(GitLab::default());
     // https://docs.gitlab.com/administration/settings/rate_limit_on_notes_creation/
-    let busy = Answer::json(
+    let busy = MockResponse::json(
         429,
         serde_json::json!({ "message": "This endpoint has been requested too many times." }),
     );

@@ -39,16 +39,16 @@ impl Asked {
 
 /// An answer, or none at all.
 #[derive(Clone, Debug)]
-pub struct Answer {
+pub struct MockResponse {
     pub status: u16,
     pub headers: Vec<(String, String)>,
     pub body: String,
 }
 
-impl Answer {
+impl MockResponse {
     pub fn json(status: u16, body: Value) -> Self {
         let headers = vec![("content-type".to_owned(), "application/json; charset=utf-8".to_owned())];
-        Answer { status, headers, body: body.to_string() }
+        MockResponse { status, headers, body: body.to_string() }
     }
 
     pub fn with(mut self, name: &str, value: impl ToString) -> Self {
@@ -58,13 +58,13 @@ impl Answer {
 }
 
 pub trait Rules: Send + 'static {
-    fn answer(&mut self, asked: &Asked) -> Answer;
+    fn answer(&mut self, asked: &Asked) -> MockResponse;
 }
 
 /// Something that goes wrong once, at the first request that begins so.
 pub enum Fault<R> {
     /// This is answered, and nothing is done.
-    Instead(&'static str, Answer),
+    Instead(&'static str, MockResponse),
     /// It is done, and the connection is cut before the answer.
     CutAfter(&'static str),
     /// Another run does this first.
@@ -140,15 +140,15 @@ async fn serve<R: Rules>(
         headers: head.headers.iter().map(|(name, value)| (name.to_string(), text(value))).collect(),
         body: String::from_utf8_lossy(&body).into_owned(),
     };
-    let answer = answer(&mut *board.lock().map_err(|_| Cut)?, &asked)?;
-    let mut response = hyper::Response::builder().status(answer.status);
-    for (name, value) in answer.headers {
+    let mock = answer(&mut *board.lock().map_err(|_| Cut)?, &asked)?;
+    let mut response = hyper::Response::builder().status(mock.status);
+    for (name, value) in mock.headers {
         response = response.header(name, value);
     }
-    Ok(response.body(Full::new(Bytes::from(answer.body))).expect("a response"))
+    Ok(response.body(Full::new(Bytes::from(mock.body))).expect("a response"))
 }
 
-fn answer<R: Rules>(board: &mut Board<R>, asked: &Asked) -> Result<Answer, Cut> {
+fn answer<R: Rules>(board: &mut Board<R>, asked: &Asked) -> Result<MockResponse, Cut> {
     board.asked.push(asked.clone());
     let hits = |fault: &Fault<R>| match fault {
         Fault::Instead(line, _) | Fault::CutAfter(line) | Fault::Before(line, _) => {
@@ -157,7 +157,7 @@ fn answer<R: Rules>(board: &mut Board<R>, asked: &Asked) -> Result<Answer, Cut> 
     };
     match board.faults.iter().position(hits).and_then(|index| board.faults.remove(index)) {
         None => Ok(board.rules.answer(asked)),
-        Some(Fault::Instead(_, answer)) => Ok(answer),
+        Some(Fault::Instead(_, response)) => Ok(response),
         Some(Fault::CutAfter(_)) => {
             board.rules.answer(asked);
             Err(Cut)

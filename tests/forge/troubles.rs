@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::{
     github::{BOT, GitHub, HEAD, refusal},
-    server::{Answer, Fault, Server},
+    server::{Fault, MockResponse, Server},
     world::{dir_with_plans, github, ran, saved, text},
 };
 
@@ -14,12 +14,12 @@ const ALL: &str = "GET /repos/acme/etcd/issues/7/comments";
 const CREATE: &str = "POST /repos/acme/etcd/issues/7/comments";
 const EDIT: &str = "PATCH /repos/acme/etcd/issues/comments/";
 
-fn unavailable() -> Answer {
+fn unavailable() -> MockResponse {
     refusal(502, "Server Error")
 }
 
 /// <https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api#exceeding-the-rate-limit>
-fn secondary(status: u16) -> Answer {
+fn secondary(status: u16) -> MockResponse {
     refusal(
         status,
         "You have exceeded a secondary rate limit. Please wait a few minutes before you try again.",
@@ -106,10 +106,11 @@ fn comment_command_waits_and_retries_when_it_hits_a_github_rate_limit() {
 
 #[test]
 fn comment_fails_immediately_if_the_rate_limit_outlasts_the_patience_flag() {
-    for (answer, seconds) in [(secondary(403).with("retry-after", 3600), "3600 s"), (secondary(403), "60 s")]
+    for (response, seconds) in
+        [(secondary(403).with("retry-after", 3600), "3600 s"), (secondary(403), "60 s")]
     {
         let server = Server::start(GitHub::default());
-        server.fault(Fault::Instead(CREATE, answer));
+        server.fault(Fault::Instead(CREATE, response));
         let outcome = comment(&server, "writer", &["--patience", "5s"]);
         says(&outcome, &["is rate-limiting requests for", seconds, "--patience has only 5 s left"]);
         assert_eq!(server.count(CREATE), 1);
@@ -159,7 +160,7 @@ fn long_comment_is_truncated_and_a_github_length_error_is_reported() {
 
     let error = json!({ "resource": "IssueComment", "code": "unprocessable", "field": "data",
         "message": "Body is too long (maximum is 65536 characters)" });
-    let refused = Answer::json(422, json!({ "message": "Validation Failed", "errors": [error] }));
+    let refused = MockResponse::json(422, json!({ "message": "Validation Failed", "errors": [error] }));
     let server = Server::start(GitHub::default());
     server.fault(Fault::Instead(CREATE, refused));
     says(&comment(&server, "writer", &[]), &["the comment is too long: Validation Failed: Body is too long"]);
@@ -173,10 +174,10 @@ fn comment_command_reports_when_the_connection_fails_or_the_response_is_unexpect
     command.env("GITHUB_GRAPHQL_URL", "http://127.0.0.1:1/graphql");
     says(&ran(command), &["cannot reach 127.0.0.1: ", "refused", "HTTPS_PROXY"]);
 
-    let page = Answer { status: 200, headers: Vec::new(), body: "<html>sign in</html>".to_owned() };
+    let page = MockResponse { status: 200, headers: Vec::new(), body: "<html>sign in</html>".to_owned() };
     server.fault(Fault::Instead(ALL, page));
     says(&comment(&server, "writer", &[]), &["unexpected response from 127.0.0.1"]);
-    let moved = Answer { status: 301, headers: Vec::new(), body: String::new() }
+    let moved = MockResponse { status: 301, headers: Vec::new(), body: String::new() }
         .with("location", "http://127.0.0.1:1/");
     server.fault(Fault::Instead(ALL, moved));
     says(&comment(&server, "writer", &[]), &["redirects elsewhere (301"]);
@@ -217,7 +218,7 @@ fn comment_honours_the_http_proxy_variable() {
 fn listing_comments_fails_after_500_pages() {
     let server = Server::start(GitHub::default());
     for _ in 0..600 {
-        let page = Answer::json(200, json!([])).with("link", "<https://next.invalid>; rel=\"next\"");
+        let page = MockResponse::json(200, json!([])).with("link", "<https://next.invalid>; rel=\"next\"");
         server.fault(Fault::Instead(ALL, page));
     }
     says(&comment(&server, "writer", &[]), &["exceeds the limit of 500 pages"]);

@@ -9,9 +9,9 @@ use etcdctl_stack::{
         guard::{Ended, carry_out},
     },
     plan::{
-        Intent,
+        Intent, adjust_to_live,
         guard::{Decision, Notice, Reason, Waits, decide},
-        predict, settle,
+        predict,
     },
     report::Event,
     stack::parse_and_check,
@@ -108,8 +108,8 @@ impl Guard {
         (observed.live.volumes, observed.live.pause) = (Lookup::Found(volumes(world)), self.pause.clone());
         observed.live.rights.clear();
         self.blind.into_iter().for_each(|blind| blind(&mut observed));
-        let desired = settle(&world.desired, &observed.live);
-        observed.proposals = predict(&desired, &observed.live, &Intent::default());
+        let desired = adjust_to_live(&world.desired, &observed.live);
+        observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
         let decision = decide(&desired, &observed, &mut self.waits, world.read().now);
         let new: Vec<Notice> =
             decision.notices.iter().filter(|one| !self.told.contains(one)).cloned().collect();

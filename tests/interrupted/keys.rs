@@ -130,10 +130,10 @@ impl State {
     pub fn write_unchanged(&mut self, writes: &[KeyWrite]) -> Vec<bool> {
         let now = self.history.at(i64::MAX);
         let revision = |key| now.get(key).filter(|is| is.value.is_some()).map_or(0, |is| is.revision);
-        let answers: Vec<bool> = writes.iter().map(|one| revision(&one.key) == one.seen).collect();
-        let done = writes.iter().zip(&answers).filter(|(_, is_done)| **is_done);
+        let written: Vec<bool> = writes.iter().map(|one| revision(&one.key) == one.seen).collect();
+        let done = writes.iter().zip(&written).filter(|(_, is_done)| **is_done);
         self.change_keys(done.map(|(one, _)| (one.key.clone(), one.value.clone())), true);
-        answers
+        written
     }
 
     /// A client deletes the last key that has come back, and writes one that may not have.

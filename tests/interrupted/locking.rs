@@ -9,7 +9,7 @@ use etcdctl_stack::{
         observe::Planned,
         rollback,
     },
-    plan::{Intent, PlanInputs, plan, settle},
+    plan::{Intent, PlanInputs, adjust_to_live, plan},
     report::{Event, Outcome},
     stack::parse_and_check,
 };
@@ -53,7 +53,7 @@ fn apply(
         let plan = plan(PlanInputs::new(desired, &observed, &Intent::default(), world.read().now));
         Planned { plan, desired: desired.clone(), observed }
     };
-    let planned = plan_for(&settle(&desired_with(edit), &world.observed(&Intent::default()).live));
+    let planned = plan_for(&adjust_to_live(&desired_with(edit), &world.observed(&Intent::default()).live));
     let options = Options {
         approved: planned.plan.digest.clone().expect("the plan is applicable").0,
         steps_before: 0,

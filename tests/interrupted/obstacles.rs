@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
     value::{member::Id, member_log, metrics::MemberMetrics},
-    world::observed::{Evidence, Proposal},
+    world::observed::{DryRun, Evidence},
 };
 
 use crate::simulator::State;
@@ -108,10 +108,10 @@ impl State {
     }
 
     /// The answer to a dry-run of a pod that exists.
-    pub fn admission(&self) -> Proposal {
+    pub fn admission(&self) -> DryRun {
         match self.obstacles.refuses_pods {
-            true => Proposal::Failed("failed calling webhook \"policy.example.com\"".to_owned()),
-            false => Proposal::Exists,
+            true => DryRun::Failed("failed calling webhook \"policy.example.com\"".to_owned()),
+            false => DryRun::Exists,
         }
     }
 

@@ -31,7 +31,7 @@ pub enum Fault {
     /// It has no effect, and the answer is lost.
     EffectLost,
     /// It has its effect, but the answer is lost.
-    AnswerLost,
+    ResponseLost,
     /// The run dies before it.
     CrashBefore,
     /// The run dies right after it.
@@ -44,7 +44,8 @@ pub enum Fault {
 
 impl Fault {
     /// The faults that a run, or the next one, must get past without help.
-    pub const ALL: [Fault; 4] = [Fault::EffectLost, Fault::AnswerLost, Fault::CrashBefore, Fault::CrashAfter];
+    pub const ALL: [Fault; 4] =
+        [Fault::EffectLost, Fault::ResponseLost, Fault::CrashBefore, Fault::CrashAfter];
 }
 
 /// What happens to a member during a run.

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     desired::ORDINALS,
-    plan::{Intent, Plan, PlanInputs, adoptions, plan, questions, to_compare, with_reconciled_journal},
+    plan::{
+        Intent, Plan, PlanInputs, adoptions, objects_to_dry_run, plan, to_compare, with_reconciled_journal,
+    },
     value::source::SourceError,
     value::{
         certificate::{Handshake, Refused, Side},
@@ -14,8 +16,8 @@ use etcdctl_stack::{
         object::Object,
     },
     world::observed::{
-        EtcdState, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
-        Proposal, Pvc, Revision, StopHook, StorageClass, Target, Traits, Trouble,
+        DryRun, EtcdState, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
+        Pvc, Revision, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
 
@@ -36,13 +38,13 @@ impl Simulator {
     /// The plan for the current world, with these one-time operations.
     pub fn plan_with(&self, intent: &Intent) -> Plan {
         if self.desired.stack.version.minor == 7 {
-            let desired = etcdctl_stack::plan::settle(&self.desired, &self.live());
+            let desired = etcdctl_stack::plan::adjust_to_live(&self.desired, &self.live());
             if !desired.onward.is_empty() {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
         }
         if self.desired.revocation_list.is_none() && self.read().has_recorded_clients() {
-            let desired = etcdctl_stack::plan::settle(&self.desired, &self.live());
+            let desired = etcdctl_stack::plan::adjust_to_live(&self.desired, &self.live());
             if desired.revocation_list.is_some() {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
@@ -56,30 +58,30 @@ impl Simulator {
         let adopted: Vec<_> =
             adoptions(&self.desired, &live, intent).into_iter().map(|object| object.key).collect();
         let state = self.read();
-        let proposals = questions(&self.desired, &live)
+        let dry_runs = objects_to_dry_run(&self.desired, &live)
             .into_iter()
             .map(|mut object| {
                 let conflicts = state.conflicts(&object);
                 let key = object.key.clone();
                 state.keep_edit(&mut object);
                 state.keep_patched_annotation(&mut object);
-                let answer = match conflicts.is_empty() || adopted.contains(&key) {
-                    _ if state.forbids(&object) => Proposal::Rejected {
+                let dry_run = match conflicts.is_empty() || adopted.contains(&key) {
+                    _ if state.forbids(&object) => DryRun::Rejected {
                         message: "updates to statefulset spec are forbidden".into(),
                         fields: vec!["spec".into()],
                     },
-                    true => Proposal::Accepted { object, warnings: Vec::new() },
+                    true => DryRun::Accepted { object, warnings: Vec::new() },
                     false => {
-                        let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
-                        Proposal::Conflict { conflicts, forced }
+                        let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
+                        DryRun::Conflict { conflicts, forced }
                     }
                 };
-                (key, answer)
+                (key, dry_run)
             })
             .chain(state.pods.keys().map(|ordinal| (state.names.pod(*ordinal), state.admission())))
             .collect();
         let (members, handshakes) = (state.members_read(), state.handshakes());
-        let mut observed = Observed { live, proposals, members, handshakes };
+        let mut observed = Observed { live, dry_runs, members, handshakes };
         let asked = to_compare(&self.desired, &observed, intent);
         observed.live.keys = asked.map(|(asked, _)| Ok(state.history.compare(&asked)));
         observed

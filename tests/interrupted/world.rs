@@ -28,7 +28,7 @@ use etcdctl_stack::{
     },
     world::{
         observed::{
-            self, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+            self, Conflict, DryRun, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, SecretFacts,
             journal::Snapshot,
         },
         rules::pvcs::disk_waits::PvcUser,
@@ -95,7 +95,7 @@ impl Simulator {
         };
         match fault {
             Some(Fault::CrashAfter) => std::future::pending().await,
-            Some(Fault::AnswerLost) => Err(lost()),
+            Some(Fault::ResponseLost) => Err(lost()),
             _ => done,
         }
     }
@@ -197,7 +197,7 @@ impl World for Simulator {
         self.call("write keys", |state| state.served_by(via).map(|_| state.write_unchanged(writes))).await
     }
 
-    async fn successor(&self, _ordinal: usize) -> Proposal {
+    async fn successor(&self, _ordinal: usize) -> DryRun {
         self.read().admission()
     }
 

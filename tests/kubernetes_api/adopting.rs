@@ -6,7 +6,7 @@ use std::fs;
 use etcdctl_stack::{
     clients::kubernetes::Writer,
     value::object::{Kind, Object},
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::{Value, json};
 
@@ -167,7 +167,7 @@ async fn adopted_object_matches_the_dry_run_for_every_previous_field_manager() {
             let before = make(&space, theirs, maker);
             let predicted =
                 cluster.reader().ask_adopting(std::slice::from_ref(&wanted)).await.remove(&wanted.key);
-            let Some(Proposal::Accepted { object: predicted, .. }) = predicted else {
+            let Some(DryRun::Accepted { object: predicted, .. }) = predicted else {
                 panic!("{what}: {predicted:?}")
             };
             assert_eq!(live(&space, &wanted), before.body, "{what}: a question");
@@ -257,10 +257,10 @@ async fn adoption_reports_a_conflict_on_replicas_that_kubectl_scale_has_set() {
     let wanted = of_a_set(wanted(&space));
     make(&space, &of_a_set(theirs(&space)), MAKERS[1]);
     space.kubectl(&["scale", "statefulset", "orders", "--replicas=1"]);
-    let answer =
+    let dry_run =
         cluster().await.reader().ask_adopting(std::slice::from_ref(&wanted)).await.remove(&wanted.key);
-    match answer {
-        Some(Proposal::Conflict { conflicts, .. }) => {
+    match dry_run {
+        Some(DryRun::Conflict { conflicts, .. }) => {
             says(&format!("{conflicts:?}"), &["spec.replicas", "kubectl"])
         }
         other => panic!("{other:?}"),

@@ -5,41 +5,41 @@ use std::cell::Cell;
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,
-    plan::settle,
+    plan::adjust_to_live,
     value::object::{Kind, Object},
-    world::observed::{Lookup, Proposal},
+    world::observed::{DryRun, Lookup},
 };
 use serde_json::{Value, json};
 
 use crate::space::{ClusterWide, Space, cluster, eventually, kubectl, live, same, says};
 
 /// The answer to one question, from a reader that has not read anything yet.
-async fn ask(object: &Object) -> Proposal {
+async fn ask(object: &Object) -> DryRun {
     let reader = cluster().await.reader();
-    let mut answers = reader.ask(std::slice::from_ref(object)).await;
-    answers.remove(&object.key).expect("one answer for each question")
+    let mut dry_runs = reader.ask(std::slice::from_ref(object)).await;
+    dry_runs.remove(&object.key).expect("one answer for each question")
 }
 
 #[track_caller]
-fn accepted(proposal: Proposal) -> Object {
-    match proposal {
-        Proposal::Accepted { object, .. } => object,
+fn accepted(dry_run: DryRun) -> Object {
+    match dry_run {
+        DryRun::Accepted { object, .. } => object,
         other => panic!("{other:?}"),
     }
 }
 
 #[track_caller]
-fn rejected(proposal: Proposal, words: &[&str]) {
-    match proposal {
-        Proposal::Rejected { message, .. } => says(&message, words),
+fn rejected(dry_run: DryRun, words: &[&str]) {
+    match dry_run {
+        DryRun::Rejected { message, .. } => says(&message, words),
         other => panic!("{other:?}"),
     }
 }
 
 #[track_caller]
-fn failed(proposal: Proposal, words: &[&str]) {
-    match proposal {
-        Proposal::Failed(message) => says(&message, words),
+fn failed(dry_run: DryRun, words: &[&str]) {
+    match dry_run {
+        DryRun::Failed(message) => says(&message, words),
         other => panic!("{other:?}"),
     }
 }
@@ -49,7 +49,7 @@ fn failed(proposal: Proposal, words: &[&str]) {
 async fn dry_run_neither_creates_nor_modifies_an_object() {
     let space = Space::new("question");
     let absent = ask(&space.config("red")).await;
-    assert!(matches!(absent, Proposal::Accepted { .. }), "{absent:?}");
+    assert!(matches!(absent, DryRun::Accepted { .. }), "{absent:?}");
     assert_eq!(space.kubectl(&["get", "configmap", "settings", "--ignore-not-found"]), "");
 
     let made = cluster().await.writer().apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -74,7 +74,7 @@ async fn dry_run_of_a_secret_does_not_conflict_with_values_set_by_another_field_
     let object = accepted(ask(&secret(json!({ "colour": "red" }))).await);
     assert_eq!((object.label("colour"), object.body.get("data")), (Some("red"), None));
     let absent = space.object(Kind::Secret, "others", json!({ "type": "Opaque" }));
-    assert!(matches!(ask(&absent).await, Proposal::Accepted { .. }));
+    assert!(matches!(ask(&absent).await, DryRun::Accepted { .. }));
 }
 
 #[tokio::test]
@@ -117,7 +117,7 @@ async fn equal_quantity_in_a_non_canonical_notation_causes_a_field_conflict() {
     space.kubectl_with(&set("1000m").body, &["apply", "--server-side", "--field-manager=painter"]);
     // The server keeps the canonical form, and compares what is sent with that.
     match ask(&set("1000m")).await {
-        Proposal::Conflict { conflicts, forced } => {
+        DryRun::Conflict { conflicts, forced } => {
             says(&format!("{conflicts:?}"), &["requests.cpu", "painter"]);
             accepted(*forced);
         }
@@ -139,13 +139,13 @@ async fn quantity_that_another_field_manager_set_is_sent_in_its_notation_to_avoi
     *theirs.body.pointer_mut(limit).expect("a limit") = json!("5368709120");
     space.kubectl_with(&theirs.body, &["apply", "--server-side", "--field-manager=painter"]);
     let conflicts = async |object: &Object| match ask(object).await {
-        Proposal::Conflict { conflicts, .. } => format!("{conflicts:?}"),
+        DryRun::Conflict { conflicts, .. } => format!("{conflicts:?}"),
         other => panic!("{other:?}"),
     };
     says(&conflicts(&desired.stateful_set).await, &["limits.memory", "painter"]);
     let live = live(&cluster().await.reader(), &desired).await.unwrap();
     // The only conflict left is the list in which the server sets defaults.
-    let left = conflicts(&settle(&desired, &live).stateful_set).await;
+    let left = conflicts(&adjust_to_live(&desired, &live).stateful_set).await;
     says(&left, &["volumeClaimTemplates"]);
     assert!(!left.contains("memory"), "{left}");
 }
@@ -156,13 +156,13 @@ async fn dry_run_of_a_pod_reports_when_it_violates_a_quota_or_pod_security() {
     let space = Space::new("quota");
     let pod = space.pod("probe");
     let fine = eventually("the service account", async || match ask(&pod).await {
-        Proposal::Failed(_) | Proposal::Rejected { .. } => None,
+        DryRun::Failed(_) | DryRun::Rejected { .. } => None,
         other => Some(other),
     });
-    assert!(matches!(fine.await, Proposal::Accepted { .. }));
+    assert!(matches!(fine.await, DryRun::Accepted { .. }));
     space.kubectl(&["create", "quota", "small", "--hard=pods=0"]);
     let over = async || match ask(&pod).await {
-        Proposal::Accepted { .. } => None,
+        DryRun::Accepted { .. } => None,
         other => Some(other),
     };
     rejected(eventually("the quota", over).await, &["exceeded quota: small", "pods=1"]);
@@ -171,8 +171,8 @@ async fn dry_run_of_a_pod_reports_when_it_violates_a_quota_or_pod_security() {
     let label = "pod-security.kubernetes.io/enforce=restricted";
     kubectl(&["label", "namespace", &space.namespace, label]);
     let below = async || match ask(&pod).await {
-        Proposal::Rejected { message, .. } if message.contains("quota") => None,
-        Proposal::Accepted { .. } => None,
+        DryRun::Rejected { message, .. } if message.contains("quota") => None,
+        DryRun::Accepted { .. } => None,
         other => Some(other),
     };
     rejected(eventually("the standard", below).await, &["restricted", "runAsNonRoot"]);
@@ -185,7 +185,7 @@ async fn dry_run_result_includes_admission_warnings() {
     kubectl(&["label", "namespace", &space.namespace, "pod-security.kubernetes.io/warn=restricted"]);
     let pod = space.pod("probe");
     let warned = async || match ask(&pod).await {
-        Proposal::Accepted { warnings, .. } if !warnings.is_empty() => Some(warnings.join("\n")),
+        DryRun::Accepted { warnings, .. } if !warnings.is_empty() => Some(warnings.join("\n")),
         _ => None,
     };
     let text = eventually("a warning", warned).await;
@@ -196,17 +196,17 @@ async fn dry_run_result_includes_admission_warnings() {
 #[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_missing_namespace_is_distinguished_from_one_that_is_being_deleted() {
     let missing = Space::unmade("missing");
-    assert_eq!(ask(&missing.config("red")).await, Proposal::NamespaceMissing);
-    assert_eq!(ask(&missing.pod("probe")).await, Proposal::NamespaceMissing);
+    assert_eq!(ask(&missing.config("red")).await, DryRun::NamespaceMissing);
+    assert_eq!(ask(&missing.pod("probe")).await, DryRun::NamespaceMissing);
 
     let going = Space::new("going");
     going.hang();
-    let answer = ask(&going.config("red")).await;
+    let dry_run = ask(&going.config("red")).await;
     let Lookup::Found(live) = cluster().await.reader().object(&going.stack().namespace.key).await else {
         panic!("it is still there")
     };
     going.let_go();
-    rejected(answer, &["is being deleted", &going.namespace]);
+    rejected(dry_run, &["is being deleted", &going.namespace]);
     assert_eq!(live.body["status"]["phase"], "Terminating");
 }
 
@@ -234,16 +234,16 @@ async fn dry_run_distinguishes_a_policy_denial_from_an_unreachable_webhook() {
         "metadata": { "name": name }, "webhooks": [webhook] });
     let _webhook = ClusterWide::new(&space, "webhook.json", &webhook);
     let dead = eventually("the webhook is asked", async || match ask(&space.config("red")).await {
-        Proposal::Accepted { .. } | Proposal::Rejected { .. } => None,
+        DryRun::Accepted { .. } | DryRun::Rejected { .. } => None,
         other => Some(other),
     });
     let owner = format!("webhook `{name}` of `ValidatingWebhookConfiguration/{name}` does not answer");
     failed(dead.await, &["failed calling webhook", &owner]);
 }
 
-async fn until_not_accepted(object: &Object) -> Proposal {
+async fn until_not_accepted(object: &Object) -> DryRun {
     eventually("it is refused", async || match ask(object).await {
-        Proposal::Accepted { .. } => None,
+        DryRun::Accepted { .. } => None,
         other => Some(other),
     })
     .await
@@ -276,11 +276,11 @@ async fn reads_and_dry_runs_report_each_missing_permission() {
     assert!(matches!(&denied.revisions, Lookup::Failed(reason) if reason.contains("controllerrevisions")));
 
     let object = space.config("red");
-    let answers = reader.ask(std::slice::from_ref(&object)).await;
-    failed(answers[&object.key].clone(), &["cannot patch resource \"configmaps\""]);
+    let dry_runs = reader.ask(std::slice::from_ref(&object)).await;
+    failed(dry_runs[&object.key].clone(), &["cannot patch resource \"configmaps\""]);
     let secret = space.object(Kind::Secret, "keys", json!({ "type": "Opaque" }));
-    let answers = reader.ask(std::slice::from_ref(&secret)).await;
-    failed(answers[&secret.key].clone(), &["secrets"]);
+    let dry_runs = reader.ask(std::slice::from_ref(&secret)).await;
+    failed(dry_runs[&secret.key].clone(), &["secrets"]);
 
     let admin = live(&cluster().await.reader(), &space.stack()).await.unwrap();
     assert!(admin.rights.iter().all(|right| right.allowed));

@@ -42,21 +42,21 @@ impl TestCa {
     /// the client's certificate.
     pub async fn serve<F: Future<Output = Response<Full<Bytes>>> + Send + 'static>(
         &self,
-        answer: impl Fn(Request<Incoming>, Option<String>) -> F + Send + Sync + 'static,
+        respond: impl Fn(Request<Incoming>, Option<String>) -> F + Send + Sync + 'static,
     ) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let url = format!("https://{}", listener.local_addr().expect("an address"));
-        let (tls, answer) = (self.acceptor(), Arc::new(answer));
+        let (tls, respond) = (self.acceptor(), Arc::new(respond));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 stream.set_nodelay(true).expect("a TCP socket");
-                let (accepted, answer) = (tls.accept(stream), answer.clone());
+                let (accepted, respond) = (tls.accept(stream), respond.clone());
                 tokio::spawn(async move {
                     let stream = accepted.await.ok()?;
                     let name = stream.get_ref().1.peer_certificates().map(|chain| name_in(&chain[0]));
                     let service = service_fn(move |request| {
-                        let answer = answer(request, name.clone());
-                        async { Ok::<_, Infallible>(answer.await) }
+                        let response = respond(request, name.clone());
+                        async { Ok::<_, Infallible>(response.await) }
                     });
                     let served = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
                     served.with_upgrades().await.ok()

@@ -10,7 +10,7 @@ use etcdctl_stack::{
     plan::{Intent, Plan},
     stack::parse_and_check,
     value::object::Kind,
-    world::observed::{Lookup, Observed, Proposal},
+    world::observed::{DryRun, Lookup, Observed},
 };
 use serde_json::json;
 
@@ -24,8 +24,8 @@ async fn stopped(desired: &Desired, code: &str) -> (Observed, Plan) {
         plan.blocked.iter().any(|blocked| blocked.code == code).then_some((observed, plan))
     };
     let (observed, plan) = eventually(code, stops).await;
-    let set = &observed.proposals[&desired.names.stateful_set()];
-    assert!(matches!(set, Proposal::Accepted { .. }), "{code}: {set:?}");
+    let set = &observed.dry_runs[&desired.names.stateful_set()];
+    assert!(matches!(set, DryRun::Accepted { .. }), "{code}: {set:?}");
     (observed, plan)
 }
 
@@ -76,10 +76,10 @@ async fn every_object_is_accepted_with_the_longest_stack_name() {
     let stack = desired(&parse_and_check("long.toml", &text).unwrap().stack);
     let (observed, _) = observed(&stack, &Intent::default()).await;
     for key in [stack.names.backup(), stack.names.defragment()] {
-        assert!(observed.proposals.contains_key(&key), "{key}");
+        assert!(observed.dry_runs.contains_key(&key), "{key}");
     }
-    for (key, proposal) in &observed.proposals {
-        assert!(matches!(proposal, Proposal::Accepted { .. }), "{key}: {proposal:?}");
+    for (key, dry_run) in &observed.dry_runs {
+        assert!(matches!(dry_run, DryRun::Accepted { .. }), "{key}: {dry_run:?}");
     }
 }
 
@@ -125,10 +125,10 @@ async fn missing_storage_class_blocks_the_plan_although_dry_runs_pass() {
     with_account(&space).await;
     let desired = space.stack_with("[storage]\nclass = \"nobody-made-this\"\n");
     let (observed, plan) = stopped(&desired, "plan::storage_class").await;
-    let accepted = |proposal: &Proposal| matches!(proposal, Proposal::Accepted { .. });
+    let accepted = |dry_run: &DryRun| matches!(dry_run, DryRun::Accepted { .. });
     assert!(
-        observed.proposals.contains_key(&desired.pvc.as_ref().expect("one").key)
-            && observed.proposals.values().all(accepted)
+        observed.dry_runs.contains_key(&desired.pvc.as_ref().expect("one").key)
+            && observed.dry_runs.values().all(accepted)
     );
     assert_eq!(plan.blocked.len(), 1, "{:?}", plan.blocked);
 }
@@ -161,7 +161,7 @@ async fn values_generated_by_a_dry_run_do_not_affect_the_plan_digest() {
     let (first, plan) = observed(&desired, &Intent::default()).await;
     let (second, again) = observed(&desired, &Intent::default()).await;
     let stored = |observed: &Observed| {
-        observed.proposals[&desired.names.client_service()].stored().expect("an answer").clone()
+        observed.dry_runs[&desired.names.client_service()].stored().expect("an answer").clone()
     };
     assert_ne!(stored(&first).uid(), stored(&second).uid());
     assert!(plan.digest.is_some() && plan.digest == again.digest, "{:?}, {:?}", plan.digest, again.digest);

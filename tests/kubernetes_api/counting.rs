@@ -10,7 +10,7 @@ use etcdctl_stack::{
     engine::observe::{Gathered, Purpose, gather},
     plan::Intent,
     value::object::Kind,
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use http::{Method, Response};
 use http_body_util::Full;
@@ -78,6 +78,6 @@ async fn secret_that_changes_before_its_dry_run_is_read_again() {
     })
     .await;
     let Gathered { observed, .. } = gather_with_users(&server, 1).await;
-    let proposal = &observed.proposals[&server.space.key(Kind::Secret, "orders-user-user-0")];
-    assert!(matches!(proposal, Proposal::Accepted { .. }), "{proposal:?}");
+    let dry_run = &observed.dry_runs[&server.space.key(Kind::Secret, "orders-user-user-0")];
+    assert!(matches!(dry_run, DryRun::Accepted { .. }), "{dry_run:?}");
 }

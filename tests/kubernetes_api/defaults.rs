@@ -11,7 +11,7 @@ use etcdctl_stack::{
     desired::{Desired, desired},
     stack::parse_and_check,
     value::{field, object::Object},
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::{Value, json};
 
@@ -64,9 +64,9 @@ async fn table_of_defaults_matches_what_the_api_server_sets() {
         // Other programs define the kinds for monitoring.
         let is_asked =
             |object: &&Object| object.key != desired.namespace.key && !desired.monitoring.contains(object);
-        let questions: Vec<Object> = desired.objects().into_iter().filter(is_asked).cloned().collect();
-        for (key, answer) in reader.ask(&questions).await {
-            let Proposal::Accepted { object, .. } = answer else { panic!("{name}, {key}: {answer:?}") };
+        let objects: Vec<Object> = desired.objects().into_iter().filter(is_asked).cloned().collect();
+        for (key, dry_run) in reader.ask(&objects).await {
+            let DryRun::Accepted { object, .. } = dry_run else { panic!("{name}, {key}: {dry_run:?}") };
             collect(&object.body, found.entry(key.kind.to_string()).or_default());
         }
     }

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     desired::Desired,
     plan::{Foreign, Intent, Plan},
     value::{field, object::Object},
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::json;
 
@@ -96,8 +96,8 @@ async fn plan_detects_a_foreign_env_var_although_it_causes_no_field_conflict() {
     let variable = json!({ "name": "ETCD_LOG_LEVEL", "value": "debug" });
     edited(&space, json!([{ "op": "add", "path": format!("{etcd}/env/-"), "value": variable }]));
     let (observed, plan) = observed(&desired, &Intent::default()).await;
-    let answer = &observed.proposals[&desired.names.stateful_set()];
-    assert!(matches!(answer, Proposal::Accepted { .. }), "{answer:?}");
+    let dry_run = &observed.dry_runs[&desired.names.stateful_set()];
+    assert!(matches!(dry_run, DryRun::Accepted { .. }), "{dry_run:?}");
     let codes = |plan: &Plan| plan.blocked.iter().map(|one| one.code.clone()).collect::<Vec<_>>();
     assert_eq!(codes(&plan), ["plan::dangerous_field"]);
 

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     clients::kubernetes::Expect,
     desired::{Desired, with_replicas},
     value::object::Object,
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::{Value, json};
 
@@ -13,9 +13,9 @@ use crate::space::{Space, cluster};
 
 /// The object that the server would store.
 async fn stored(object: &Object) -> Object {
-    let answer = cluster().await.reader().ask(std::slice::from_ref(object)).await.remove(&object.key);
-    match answer {
-        Some(Proposal::Accepted { object, .. }) => object,
+    let dry_run = cluster().await.reader().ask(std::slice::from_ref(object)).await.remove(&object.key);
+    match dry_run {
+        Some(DryRun::Accepted { object, .. }) => object,
         other => panic!("{other:?}"),
     }
 }

@@ -34,13 +34,13 @@ pub struct Loopback {
 
 impl Loopback {
     pub async fn start<F: Future<Output = Response<Full<Bytes>>> + Send + 'static>(
-        answer: impl Fn(Asked) -> F + Send + Sync + 'static,
+        respond: impl Fn(Asked) -> F + Send + Sync + 'static,
     ) -> Self {
-        let (ca, answer) = (TestCa::new(), Arc::new(answer));
+        let (ca, respond) = (TestCa::new(), Arc::new(respond));
         let asked = Arc::new(Mutex::new(Vec::new()));
         let log = asked.clone();
         let serving = ca.serve(move |request, name| {
-            let (answer, log) = (answer.clone(), log.clone());
+            let (respond, log) = (respond.clone(), log.clone());
             async move {
                 let (head, body) = request.into_parts();
                 let token = head.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
@@ -52,7 +52,7 @@ impl Loopback {
                     body: body.collect().await.expect("a body").to_bytes(),
                 };
                 log.lock().expect("no panic while held").push(asked.clone());
-                answer(asked).await
+                respond(asked).await
             }
         });
         let url = serving.await;

@@ -230,10 +230,10 @@ async fn port_forward_to_a_closed_port_reports_the_error_from_the_kubelet() {
     };
     eventually("the pod runs", running).await;
     let mut stream = reader.forward(&pod, 2379).await.unwrap();
-    let mut answer = Vec::new();
+    let mut response = Vec::new();
     let said = async {
         stream.write_all(b"hello").await?;
-        stream.read_to_end(&mut answer).await
+        stream.read_to_end(&mut response).await
     };
     let said = tokio::time::timeout(Duration::from_secs(10), said).await.expect("it ends by itself");
     let error = said.expect_err("nobody listens").to_string();

@@ -4,12 +4,12 @@
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect, Reader},
     desired::{CLUSTER_ID, Desired, with_replicas},
-    plan::{Intent, Plan, PlanInputs, Verb, plan, questions, settle},
+    plan::{Intent, Plan, PlanInputs, Verb, adjust_to_live, objects_to_dry_run, plan},
     value::{
         member::Id,
         object::{Kind, Object},
     },
-    world::observed::{Journal, Members, Observed, Proposal},
+    world::observed::{DryRun, Journal, Members, Observed},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -32,9 +32,9 @@ async fn bootstrapped(space: &Space, wanted: &Desired) -> Object {
 /// The server's answers and the plan for them, without etcd.
 async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
     let live = live(reader, wanted).await.expect("an answer");
-    let wanted = settle(wanted, &live);
-    let proposals = reader.ask(&questions(&wanted, &live)).await;
-    let observed = Observed { live, proposals, members: Members::NotRunning, handshakes: Default::default() };
+    let wanted = adjust_to_live(wanted, &live);
+    let dry_runs = reader.ask(&objects_to_dry_run(&wanted, &live)).await;
+    let observed = Observed { live, dry_runs, members: Members::NotRunning, handshakes: Default::default() };
     let plan =
         plan(PlanInputs::new(&wanted, &observed, &Intent::default(), Timestamp::constant(1_800_000_000, 0)));
     (observed, plan)
@@ -50,8 +50,8 @@ async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it(
     let key = larger.names.stateful_set();
 
     let (observed, plan) = planned(&reader, &larger).await;
-    let accepted = &observed.proposals[&key];
-    assert!(matches!(accepted, Proposal::Accepted { .. }), "{accepted:?}");
+    let accepted = &observed.dry_runs[&key];
+    assert!(matches!(accepted, DryRun::Accepted { .. }), "{accepted:?}");
     let change = plan.changes.iter().find(|change| change.key == key).expect("a change");
     let paths: Vec<&str> = change.fields.iter().map(|field| field.path.as_str()).collect();
     let storage = "spec.volumeClaimTemplates[data].spec.resources.requests.storage";
@@ -226,7 +226,7 @@ async fn headless_client_service_is_recreated_because_an_apply_cannot_give_it_an
     assert_eq!(applied.expect("without a word").body["spec"]["clusterIP"], "None");
 
     let (observed, plan) = planned(&reader, &wanted).await;
-    assert!(!observed.proposals.contains_key(&made.key));
+    assert!(!observed.dry_runs.contains_key(&made.key));
     let change = plan.changes.iter().find(|change| change.key == made.key).expect("a change");
     assert_eq!((change.verb, change.fields[0].path.as_str()), (Verb::Recreate, "spec.clusterIP"));
 }
@@ -249,8 +249,8 @@ async fn stateful_set_is_not_recreated_when_a_policy_adds_fields_to_its_pvc_temp
     let team = |body: &serde_json::Value| {
         body.pointer("/spec/volumeClaimTemplates/0/metadata/labels/team") == Some(&json!("db"))
     };
-    let obeyed = async || match &planned(&reader, &wanted).await.0.proposals[&key] {
-        Proposal::Accepted { object, .. } => team(&object.body).then_some(()),
+    let obeyed = async || match &planned(&reader, &wanted).await.0.dry_runs[&key] {
+        DryRun::Accepted { object, .. } => team(&object.body).then_some(()),
         _ => None,
     };
     eventually("the policy is obeyed", obeyed).await;

@@ -92,7 +92,7 @@ async fn no_observed_state_or_output_contains_a_secret() {
                 .await
                 .expect("a cluster");
             let made = plan(PlanInputs::new(&read.desired, &read.observed, &intent, NOW));
-            assert!(!read.observed.proposals.is_empty());
+            assert!(!read.observed.dry_runs.is_empty());
             unmarked(&format!("{manager}: the plan"), &format!("{:?}", made));
             unmarked(&format!("{manager}: what was observed"), &json!(read.observed).to_string());
         }

@@ -12,7 +12,7 @@ use std::{
 use etcdctl_stack::{
     clients::kubernetes::{Cluster, Connect, Error, Expect, Reader},
     desired::{Desired, desired},
-    plan::{Intent, Plan, PlanInputs, plan, questions, settle},
+    plan::{Intent, Plan, PlanInputs, adjust_to_live, objects_to_dry_run, plan},
     stack::parse_and_check,
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Live, Members, Observed},
@@ -235,9 +235,9 @@ pub async fn planned(desired: &Desired, intent: &Intent) -> Plan {
 pub async fn observed(desired: &Desired, intent: &Intent) -> (Observed, Plan) {
     let reader = cluster().await.reader();
     let live = live(&reader, desired).await.expect("a cluster that answers");
-    let desired = settle(desired, &live);
-    let proposals = reader.ask(&questions(&desired, &live)).await;
-    let observed = Observed { live, proposals, members: Members::NotRunning, handshakes: Default::default() };
+    let desired = adjust_to_live(desired, &live);
+    let dry_runs = reader.ask(&objects_to_dry_run(&desired, &live)).await;
+    let observed = Observed { live, dry_runs, members: Members::NotRunning, handshakes: Default::default() };
     let plan = plan(PlanInputs::new(&desired, &observed, intent, Timestamp::UNIX_EPOCH));
     (observed, plan)
 }
@@ -298,8 +298,8 @@ fn run(arguments: &[&str]) -> (bool, String, String) {
 pub async fn eventually<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let start = Instant::now();
     loop {
-        if let Some(answer) = ask().await {
-            return answer;
+        if let Some(response) = ask().await {
+            return response;
         }
         assert!(start.elapsed() < Duration::from_secs(60), "not within a minute: {what}");
         tokio::time::sleep(Duration::from_millis(300)).await;

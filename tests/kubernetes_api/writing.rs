@@ -179,11 +179,11 @@ async fn api_server_validation_error_names_the_invalid_field() {
         space.object(Kind::Service, "orders", json!({ "spec": { "ports": [{ "port": 70000 }] } }));
     let unknown = space.object(Kind::ConfigMap, "settings", json!({ "dta": {} }));
     let wrong_type = space.object(Kind::ConfigMap, "settings", json!({ "data": { "colour": 1 } }));
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     for object in [wrong_port, unknown, wrong_type] {
-        answers.push(refused(writer.apply(&object, &Expect::Absent).await));
+        responses.push(refused(writer.apply(&object, &Expect::Absent).await));
     }
-    let text = answers.iter().map(|error| format!("{error:?}\n")).collect::<String>();
-    assert!(answers.iter().all(|error| matches!(error, Error::Invalid { .. })), "{text}");
+    let text = responses.iter().map(|error| format!("{error:?}\n")).collect::<String>();
+    assert!(responses.iter().all(|error| matches!(error, Error::Invalid { .. })), "{text}");
     says(&text, &["spec.ports[0].port", "dta", "colour"]);
 }

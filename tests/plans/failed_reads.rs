@@ -5,7 +5,7 @@
 
 use etcdctl_stack::{
     plan::{Ending, Intent, Needs, Plan, PlanInputs, Restore, Step, plan},
-    world::observed::{Live, Lookup, Members, Observed, Proposal},
+    world::observed::{DryRun, Live, Lookup, Members, Observed},
 };
 
 use crate::{
@@ -31,7 +31,7 @@ fn failed<T>() -> Lookup<T> {
 
 /// Returns the observation once for each read, with that read failed.
 fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
-    let Observed { live: Live { objects, passwords, .. }, proposals, .. } = observed;
+    let Observed { live: Live { objects, passwords, .. }, dry_runs, .. } = observed;
     let lists: [(&str, Fail); 19] = [
         ("cluster UID", |to| to.live.target.cluster_uid = failed()),
         ("version", |to| to.live.kubernetes = None),
@@ -71,9 +71,9 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
     for name in passwords.keys() {
         add(format!("password {name}"), &|to| drop(to.live.passwords.insert(name.clone(), failed())));
     }
-    for key in proposals.keys() {
-        let timeout = Proposal::Failed("timed out".to_owned());
-        add(format!("dry run of {key}"), &|to| drop(to.proposals.insert(key.clone(), timeout.clone())));
+    for key in dry_runs.keys() {
+        let timeout = DryRun::Failed("timed out".to_owned());
+        add(format!("dry run of {key}"), &|to| drop(to.dry_runs.insert(key.clone(), timeout.clone())));
     }
     all
 }

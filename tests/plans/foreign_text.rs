@@ -16,7 +16,7 @@ use etcdctl_stack::{
         command::Target,
     },
     world::observed::{
-        Conflict, Former, HelmRelease, Lookup, PartOfRelease, Proposal, Rejection, journal::Run,
+        Conflict, DryRun, Former, HelmRelease, Lookup, PartOfRelease, Rejection, journal::Run,
     },
 };
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
@@ -81,9 +81,9 @@ fn field_managers(text: &str) -> World {
     sets(&mut world, &key, text, json!({ "f:spec": { "f:selector": {} } }));
     let mut object = world.live.object(&key).expect("a Service").clone();
     object.body["spec"]["selector"] = json!(world.desired.names.selector());
-    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
+    let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
     let conflicts = vec![Conflict { field: "spec.selector".into(), manager: text.into() }];
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     world
 }
 

@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     plan::{
+        adjust_to_live,
         guard::{Decision, Inactive, Reason, Task, Waits, decide},
-        settle,
     },
     value::{
         binding::Bound,
@@ -52,7 +52,7 @@ impl Guard {
     /// Looks at the world, this many seconds after `NOW`.
     pub fn decides(&mut self, seconds: i64) -> Decision {
         let world = &mut self.world;
-        world.desired = settle(&world.desired, &world.live);
+        world.desired = adjust_to_live(&world.desired, &world.live);
         decide(&world.desired, &world.observed(), &mut self.waits, NOW + SignedDuration::from_secs(seconds))
     }
 

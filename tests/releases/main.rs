@@ -57,7 +57,7 @@ fn run(dir: &Path, arguments: &[&str]) -> Output {
 }
 
 /// What a command prints as JSON.
-fn answer(dir: &Path, arguments: &[&str]) -> Value {
+fn json_output(dir: &Path, arguments: &[&str]) -> Value {
     let output = run(dir, arguments);
     serde_json::from_slice(&output.stdout)
         .unwrap_or_else(|_| panic!("{arguments:?}: {}", String::from_utf8_lossy(&output.stderr)))
@@ -75,7 +75,10 @@ fn offline_with(state: &Path, recording: &Value, command: &str, flags: &[&str]) 
     let dir = tempfile::tempdir().expect("a folder");
     fs::write(dir.path().join("recording.json"), recording.to_string()).expect("written");
     fs::copy(state.join("stack.toml"), dir.path().join("stack.toml")).expect("copied");
-    answer(dir.path(), &[&[command, "stack.toml", "--against", "recording.json", "--json"], flags].concat())
+    json_output(
+        dir.path(),
+        &[&[command, "stack.toml", "--against", "recording.json", "--json"], flags].concat(),
+    )
 }
 
 fn prolong(value: &mut Value) {

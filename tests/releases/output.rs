@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 use etcdctl_stack::{report, world::observed::Journal};
 use serde_json::{Value, json};
 
-use crate::{answer, entries, in_later_releases, items, json, lost, none, offline, releases, text};
+use crate::{entries, in_later_releases, items, json, json_output, lost, none, offline, releases, text};
 
 /// Every field in a document, with its type unless it is null.
 fn fields(value: &Value, place: &str, found: &mut BTreeSet<String>) {
@@ -59,7 +59,7 @@ fn schemas_stay_compatible_with_those_of_earlier_releases() {
     for release in releases() {
         for of in ["stack", "plan", "events"] {
             let file = release.join(format!("schemas/{of}.json"));
-            let today = answer(&release, &["schema", "--of", of]);
+            let today = json_output(&release, &["schema", "--of", of]);
             let mut gone = gone(&json(&file), &today, |schema, found| allowed(schema, schema, "", found));
             // A stack file may say less than it had to.
             gone.retain(|one| of != "stack" || !one.contains(" required "));
@@ -90,7 +90,7 @@ fn commands_still_print_every_field_that_earlier_releases_printed() {
         let today = [
             ("plan", offline(&healthy, "plan", &[])),
             ("status", offline(&healthy, "status", &[])),
-            ("check", answer(&release.join("stacks"), &["check", "invalid.txt", "--json"])),
+            ("check", json_output(&release.join("stacks"), &["check", "invalid.txt", "--json"])),
             ("history", json!(report::history("orders", "etcd", &journal, None))),
         ];
         for (command, today) in today {
@@ -106,7 +106,7 @@ fn show_prints_the_same_json_values_for_plans_saved_by_earlier_releases() {
         for plan in entries(&release.join("plans")) {
             let name = plan.file_name().expect("a name").to_string_lossy();
             let file = release.join(format!("output/show-{name}"));
-            let today = answer(&release.join("plans"), &["show", &name, "--json"]);
+            let today = json_output(&release.join("plans"), &["show", &name, "--json"]);
             let is_prose = |place: &String| {
                 place.contains("/notes/")
                     || place.starts_with("/diagnostics/")
@@ -119,7 +119,7 @@ fn show_prints_the_same_json_values_for_plans_saved_by_earlier_releases() {
 
 #[test]
 fn events_from_earlier_releases_match_the_current_schema() {
-    let schema = answer(Path::new("/"), &["schema", "--of", "events"]);
+    let schema = json_output(Path::new("/"), &["schema", "--of", "events"]);
     let schema = jsonschema::validator_for(&schema).expect("a schema");
     for file in releases().iter().map(|release| release.join("output/events.jsonl")) {
         let lines = text(&file);

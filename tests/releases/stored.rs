@@ -20,8 +20,8 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    answer, entries, in_later_releases, items, json, lost, none, offline, offline_with, prolong, releases,
-    text,
+    entries, in_later_releases, items, json, json_output, lost, none, offline, offline_with, prolong,
+    releases, text,
 };
 
 /// The folders with a healthy stack: the release's own example, and those that it created.
@@ -131,7 +131,7 @@ fn saved_plans_from_earlier_releases_load_without_losing_fields() {
             .expect("an object")
             .retain(|key, _| key != "sha256" && key != "format_version");
         none(&file, lost(&stored, &json!(read)));
-        let shown = answer(Path::new("/"), &["show", &file.to_string_lossy(), "--json"]);
+        let shown = json_output(Path::new("/"), &["show", &file.to_string_lossy(), "--json"]);
         assert_eq!(shown["digest"], stored["content"]["plan"]["plan"]["digest"], "{file:?}");
     }
 }

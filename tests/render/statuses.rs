@@ -50,7 +50,7 @@ fn empty() -> Observed {
         lease: Lookup::Absent,
         ..Live::unread()
     };
-    Observed { live, proposals: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
+    Observed { live, dry_runs: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }
 
 /// Three voters that are well; the second leads.

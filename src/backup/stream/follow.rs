@@ -195,9 +195,9 @@ impl Streamer<'_> {
         let leases = self.leases.borrow().clone();
         let fetch_leases = async {
             let lookups = stream::iter(leases).map(async |id| (id, client.granted_lease_ttl(id).await));
-            let mut answers = pin!(lookups.buffer_unordered(CONCURRENT_LEASE_LOOKUPS));
-            while let Some((id, answer)) = answers.next().await {
-                let Ok(seconds) = answer else { continue };
+            let mut responses = pin!(lookups.buffer_unordered(CONCURRENT_LEASE_LOOKUPS));
+            while let Some((id, response)) = responses.next().await {
+                let Ok(seconds) = response else { continue };
                 self.leases.borrow_mut().remove(&id);
                 granted.extend(seconds.map(|seconds| Lease { id, seconds }));
             }

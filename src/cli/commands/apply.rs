@@ -25,7 +25,7 @@ use crate::{
     },
     engine::{
         apply::Settings,
-        handle::{NotReady, Proposal, Ready},
+        handle::{NotReady, PendingApply, Ready},
         observe::Planned,
         stack_file::StackFile,
     },
@@ -154,12 +154,13 @@ async fn plan_and_apply(
     };
     let started = Instant::now();
     let mut upload_error = None;
-    let proposal = loop {
+    let pending = loop {
         let destination = destination::for_run(stack, dir, how.strict_snapshot, upload_error.clone());
-        let proposal =
-            cluster.propose(&loaded, intent.clone(), caller(destination.clone()), approval.as_ref()).await;
-        let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
-        let Planned { plan, desired, observed } = &proposal.planned;
+        let pending = cluster
+            .plan_to_apply(&loaded, intent.clone(), caller(destination.clone()), approval.as_ref())
+            .await;
+        let pending = pending.map_err(|why| report_not_ready(&why, None, approving, output))?;
+        let Planned { plan, desired, observed } = &pending.planned;
         // Test the bucket now, because a `destroy` disconnects the clients before it saves the snapshot.
         if plan.is_applicable()
             && destination.must_upload_from_here(plan, desired, observed)
@@ -171,11 +172,11 @@ async fn plan_and_apply(
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
         let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {
-            break proposal;
+            break pending;
         }
         tokio::time::sleep(Duration::from_secs(2)).await;
     };
-    let Some(ready) = show_and_check(proposal, PlanRound::First, &loaded, approving, global, output)? else {
+    let Some(ready) = show_and_check(pending, PlanRound::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };
     let is_file_from_journal = global.namespace.is_some();
@@ -230,27 +231,27 @@ enum PlanRound {
 /// Shows a plan and checks everything except its allowances. Returns `None` if a `destroy` or `release` has nothing
 /// left to do.
 fn show_and_check<'a>(
-    proposal: Proposal<'a>,
+    pending: PendingApply<'a>,
     round: PlanRound,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
     output: &Output,
 ) -> Result<Option<Ready<'a>>, Exit> {
-    print_and_validate_plan(&proposal, round, loaded, approving, global, output)?;
-    proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
+    print_and_validate_plan(&pending, round, loaded, approving, global, output)?;
+    pending.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
 
 /// Prints the plan. Fails if it is blocked or differs from the approved plan.
 fn print_and_validate_plan(
-    proposal: &Proposal<'_>,
+    pending: &PendingApply<'_>,
     round: PlanRound,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
     output: &Output,
 ) -> Result<(), Exit> {
-    let planned = &proposal.planned;
+    let planned = &pending.planned;
     let plan = &planned.plan;
     let now = output.now();
     let arguments = approving.arguments;
@@ -262,8 +263,8 @@ fn print_and_validate_plan(
     // the new plan to stderr, because the parent does not forward text from stdout.
     let is_shown = |digest: String| arguments.how.shown.as_ref().is_none_or(|shown| *shown == digest);
     let has_unseen_plan =
-        arguments.how.child && (round == PlanRound::Changed || !proposal.digest().is_ok_and(is_shown));
-    let style = if arguments.how.json || has_unseen_plan { output.progress } else { output.answer };
+        arguments.how.child && (round == PlanRound::Changed || !pending.digest().is_ok_and(is_shown));
+    let style = if arguments.how.json || has_unseen_plan { output.progress } else { output.stdout_style };
     if has_unseen_plan && round == PlanRound::First {
         output.say("The plan of this stack is now:");
     }
@@ -286,7 +287,7 @@ fn print_and_validate_plan(
         return Err(Exit::Error);
     }
     required_digest::require(loaded, arguments, planned.observed.live.journal.found(), output)?;
-    proposal.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
+    pending.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
     approving.require_same_stack_and_cluster(loaded, plan, output)?;
     let refuse = |what: String, help: Option<Message>| {
         Events::of(arguments, output).report_stop("apply::not_in_the_plan", what, help)

@@ -18,7 +18,7 @@ use crate::{
     desired::{Desired, desired},
     engine::{handle::Handle, observe::look, stack_file::StackFile},
     output::render,
-    plan::settle,
+    plan::adjust_to_live,
     value::{command::Command, message::message, recipient::ENCRYPTED, route::Saver},
     world::observed::{Members, Observed},
 };
@@ -165,7 +165,7 @@ async fn observe_stack(
     }
     let observed =
         look(&cluster.reader(), stack).await.map_err(|error| output.report_cluster_error(&error))?;
-    let desired = settle(&desired(stack), &observed.live);
+    let desired = adjust_to_live(&desired(stack), &observed.live);
     Ok((cluster, desired, observed))
 }
 

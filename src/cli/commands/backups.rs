@@ -91,14 +91,14 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let timelines: Vec<TimelineSummary> = judged
         .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
         .collect();
-    let timelines_text = || format_timelines(&timelines, output.answer);
+    let timelines_text = || format_timelines(&timelines, output.stdout_style);
     let text = match (arguments.json, arguments.timelines) {
         (true, true) => format!("{:#}\n", json!(timelines)),
         (true, false) => format!("{:#}\n", json!(all)),
         (false, true) => timelines_text(),
-        (false, false) if timelines.is_empty() => format_snapshots(&all, &place, now, output.answer),
+        (false, false) if timelines.is_empty() => format_snapshots(&all, &place, now, output.stdout_style),
         (false, false) => {
-            format!("{}\n{}", format_snapshots(&all, &place, now, output.answer), timelines_text())
+            format!("{}\n{}", format_snapshots(&all, &place, now, output.stdout_style), timelines_text())
         }
     };
     let printed = output.print_result(&text);

@@ -106,7 +106,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         });
         return Ok(output.print_result(&format!("{document:#}\n")));
     }
-    output.print_partial_result(&format_table(&found, output.answer))?;
+    output.print_partial_result(&format_table(&found, output.stdout_style))?;
     Ok(undo_hint(&found).map_or(Exit::Success, |hint| output.print_last_line(hint)))
 }
 

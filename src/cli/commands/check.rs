@@ -26,7 +26,7 @@ use crate::{
 pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::paths_or_default(arguments.files.clone(), output)?;
     let files = directories::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
-    let style = if arguments.print { output.progress } else { output.answer };
+    let style = if arguments.print { output.progress } else { output.stdout_style };
     let mut exit = Exit::Success;
     let mut reported = Reported::default();
     let mut all = Vec::new();

@@ -51,7 +51,9 @@ pub async fn drift(
             Outcome::Compared(found) => Some(found),
             Outcome::Unknown(_) => None,
         });
-        shown.map(|found| render::drift(&found.stack, &found.since, &found.drift, output.answer)).collect()
+        shown
+            .map(|found| render::drift(&found.stack, &found.since, &found.drift, output.stdout_style))
+            .collect()
     };
     Ok(exit.worse(output.print_result(&text)))
 }

@@ -45,7 +45,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
     let history = report::history(&names.stack, &names.namespace, &journal, holder);
     let text = match arguments.json {
         true => format!("{:#}\n", json!(history)),
-        false => render::history(&history, output.answer),
+        false => render::history(&history, output.stdout_style),
     };
     Ok(output.print_result(&text))
 }

@@ -122,7 +122,7 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
         (Format::Json, _) => format!("{:#}\n", options.json(file, &planned)),
         (Format::Markdown, _) => document::markdown(&[options.for_document(file, &planned)]),
         (Format::Html, _) => render::plans_html(&[options.for_document(file, &planned)], output.now()),
-        (Format::Text, Ok(planned)) => options.render_text(file, planned, &[], output.answer),
+        (Format::Text, Ok(planned)) => options.render_text(file, planned, &[], output.stdout_style),
         (Format::Text, Err(_)) => String::new(),
     };
     let printed = output.print_result(&text);

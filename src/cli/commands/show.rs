@@ -37,7 +37,7 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
 }
 
 fn as_text(saved: &Saved, target: &Target, verbose: u8, output: &Output) -> String {
-    let style = output.answer;
+    let style = output.stdout_style;
     let Saved { tool_version, made_at, file, content } = saved;
     let made_at = render::when(*made_at);
     let allowances = Allowances::default();

@@ -135,7 +135,7 @@ async fn report_single_stack(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
                         requested_metrics(global),
-                        output.answer,
+                        output.stdout_style,
                     ),
                     Err(error) => output.error_text(error.message(), error.help()) + "\n",
                 };
@@ -251,9 +251,10 @@ async fn report_several_stacks(
             }
             render::prometheus(&samples)
         }
-        Format::Text | Format::Markdown => {
-            render::statuses(&Vec::from_iter(rows.map(|(file, status, _)| (file, status))), output.answer)
-        }
+        Format::Text | Format::Markdown => render::statuses(
+            &Vec::from_iter(rows.map(|(file, status, _)| (file, status))),
+            output.stdout_style,
+        ),
     };
     output.print_partial_result(&text).map(|()| exit)
 }
@@ -303,7 +304,10 @@ fn print_status(
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
         let separator = if arguments.watch { "\n" } else { "" };
-        format!("{}{separator}", render::status(&status, target, requested_metrics(global), output.answer))
+        format!(
+            "{}{separator}",
+            render::status(&status, target, requested_metrics(global), output.stdout_style)
+        )
     };
     output.print_partial_result(&text).map(|()| exit_code(&status, arguments))
 }

@@ -60,7 +60,7 @@ fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
          middle of a step. No other run can start during that time. The next apply resumes the interrupted \
          run."
     );
-    let style = output.answer;
+    let style = output.stdout_style;
     let lines = [
         style.wrap("The lock is held by ", 2, format!("{identity}{since}.")),
         style.wrap("", 0, liveness_text),

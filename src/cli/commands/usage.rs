@@ -55,7 +55,7 @@ pub async fn usage(arguments: &Arguments, global: &Global, output: &Output) -> R
     let text = if arguments.json {
         format!("{:#}\n", json!(Document { member: &member, usage: &usage }))
     } else {
-        render::usage(&usage, &member, &commands::target(&loaded, global), output.answer)
+        render::usage(&usage, &member, &commands::target(&loaded, global), output.stdout_style)
     };
     Ok(output.print_result(&text))
 }

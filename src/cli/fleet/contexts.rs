@@ -7,7 +7,7 @@ use futures::{StreamExt, future::join_all, stream};
 use super::{Entry, Refusal};
 use crate::{
     cli::{arguments::Global, terminal::output::Output},
-    clients::kubernetes::{Answers, Error},
+    clients::kubernetes::{Error, ResponseCache},
     engine::{handle::Handle, stack_file::StackFile},
     output::render::count,
     stack::Stack,
@@ -120,18 +120,18 @@ pub fn format_names(names: &[&str]) -> String {
 /// Shares API responses between the stacks of one context, for a single pass over those stacks.
 pub struct Look<'a> {
     global: &'a Global,
-    answers: Answers,
+    response_cache: ResponseCache,
 }
 
 impl<'a> Look<'a> {
     /// Starts with an empty response cache.
     pub fn new(global: &'a Global) -> Self {
-        Look { global, answers: Answers::default() }
+        Look { global, response_cache: ResponseCache::default() }
     }
 
     /// Connects to a stack's Kubernetes cluster. Requests that several stacks have in common are sent only once.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, Error> {
-        Ok(self.global.cluster_for(file).await?.sharing(&self.answers))
+        Ok(self.global.cluster_for(file).await?.sharing(&self.response_cache))
     }
 }
 

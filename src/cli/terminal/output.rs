@@ -23,7 +23,7 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct Output {
     /// The style for standard output.
-    pub answer: Style,
+    pub stdout_style: Style,
     /// The style for standard error.
     pub progress: Style,
     /// Whether standard error is an interactive terminal that supports redrawing.
@@ -48,7 +48,7 @@ impl Output {
         let stderr = io::stderr().is_terminal();
         let live = stderr && !is_automated() && environment("TERM").is_none_or(|term| term != "dumb");
         Output {
-            answer: style(stdout),
+            stdout_style: style(stdout),
             progress: style(stderr),
             live,
             redraws: stdout && live,
@@ -84,7 +84,7 @@ impl Output {
     pub fn resized(&self) -> Self {
         let environment = |name: &str| std::env::var(name).ok();
         let mut resized = self.clone();
-        resized.answer.width = output_width(io::stdout().is_terminal(), environment);
+        resized.stdout_style.width = output_width(io::stdout().is_terminal(), environment);
         resized.progress.width = output_width(io::stderr().is_terminal(), environment);
         resized
     }

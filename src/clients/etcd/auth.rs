@@ -73,7 +73,7 @@ impl Client {
     pub async fn change_auth(&self, change: &Change, password: Option<&str>) -> Result<(), Error> {
         match self.send_auth_change(change, password.unwrap_or_default()).await {
             Err(error) if is_already_applied(change, &error) => Ok(()),
-            answer => answer,
+            response => response,
         }
     }
 

@@ -6,7 +6,7 @@ use futures::TryFutureExt as _;
 use tonic::{Request, Response, transport::Channel};
 
 use super::{
-    CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE, answer,
+    CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE,
     channel::Route,
     deadlines::{HASH_DEADLINE, LONG_DEADLINE},
     http::with_timeout,
@@ -15,6 +15,7 @@ use super::{
         self, cluster_client::ClusterClient, downgrade_request::DowngradeAction, kv_client::KvClient,
         lease_client::LeaseClient, maintenance_client::MaintenanceClient,
     },
+    response,
     tls::Tls,
 };
 use crate::value::{
@@ -73,7 +74,7 @@ impl Client {
     /// Returns the member's status. Works on learners too.
     pub async fn status(&self) -> Result<Status, Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).status(request).await;
-        answer::parse_status(self.send_unary(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
+        response::parse_status(self.send_unary(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
     }
 
     /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
@@ -100,7 +101,7 @@ impl Client {
 
     async fn list_members(&self, message: proto::MemberListRequest) -> Result<Membership, Error> {
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
-        answer::parse_membership(self.send_unary(READ_DEADLINE, message, call).await?)
+        response::parse_membership(self.send_unary(READ_DEADLINE, message, call).await?)
     }
 
     /// Lists the active alarms of all members. Needs a quorum, because etcd sends even this read through Raft.
@@ -111,7 +112,7 @@ impl Client {
             alarm: proto::AlarmType::None.into(),
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        Ok(answer::parse_alarms(self.send_unary(READ_DEADLINE, message, call).await?))
+        Ok(response::parse_alarms(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Returns the hash of this member's keys up to `revision`. This is slow, as the member reads all its data.
@@ -128,7 +129,7 @@ impl Client {
         let message = proto::AlarmRequest {
             action: proto::alarm_request::AlarmAction::Deactivate.into(),
             member_id: alarm.member_id.0,
-            alarm: answer::alarm_number(&alarm.name)?,
+            alarm: response::alarm_number(&alarm.name)?,
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
         self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
@@ -138,7 +139,7 @@ impl Client {
     pub async fn add_learner(&self, peer_url: &str) -> Result<Id, Error> {
         let message = proto::MemberAddRequest { peer_urls: vec![peer_url.to_owned()], is_learner: true };
         let call = async |channel, request| ClusterClient::new(channel).member_add(request).await;
-        answer::added_member_id(self.send_unary(CHANGE_DEADLINE, message, call).await?)
+        response::added_member_id(self.send_unary(CHANGE_DEADLINE, message, call).await?)
     }
 
     /// Promotes a learner to a voter. etcd forwards this to the leader.
@@ -216,8 +217,8 @@ impl Client {
     pub async fn put(&self, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> Result<i64, Error> {
         let message = proto::PutRequest { key: key.into(), value: value.into(), lease: 0 };
         let call = async |channel, request| KvClient::new(channel).put(request).await;
-        let answer = self.send_unary(CHANGE_DEADLINE, message, call).await?;
-        Ok(answer::require_header(answer.header)?.revision)
+        let response = self.send_unary(CHANGE_DEADLINE, message, call).await?;
+        Ok(response::require_header(response.header)?.revision)
     }
 
     /// Reads one key. A linearizable read needs a quorum. A serializable read returns the member's local value, and
@@ -226,7 +227,7 @@ impl Client {
         let message =
             proto::RangeRequest { key: key.into(), serializable: !linearizable, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
-        Ok(answer::first_entry(self.send_unary(READ_DEADLINE, message, call).await?))
+        Ok(response::first_entry(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Sends a unary request. If etcd rejects the auth token, logs in again and retries once.
@@ -246,7 +247,7 @@ impl Client {
                 self.forget_token().await;
                 Box::pin(self.send_unary_once(deadline, message, call)).await
             }
-            (answer, _) => answer,
+            (response, _) => response,
         }
     }
 
@@ -265,9 +266,9 @@ impl Client {
     ) -> Result<A, Error> {
         let mut request = self.authenticated_request(message).await?;
         request.set_timeout(deadline);
-        let answer = call(self.channel.clone(), request)
+        let response = call(self.channel.clone(), request)
             .map_err(|status| Error::from_request_with_deadline(status, deadline));
-        Ok(with_timeout(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
+        Ok(with_timeout(CONNECT_TIMEOUT + deadline, response).await?.into_inner())
     }
 
     /// Wraps `message` in a request, and attaches an auth token if one is needed.
@@ -301,7 +302,7 @@ mod tests {
             let response =
                 proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
             assert_eq!(
-                is_leaderless_before_3_5(&answer::parse_status(response).unwrap()),
+                is_leaderless_before_3_5(&response::parse_status(response).unwrap()),
                 expected,
                 "{version} {leader}"
             );

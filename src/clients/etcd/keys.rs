@@ -3,10 +3,11 @@
 use bytes::Bytes;
 
 use super::{
-    CHANGE_DEADLINE, Client, Error, READ_DEADLINE, answer,
+    CHANGE_DEADLINE, Client, Error, READ_DEADLINE,
     deadlines::PAGE_DEADLINE,
     pages::Pages,
     proto::{self, kv_client::KvClient, lease_client::LeaseClient, request_op::Request},
+    response,
 };
 use crate::value::{
     key::Key,
@@ -54,7 +55,7 @@ pub enum Reach {
 impl Client {
     /// Returns the cluster ID and the current revision, using a linearizable read.
     pub(crate) async fn cluster_id_and_revision(&self) -> Result<(Id, i64), Error> {
-        let header = answer::require_header(self.minimal_read(0).await?.header)?;
+        let header = response::require_header(self.minimal_read(0).await?.header)?;
         Ok((Id(header.cluster_id), header.revision))
     }
 
@@ -121,19 +122,19 @@ impl Client {
             success: writes.iter().map(conditional_write).collect(),
         };
         let call = async |channel, request| KvClient::new(channel).txn(request).await;
-        let answers = self.send_unary(CHANGE_DEADLINE, message, call).await?.responses;
-        if answers.len() != writes.len() {
+        let responses = self.send_unary(CHANGE_DEADLINE, message, call).await?.responses;
+        if responses.len() != writes.len() {
             return Err(Error::Ambiguous("the response does not match the request".to_owned()));
         }
-        Ok(answers.into_iter().map(|answer| answer.txn.is_some_and(|txn| txn.succeeded)).collect())
+        Ok(responses.into_iter().map(|response| response.txn.is_some_and(|txn| txn.succeeded)).collect())
     }
 
     /// Returns a lease's original TTL in seconds, or `None` if the lease no longer exists.
     pub(crate) async fn granted_lease_ttl(&self, lease: i64) -> Result<Option<i64>, Error> {
         let call = async |channel, request| LeaseClient::new(channel).lease_time_to_live(request).await;
-        let answer =
+        let response =
             self.send_unary(READ_DEADLINE, proto::LeaseTimeToLiveRequest { id: lease }, call).await?;
-        Ok((answer.granted_ttl > 0).then_some(answer.granted_ttl))
+        Ok((response.granted_ttl > 0).then_some(response.granted_ttl))
     }
 }
 

@@ -60,7 +60,7 @@ impl Login {
         }
         let token = match self.authenticate(channel).await {
             Err(Error::RpcNotSupportedForLearner) => self.log_in_at_a_voter().await?,
-            answer => answer?,
+            response => response?,
         };
         *cached = token.clone().map(|token| (token, Instant::now()));
         Ok(token)
@@ -73,11 +73,11 @@ impl Login {
     /// Tries all other members concurrently. `others` covers every possible ordinal, and most ordinals have no pod.
     /// So errors other than `Refused` are ignored.
     async fn log_in_at_a_voter(&self) -> Result<Option<Token>, Error> {
-        let mut answers: FuturesUnordered<_> =
+        let mut responses: FuturesUnordered<_> =
             self.others.iter().map(|other| self.authenticate(other.clone())).collect();
-        while let Some(answer) = answers.next().await {
-            if matches!(answer, Ok(_) | Err(Error::Refused(_))) {
-                return answer;
+        while let Some(response) = responses.next().await {
+            if matches!(response, Ok(_) | Err(Error::Refused(_))) {
+                return response;
             }
         }
         Err(Error::unreachable(
@@ -89,12 +89,12 @@ impl Login {
         let message = AuthenticateRequest { name: self.user.clone(), password: self.password.clone() };
         let mut request = Request::new(message);
         request.set_timeout(super::READ_DEADLINE);
-        let answer = match AuthClient::new(channel).authenticate(request).await {
-            Ok(answer) => answer.into_inner(),
+        let response = match AuthClient::new(channel).authenticate(request).await {
+            Ok(response) => response.into_inner(),
             Err(status) if status.message().ends_with("authentication is not enabled") => return Ok(None),
             Err(status) => return Err(Error::from_request_with_deadline(status, super::READ_DEADLINE)),
         };
-        let token = Token::try_from(answer.token)
+        let token = Token::try_from(response.token)
             .map_err(|_| Error::Unusable("the token is not ASCII text".to_owned()))?;
         Ok(Some(token))
     }

@@ -74,12 +74,12 @@ async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello,
     let tls = Tls::with_ca(PROBE_SERVER_NAME, None, identity)?;
     let stream = dial().await.map_err(|error| Error::Unreachable((&error).into()))?;
     // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
-    let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
+    let response = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
         Ok(Ok(mut stream)) => tokio::time::timeout(REJECTION_TIMEOUT, stream.read(&mut [0])).await,
         failed => failed.map(|failed| failed.map(|_| 0)),
     };
     let last_hello = tls.last_hello();
-    match answer {
+    match response {
         Err(_) if last_hello.presents.is_none() => Err(Error::unreachable("no answer to a TLS handshake")),
         Ok(Err(error)) if last_hello.presents.is_none() && as_tls_error(&error).is_none() => {
             Err(Error::unreachable(error.to_string()))

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::{
     Error, Reader, Writer,
     content::Content,
-    dry_run::{proposal_from_error, to_proposal},
+    dry_run::{dry_run_from_error, to_dry_run},
     path,
     request::Http,
     secret,
@@ -30,7 +30,7 @@ use crate::{
         },
         object::{Object, ObjectKey},
     },
-    world::observed::{Conflict, Proposal},
+    world::observed::{Conflict, DryRun},
 };
 
 /// How many times to retry a dry run if the object changed after we read it.
@@ -38,14 +38,14 @@ const MAX_RETRIES: u32 = 5;
 
 impl Reader {
     /// Dry-runs the adoption of these objects concurrently.
-    pub async fn ask_adopting(&self, wanted: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
+    pub async fn ask_adopting(&self, wanted: &[Object]) -> BTreeMap<ObjectKey, DryRun> {
         let results = wanted.iter().map(async |object| {
             let mut attempt = 0;
             loop {
                 match self.dry_run_adoption(object).await {
                     Err(error) if error.is_stale() && attempt < MAX_RETRIES => attempt += 1,
-                    Err(error) => return (object.key.clone(), proposal_from_error(error)),
-                    Ok(proposal) => return (object.key.clone(), proposal),
+                    Err(error) => return (object.key.clone(), dry_run_from_error(error)),
+                    Ok(dry_run) => return (object.key.clone(), dry_run),
                 }
             }
         });
@@ -54,7 +54,7 @@ impl Reader {
         results
     }
 
-    async fn dry_run_adoption(&self, wanted: &Object) -> Result<Proposal, Error> {
+    async fn dry_run_adoption(&self, wanted: &Object) -> Result<DryRun, Error> {
         let key = &wanted.key;
         let live = self.get(key).await?.ok_or_else(|| Error::Stale(format!("`{key}` no longer exists")))?;
         let predecessors = takeover::predecessors(&live, &wanted.body);
@@ -69,11 +69,11 @@ impl Reader {
             .http
             .ask(Method::PATCH, &path, Content::JsonPatch(&replacement_patch(&live, &after)))
             .await?;
-        let adopted = to_proposal(wanted, Ok(response));
+        let adopted = to_dry_run(wanted, Ok(response));
         if remaining.is_empty() {
             return Ok(adopted);
         }
-        Ok(Proposal::Conflict { conflicts: remaining, forced: Box::new(adopted) })
+        Ok(DryRun::Conflict { conflicts: remaining, forced: Box::new(adopted) })
     }
 
     /// Returns the conflicts that would remain after we take the previous managers' fields.

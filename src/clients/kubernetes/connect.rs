@@ -102,7 +102,7 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     });
     let session = Arc::new(session);
     let heard = options.heard;
-    Ok((Http { session, server, plugin, heard, clock: None, answers: None, secrets: None }, context))
+    Ok((Http { session, server, plugin, heard, clock: None, response_cache: None, secrets: None }, context))
 }
 
 /// Waits until NetworkPolicies let this new pod reach the API server.

@@ -7,15 +7,15 @@ use futures::future::join_all;
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{Error, Reader, content::Content, path, request::Answer, secret};
+use super::{Error, Reader, content::Content, path, request::ApiResponse, secret};
 use crate::{
     value::object::{Kind, Object, ObjectKey},
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 
 impl Reader {
     /// Dry-runs the creation or apply of each object concurrently.
-    pub async fn ask(&self, objects: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
+    pub async fn ask(&self, objects: &[Object]) -> BTreeMap<ObjectKey, DryRun> {
         let results =
             objects.iter().map(async |object| (object.key.clone(), self.dry_run_object(object).await));
         let mut results = join_all(results).await.into_iter().collect();
@@ -23,7 +23,7 @@ impl Reader {
         results
     }
 
-    async fn dry_run_object(&self, object: &Object) -> Proposal {
+    async fn dry_run_object(&self, object: &Object) -> DryRun {
         let key = &object.key;
         let response = match key.kind {
             // Controllers create pods and PVCs instead of applying them, so dry-run a creation.
@@ -39,30 +39,30 @@ impl Reader {
                 let is_over_quota =
                     response.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
                 if is_over_quota && self.get(key).await.is_ok_and(|found| found.is_some()) {
-                    return Proposal::Exists;
+                    return DryRun::Exists;
                 }
                 response
             }
             _ => match self.dry_run_apply(object, "").await {
                 Err(Error::Conflict(conflicts)) => {
-                    let forced = to_proposal(object, self.dry_run_apply(object, "&force=true").await);
-                    return Proposal::Conflict { conflicts, forced: Box::new(forced) };
+                    let forced = to_dry_run(object, self.dry_run_apply(object, "&force=true").await);
+                    return DryRun::Conflict { conflicts, forced: Box::new(forced) };
                 }
                 // Only an administrator can bind a Role that does not exist yet, even in a dry-run.
                 Err(Error::NotFound(_)) if key.kind == Kind::RoleBinding => {
-                    return Proposal::NamespaceMissing;
+                    return DryRun::NamespaceMissing;
                 }
                 response => response,
             },
         };
-        to_proposal(object, response)
+        to_dry_run(object, response)
     }
 
     /// Dry-runs the creation of an object.
     ///
     /// A policy may admit a pod from an administrator but reject it from the StatefulSet controller, as on
     /// OpenShift. For a member's pod we therefore impersonate the controller, if the user has permission.
-    pub(super) async fn dry_run_create(&self, Object { key, body }: &Object) -> Result<Answer, Error> {
+    pub(super) async fn dry_run_create(&self, Object { key, body }: &Object) -> Result<ApiResponse, Error> {
         const ACCOUNT: &str = "statefulset-controller";
         let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
         let is_member = key.kind == Kind::Pod && body["spec"]["restartPolicy"] != "Never";
@@ -91,7 +91,7 @@ impl Reader {
 
     /// Dry-runs an apply. For a Secret, the request includes the live values, so we retry if the Secret changed
     /// after we read them.
-    async fn dry_run_apply(&self, object: &Object, extra_query: &str) -> Result<Answer, Error> {
+    async fn dry_run_apply(&self, object: &Object, extra_query: &str) -> Result<ApiResponse, Error> {
         let path = format!("{}{extra_query}", path::dry_run(&object.key));
         let is_secret = object.key.kind == Kind::Secret;
         let mut live = if is_secret { self.get(&object.key).await? } else { None };
@@ -123,23 +123,23 @@ fn body_with_secret_values(object: &Object, live: Option<&Value>) -> Value {
     body
 }
 
-/// Converts the response to a dry run of `wanted` into a [`Proposal`].
-pub(super) fn to_proposal(wanted: &Object, response: Result<Answer, Error>) -> Proposal {
+/// Converts the response to a dry run of `wanted` into a [`DryRun`].
+pub(super) fn to_dry_run(wanted: &Object, response: Result<ApiResponse, Error>) -> DryRun {
     match response {
-        Ok(Answer { body, warnings, code: _ }) => {
-            Proposal::Accepted { object: secret::object(&wanted.key, body, &wanted.body), warnings }
+        Ok(ApiResponse { body, warnings, code: _ }) => {
+            DryRun::Accepted { object: secret::object(&wanted.key, body, &wanted.body), warnings }
         }
-        Err(error) => proposal_from_error(error),
+        Err(error) => dry_run_from_error(error),
     }
 }
 
-pub(super) fn proposal_from_error(error: Error) -> Proposal {
+pub(super) fn dry_run_from_error(error: Error) -> DryRun {
     let text = error.to_string();
     match error {
-        Error::Invalid { message, fields } => Proposal::Rejected { message, fields },
-        Error::NamespaceTerminating(_) => Proposal::Rejected { message: text, fields: Vec::new() },
-        Error::NotFound(message) if message.starts_with("namespaces \"") => Proposal::NamespaceMissing,
-        Error::AlreadyExists(_) => Proposal::Exists,
-        _ => Proposal::Failed(text),
+        Error::Invalid { message, fields } => DryRun::Rejected { message, fields },
+        Error::NamespaceTerminating(_) => DryRun::Rejected { message: text, fields: Vec::new() },
+        Error::NotFound(message) if message.starts_with("namespaces \"") => DryRun::NamespaceMissing,
+        Error::AlreadyExists(_) => DryRun::Exists,
+        _ => DryRun::Failed(text),
     }
 }

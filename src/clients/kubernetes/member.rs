@@ -17,7 +17,7 @@ use crate::{
         metrics::{self, Defragmentation, RECENT_SECONDS, Recent, WINDOW_SECONDS},
         object::{CONTAINER, Object, ObjectKey, items},
     },
-    world::observed::{Eviction, Lookup, Proposal, SecretFacts},
+    world::observed::{DryRun, Eviction, Lookup, SecretFacts},
 };
 
 /// The most bytes to read from a log. A healthy member logs less than this in a few seconds.
@@ -32,13 +32,13 @@ impl Reader {
     /// Dry-runs the pod that the StatefulSet would now create for this member.
     ///
     /// The live template may contain values that must not appear in a plan, so success is reported as
-    /// `Proposal::Exists`, which carries no object.
-    pub(crate) async fn dry_run_replacement_pod(&self, names: &Names, ordinal: usize) -> Proposal {
+    /// `DryRun::Exists`, which carries no object.
+    pub(crate) async fn dry_run_replacement_pod(&self, names: &Names, ordinal: usize) -> DryRun {
         let key = names.stateful_set();
         let set = match self.get(&key).await {
             Ok(Some(body)) => Object { key, body },
-            Ok(None) => return Proposal::Failed(format!("`{key}` does not exist")),
-            Err(error) => return Proposal::Failed(error.to_string()),
+            Ok(None) => return DryRun::Failed(format!("`{key}` does not exist")),
+            Err(error) => return DryRun::Failed(error.to_string()),
         };
         let mut pod = pod_from(&set, names, ordinal);
         // Add the labels and owner that the StatefulSet controller would add, since policies and webhook selectors
@@ -54,10 +54,9 @@ impl Reader {
         }]);
         let response = self.dry_run_create(&pod).await;
         let mut results =
-            [(pod.key.clone(), response.map_or_else(dry_run::proposal_from_error, |_| Proposal::Exists))]
-                .into();
+            [(pod.key.clone(), response.map_or_else(dry_run::dry_run_from_error, |_| DryRun::Exists))].into();
         self.explain_webhook_failures(&mut results).await;
-        results.into_values().next().unwrap_or(Proposal::Exists)
+        results.into_values().next().unwrap_or(DryRun::Exists)
     }
 
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.

@@ -30,10 +30,10 @@ impl Reader {
         &self,
         names: &Names,
     ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {
-        let answer = self.get(&names.lease()).await;
-        let lease = answer.as_ref().ok().and_then(Option::as_ref);
+        let response = self.get(&names.lease()).await;
+        let lease = response.as_ref().ok().and_then(Option::as_ref);
         (
-            holder_from_response(&answer),
+            holder_from_response(&response),
             lease.and_then(parse_pause),
             lease.and_then(backup_test::parse_failed_test),
         )
@@ -72,7 +72,7 @@ impl Writer {
             }
             match self.replace(&key, &body).await {
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
-                answer => return answer.map(|_| before),
+                response => return response.map(|_| before),
             }
         }
     }

@@ -90,8 +90,8 @@ impl Reader {
                 .iter()
                 .map(move |verb| review_own_access_to(&self.http, wanted(verb), rule.names.first()))
         });
-        let answers: Vec<Permission> = join_all(requested).await.into_iter().collect::<Result<_, _>>()?;
-        Ok(answers.into_iter().filter(|answer| !answer.allowed).collect())
+        let reviews: Vec<Permission> = join_all(requested).await.into_iter().collect::<Result<_, _>>()?;
+        Ok(reviews.into_iter().filter(|permission| !permission.allowed).collect())
     }
 
     /// Checks the extra permissions that an adoption needs: running commands in the cluster's pods, and finding its
@@ -136,17 +136,17 @@ impl Reader {
     }
 }
 
-async fn check_cluster_list_permissions<Answer: Future<Output = Result<Permission, Error>>>(
+async fn check_cluster_list_permissions<Review: Future<Output = Result<Permission, Error>>>(
     desired: &Desired,
     listed: &[(&str, &str)],
-    check_access: impl Fn(Permission) -> Answer,
+    check_access: impl Fn(Permission) -> Review,
 ) -> ClusterView {
     if repairs_needing_cluster_view(&desired.stack).next().is_none() {
         return ClusterView::NotAsked;
     }
-    let answers =
+    let reviews =
         listed.iter().map(|(group, resource)| check_access(permission("list", group, resource, None)));
-    match join_all(answers).await.into_iter().collect::<Result<Vec<_>, _>>() {
+    match join_all(reviews).await.into_iter().collect::<Result<Vec<_>, _>>() {
         Ok(all) if all.iter().all(|review| review.allowed) => ClusterView::Granted,
         Ok(all) => ClusterView::Lacks(
             all.into_iter().filter(|review| !review.allowed).map(|review| review.resource).collect(),
@@ -181,7 +181,7 @@ async fn review_guard_access(http: &Http, names: &Names, requested: Permission) 
             let path = format!("namespaces/{}/localsubjectaccessreviews", path::name(namespace));
             review("LocalSubjectAccessReview", path, Some(namespace)).await
         }
-        answer => answer,
+        response => response,
     }?;
     Ok(Permission { allowed, ..requested })
 }
@@ -191,7 +191,7 @@ async fn review_guard_access(http: &Http, names: &Names, requested: Permission) 
 pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
     let everything = permission("*", "*", "*", Some(&desired.names.namespace));
     let everything = review_own_access(http, everything).shared();
-    let answers = required_permissions(desired).into_iter().map(|requested| async {
+    let reviews = required_permissions(desired).into_iter().map(|requested| async {
         // `*` does not include subresources, so their checks need not wait for it.
         let may_be_covered = requested.namespace.is_some() && !requested.resource.contains('/');
         if may_be_covered && everything.clone().await?.allowed {
@@ -199,7 +199,7 @@ pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Er
         }
         review_own_access(http, requested).await
     });
-    join_all(answers).await.into_iter().collect()
+    join_all(reviews).await.into_iter().collect()
 }
 
 /// Checks one of our own permissions. `*` matches every verb, group or resource.

@@ -322,7 +322,7 @@ impl Reader {
             path::name(name)
         );
         match self.http.get(&path).await {
-            Ok(answer) => match answer.body.pointer("/items/0") {
+            Ok(response) => match response.body.pointer("/items/0") {
                 Some(body) => Lookup::Found(parse::node(body)),
                 None => Lookup::Absent,
             },
@@ -333,8 +333,8 @@ impl Reader {
     /// Whether nodes report allocatable ephemeral storage, based on a sample of up to ten. Almost all nodes do, so
     /// this returns `true` if no node can be read.
     pub async fn nodes_count_disk(&self) -> bool {
-        let Ok(answer) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
-        let nodes = answer.body["items"].as_array().cloned().unwrap_or_default();
+        let Ok(response) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
+        let nodes = response.body["items"].as_array().cloned().unwrap_or_default();
         nodes.is_empty()
             || nodes.iter().any(|node| node["status"]["allocatable"].get(crate::desired::DISK).is_some())
     }
@@ -348,7 +348,7 @@ impl Reader {
                 let request = Box::pin(async { Ok(self.http.get(&path).await?.body) });
                 secrets.get_or_fetch(path.clone(), request).await
             }
-            _ => self.http.get(&path).await.map(|answer| answer.body),
+            _ => self.http.get(&path).await.map(|response| response.body),
         };
         match found {
             Ok(body) => Ok(Some(body)),

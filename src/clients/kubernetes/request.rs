@@ -43,9 +43,9 @@ pub struct Http {
     /// A clock to correct with the `Date` header of each response.
     pub(super) clock: Option<super::Clock>,
     /// A cache of the responses that several stacks share.
-    pub(super) answers: Option<super::Answers>,
+    pub(super) response_cache: Option<super::ResponseCache>,
     /// A cache of the Secrets that one observation of a stack has read.
-    pub(super) secrets: Option<super::Answers>,
+    pub(super) secrets: Option<super::ResponseCache>,
 }
 
 /// A callback that receives the `Date` header and the round-trip time of each response.
@@ -53,7 +53,7 @@ pub type Heard = fn(Timestamp, Duration);
 
 /// A successful response.
 #[derive(Debug)]
-pub struct Answer {
+pub struct ApiResponse {
     /// 200, or 201 if an object was created.
     pub code: u16,
     /// The texts of `Warning` headers.
@@ -69,11 +69,11 @@ impl Http {
         let clients = super::session::Clients::new(client.clone(), client, None, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
-        Http { session, server, plugin: None, heard: None, clock: None, answers: None, secrets: None }
+        Http { session, server, plugin: None, heard: None, clock: None, response_cache: None, secrets: None }
     }
 
     /// Sends a GET request, with retries.
-    pub async fn get(&self, path: &str) -> Result<Answer, Error> {
+    pub async fn get(&self, path: &str) -> Result<ApiResponse, Error> {
         self.ask(Method::GET, path, Content::None).await
     }
 
@@ -81,18 +81,18 @@ impl Http {
     pub async fn get_if_exists(&self, path: &str) -> Result<Option<Value>, Error> {
         match self.get(path).await {
             Err(Error::NotFound(_)) => Ok(None),
-            answer => Ok(Some(answer?.body)),
+            response => Ok(Some(response?.body)),
         }
     }
 
     /// Sends a request that changes nothing. It is repeated if the server is busy
     /// or the connection fails.
-    pub async fn ask(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
+    pub async fn ask(&self, method: Method, path: &str, content: Content<'_>) -> Result<ApiResponse, Error> {
         let mut attempt = 1;
         loop {
             let FailedAttempt { error, retry } =
                 match self.retry_while_throttled(&method, path, &content, READ_RETRY_WINDOW).await {
-                    Ok(answer) => return Ok(answer),
+                    Ok(response) => return Ok(response),
                     Err(failed) => failed,
                 };
             match (&error, retry) {
@@ -110,7 +110,7 @@ impl Http {
     }
 
     /// Sends a request that the server processes at most once.
-    pub async fn send(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
+    pub async fn send(&self, method: Method, path: &str, content: Content<'_>) -> Result<ApiResponse, Error> {
         self.retry_while_throttled(&method, path, &content, WRITE_RETRY_WINDOW)
             .await
             .map_err(|failed| failed.error)
@@ -125,16 +125,16 @@ impl Http {
         path: &str,
         content: &Content<'_>,
         retry_window: Duration,
-    ) -> Result<Answer, FailedAttempt> {
+    ) -> Result<ApiResponse, FailedAttempt> {
         let began = tokio::time::Instant::now();
         let mut attempt = 1;
         loop {
             // Almost every future of the engine would embed this one, which adds up to megabytes of stack.
-            let answer = Box::pin(self.send_attempt(method, path, content)).await;
-            let Err(FailedAttempt { retry: Retry::Throttled(wait), .. }) = answer else { return answer };
+            let response = Box::pin(self.send_attempt(method, path, content)).await;
+            let Err(FailedAttempt { retry: Retry::Throttled(wait), .. }) = response else { return response };
             tokio::time::sleep(retry_delay(attempt, wait)).await;
             if began.elapsed() >= retry_window {
-                return answer;
+                return response;
             }
             attempt += 1;
         }
@@ -169,7 +169,7 @@ impl Http {
         method: &Method,
         path: &str,
         content: &Content<'_>,
-    ) -> Result<Answer, FailedAttempt> {
+    ) -> Result<ApiResponse, FailedAttempt> {
         let request = build_request(method, path, content)?;
         let exchange = async {
             let sent_at = Instant::now();
@@ -197,7 +197,7 @@ impl Http {
             if parts.status.is_success() {
                 let warnings = parse_warnings(&parts.headers);
                 let warnings = warnings.iter().map(redact).collect();
-                return Ok(Answer { code, warnings, body });
+                return Ok(ApiResponse { code, warnings, body });
             }
             if let Some(message) = error::words(&mut body) {
                 *message = redact(message);
@@ -341,12 +341,12 @@ mod tests {
     use crate::value::message::Message;
 
     /// Returns a client whose mock server sends these responses in order, and a request counter.
-    fn server(answers: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
+    fn server(responses: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
         let asked = Arc::new(AtomicUsize::new(0));
         let count = asked.clone();
-        let answers = Arc::new(answers);
+        let responses = Arc::new(responses);
         let service = tower::service_fn(move |_: Request<Body>| {
-            let next = &answers[count.fetch_add(1, Ordering::Relaxed)];
+            let next = &responses[count.fetch_add(1, Ordering::Relaxed)];
             let mut response = Response::new(Full::from(*next.body()));
             *response.status_mut() = next.status();
             *response.headers_mut() = next.headers().clone();
@@ -355,7 +355,7 @@ mod tests {
         (Http::for_test(kube::Client::new(service, "default")), asked)
     }
 
-    fn answer(code: u16, body: &'static str) -> Response<&'static str> {
+    fn response(code: u16, body: &'static str) -> Response<&'static str> {
         Response::builder().status(code).body(body).unwrap()
     }
 
@@ -373,17 +373,17 @@ mod tests {
 
     #[tokio::test]
     async fn failed_reads_are_retried_but_failed_writes_are_not() {
-        let (http, asked) = server(vec![busy("1"), answer(200, "{}")]);
+        let (http, asked) = server(vec![busy("1"), response(200, "{}")]);
         let start = Instant::now();
         assert_eq!(http.get("/api").await.unwrap().code, 200);
         assert!(start.elapsed() >= Duration::from_secs(1));
         assert_eq!(asked.load(Ordering::Relaxed), 2);
 
-        let (http, asked) = server(vec![answer(503, "starting"); 3]);
+        let (http, asked) = server(vec![response(503, "starting"); 3]);
         assert_eq!(http.get("/api").await.unwrap_err(), Error::Server("503: starting".to_owned()));
         assert_eq!(asked.load(Ordering::Relaxed), 3);
 
-        let (http, asked) = server(vec![answer(503, "starting")]);
+        let (http, asked) = server(vec![response(503, "starting")]);
         let error = http.send(Method::PUT, "/api", Content::None).await.unwrap_err();
         assert_eq!(error, Error::Server("503: starting".to_owned()));
         assert_eq!(asked.load(Ordering::Relaxed), 1);
@@ -391,7 +391,7 @@ mod tests {
 
     #[tokio::test]
     async fn request_with_an_invalid_name_is_never_sent() {
-        let (http, asked) = server(vec![answer(200, "{}")]);
+        let (http, asked) = server(vec![response(200, "{}")]);
         let path = super::super::path::in_namespace("/api/v1", "shop/configmaps/mark#", "secrets");
         assert!(matches!(http.get(&path).await, Err(Error::Invalid { .. })));
         assert_eq!(asked.load(Ordering::Relaxed), 0);
@@ -402,7 +402,7 @@ mod tests {
         let text = "run `etcdctl-stack destroy FILE`, says https://ci:hunter2@policy";
         let shown = "run 'etcdctl-stack destroy FILE', says https://(not shown)@policy";
         let warning = Response::builder().header(header::WARNING, format!("299 - \"{text}\""));
-        let (http, _) = server(vec![warning.body("{}").unwrap(), answer(422, text)]);
+        let (http, _) = server(vec![warning.body("{}").unwrap(), response(422, text)]);
         let warnings = http.get("/api").await.unwrap().warnings;
         assert_eq!(Vec::from_iter(warnings.iter().map(|warning| Message::from(warning).text())), [shown]);
         assert_eq!(http.get("/api").await.unwrap_err().message().text(), shown);

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::Reader;
-use crate::{value::object::ObjectKey, world::observed::Proposal};
+use crate::{value::object::ObjectKey, world::observed::DryRun};
 
 /// Whether the server's message says that a webhook could not be called or does not support dry runs.
 pub fn is_webhook_failure(message: &str) -> bool {
@@ -25,9 +25,9 @@ fn webhook_name(message: &str) -> Option<&str> {
 impl Reader {
     /// Adds the webhook's name and a suggested fix to each dry-run result that failed because a webhook was
     /// unresponsive or does not support dry runs.
-    pub(super) async fn explain_webhook_failures(&self, answers: &mut BTreeMap<ObjectKey, Proposal>) {
-        let failed = answers.values_mut().filter_map(|answer| match answer {
-            Proposal::Failed(reason) if is_webhook_failure(reason) => Some(reason),
+    pub(super) async fn explain_webhook_failures(&self, dry_runs: &mut BTreeMap<ObjectKey, DryRun>) {
+        let failed = dry_runs.values_mut().filter_map(|dry_run| match dry_run {
+            DryRun::Failed(reason) if is_webhook_failure(reason) => Some(reason),
             _ => None,
         });
         let mut failed: Vec<&mut String> = failed.collect();
@@ -46,8 +46,8 @@ impl Reader {
         let mut all = BTreeMap::new();
         for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
             let path = format!("/apis/admissionregistration.k8s.io/v1/{}s", kind.to_lowercase());
-            let Ok(answer) = self.http.get(&path).await else { continue };
-            for item in answer.body["items"].as_array().into_iter().flatten() {
+            let Ok(response) = self.http.get(&path).await else { continue };
+            for item in response.body["items"].as_array().into_iter().flatten() {
                 let object = format!("{kind}/{}", item["metadata"]["name"].as_str().unwrap_or_default());
                 let names = item["webhooks"].as_array().into_iter().flatten();
                 let names = names.filter_map(|webhook| webhook.get("name").and_then(Value::as_str));

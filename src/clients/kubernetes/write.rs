@@ -56,13 +56,13 @@ impl Writer {
             "{}?fieldManager={FIELD_MANAGER}&fieldValidation=Strict",
             path::collection(key.kind, key.namespace.as_deref())
         );
-        let mut answer = self.http.send(Method::POST, &path, Content::Json(&object.body)).await;
-        if let Err(refusal) = &answer
+        let mut response = self.http.send(Method::POST, &path, Content::Json(&object.body)).await;
+        if let Err(refusal) = &response
             && let Some(fitted) = self.http.fit_rejected_pod_to_limit_ranges(object, refusal).await
         {
-            answer = self.http.send(Method::POST, &path, Content::Json(&fitted)).await;
+            response = self.http.send(Method::POST, &path, Content::Json(&fitted)).await;
         }
-        Ok(secret::object(key, answer?.body, &object.body))
+        Ok(secret::object(key, response?.body, &object.body))
     }
 
     /// Applies our fields of an object, without force. A Secret keeps its
@@ -129,8 +129,8 @@ impl Writer {
             Err(error) => return Err(error),
         };
         let path = format!("{}{force}", path::patch(key));
-        let answer = self.http.send(Method::PATCH, &path, Content::Apply(&body)).await?;
-        Ok(secret::object(key, answer.body, &body))
+        let response = self.http.send(Method::PATCH, &path, Content::Apply(&body)).await?;
+        Ok(secret::object(key, response.body, &body))
     }
 
     /// Deletes the object with this UID, using the object's own grace period. Does nothing if it is already
@@ -303,7 +303,7 @@ impl Writer {
     /// Reads the certificate and key from a CA's Secret.
     pub async fn pair(&self, key: &ObjectKey) -> Lookup<Credentials> {
         match self.http.get(&path::object(key)).await {
-            Ok(answer) => match secret::ca_credentials(&answer.body) {
+            Ok(response) => match secret::ca_credentials(&response.body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!("`{key}` does not contain a certificate and its key")),
             },
@@ -329,13 +329,13 @@ impl Writer {
                 }
             }
         }
-        let answer = self.http.send(Method::PATCH, &path::patch(key), Content::Apply(&body)).await?;
-        if *expect == Expect::Absent && answer.code != 201 {
+        let response = self.http.send(Method::PATCH, &path::patch(key), Content::Apply(&body)).await?;
+        if *expect == Expect::Absent && response.code != 201 {
             return Err(Error::Stale(format!(
                 "`{key}` was created by another tool or user at the same time"
             )));
         }
-        Ok(secret::object(key, answer.body, &body))
+        Ok(secret::object(key, response.body, &body))
     }
 
     pub(super) async fn get_if_exists(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {

@@ -6,10 +6,10 @@ use jiff::Timestamp;
 
 use crate::{
     engine::observe::Planned,
-    plan::{action_hashes, broken_at, not_ours, removed, resumes},
+    plan::{action_hashes, broken_at, fields_set_by_others, removed, resumes},
     report::unfinished,
     value::member::Id,
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 
 /// Returns true if the fresh plan equals the approved plan without its first `steps_before` steps.
@@ -25,11 +25,11 @@ pub fn matches_approved(approved: &Planned, fresh: &Planned, steps_before: usize
 pub fn is_remainder_of_approved(approved: &Planned, fresh: &Planned, time: Timestamp) -> bool {
     let is_interrupted = unfinished(&approved.plan, &approved.observed.live, time).is_some();
     let approved_removals: BTreeSet<Id> = removed(&approved.plan.steps).collect();
-    let approved_fields = not_ours(&approved.plan);
+    let approved_fields = fields_set_by_others(&approved.plan);
     is_interrupted
         && resumes(&action_hashes(&approved.plan.steps), &action_hashes(&fresh.plan.steps))
         && removed(&fresh.plan.steps).all(|id| approved_removals.contains(&id))
-        && not_ours(&fresh.plan).keys().all(|field| approved_fields.contains_key(field))
+        && fields_set_by_others(&fresh.plan).keys().all(|field| approved_fields.contains_key(field))
 }
 
 /// Describes the first owned field that the API server would store differently than predicted. This only
@@ -38,8 +38,8 @@ pub fn describe_misprediction(approved: &Planned, fresh: &Planned) -> Option<Str
     if approved.plan.namespace_exists {
         return None;
     }
-    fresh.observed.proposals.iter().find_map(|(key, proposal)| {
-        let Proposal::Accepted { object, .. } = proposal else { return None };
+    fresh.observed.dry_runs.iter().find_map(|(key, dry_run)| {
+        let DryRun::Accepted { object, .. } = dry_run else { return None };
         let predicted = approved.plan.changes.iter().find(|change| change.key == *key)?;
         let path = broken_at(&predicted.after, &object.body)?;
         Some(format!("the API server would not store `{key}` as predicted: {path} differs"))

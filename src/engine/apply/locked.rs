@@ -8,9 +8,9 @@ use crate::{
     desired::Desired,
     engine::{
         execute::{Failure, LiveWorld, Options, Stop, World as _, execute, finished, forget_settings_before},
-        handle::{Handle, LockWait, Proposal, Ready},
+        handle::{Handle, LockWait, PendingApply, Ready},
         identity::is_dead,
-        observe::{Planned, observe_settled},
+        observe::{Planned, observe_adjusted},
         rollback,
     },
     plan::{
@@ -36,7 +36,7 @@ const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(12);
 pub(super) struct Locked<'a> {
     handle: &'a Handle,
     /// The approved plan, and the inputs for planning again.
-    approved: &'a Proposal<'a>,
+    approved: &'a PendingApply<'a>,
     settings: Settings,
     options: Options,
     world: LiveWorld,
@@ -78,7 +78,7 @@ impl<'a> Locked<'a> {
     /// longer if the holder is a guard, or has stopped renewing the lock.
     pub async fn acquire(
         handle: &'a Handle,
-        Ready { proposal: approved, digest }: &'a Ready<'a>,
+        Ready { pending: approved, digest }: &'a Ready<'a>,
         mut settings: Settings,
         waits_for: impl FnMut(&kubernetes::Error),
     ) -> Result<Self, kubernetes::Error> {
@@ -189,7 +189,7 @@ impl<'a> Locked<'a> {
         }
         let reader = self.handle.reader();
         let replan = async |desired: &Desired| {
-            observe_settled(&reader, desired, self.handle.machine_clock())
+            observe_adjusted(&reader, desired, self.handle.machine_clock())
                 .await
                 .map_err(|error| error.to_string())
         };
@@ -357,7 +357,7 @@ impl<'a> Locked<'a> {
 
     /// Replans under the lock, and compares the result with the approved plan.
     pub async fn plan_again(&self) -> Result<Replanned, Refused> {
-        let Proposal { planned: approved, file, intent, caller, .. } = self.approved;
+        let PendingApply { planned: approved, file, intent, caller, .. } = self.approved;
         // If an interrupted run has just started a member, that member is briefly unreachable while its pod
         // comes up.
         let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();

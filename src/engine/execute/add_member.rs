@@ -38,8 +38,10 @@ impl<W: World> Run<'_, W> {
             run.cancel_hidden_downgrade(&membership).await?;
             let via = run.find_responsive_voter().await?;
             // Even if this request succeeds, the next iteration confirms it by reading the member list.
-            let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
-            let Retryable::TryAgain(reason) = halt_unless_retryable(answer)? else { return Ok(Probe::Again) };
+            let response = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
+            let Retryable::TryAgain(reason) = halt_unless_retryable(response)? else {
+                return Ok(Probe::Again);
+            };
             run.report_waiting_for(format!("etcd to add {name}: {reason}"));
             refusals += 1;
             run.select_next_voter(&membership, None, refusals);

@@ -19,7 +19,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn wait_for_status(&mut self, ordinal: usize) -> Result<Status, Halt> {
         let name = self.names.member(ordinal);
         let mut since = self.world.now();
-        let answer = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
+        let response = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             let reason = match halt_unless_retryable(run.world.status(ordinal).await)? {
                 Retryable::Succeeded(status) => return Ok(Probe::Done(status)),
                 Retryable::TryAgain(reason) => reason,
@@ -29,7 +29,7 @@ impl<W: World> Run<'_, W> {
             run.report_waiting_for(format!("{name} to answer: {reason}"));
             Ok(Probe::NotYet(reason))
         });
-        match answer.await? {
+        match response.await? {
             PollOutcome::Done(status) => Ok(status),
             PollOutcome::TimedOut(reason) => {
                 Err(self.diagnose_timeout(ordinal, format!("{name} does not answer: {reason}")).await)

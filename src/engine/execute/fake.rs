@@ -32,7 +32,7 @@ use crate::{
     },
     world::{
         observed::{
-            self, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
+            self, Conflict, DryRun, Evidence, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
             Trouble,
             journal::{self, RecordedMember, Snapshot},
         },
@@ -335,8 +335,8 @@ impl World for Fake {
         Lookup::Failed(format!("`{key}` cannot be read"))
     }
 
-    async fn successor(&self, _ordinal: usize) -> Proposal {
-        Proposal::Failed("dry runs are not supported".to_owned())
+    async fn successor(&self, _ordinal: usize) -> DryRun {
+        DryRun::Failed("dry runs are not supported".to_owned())
     }
 
     async fn delete(&self, key: &ObjectKey, _uid: &str) -> Result<(), Failure> {

@@ -203,18 +203,18 @@ impl<W: World> Run<'_, W> {
         let ask = async |ordinal: usize| {
             (ordinal, self.world.status(ordinal).await.and_then(|status| reject_mixup(ordinal, status)))
         };
-        let first_answers = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;
-        let due = committed(first_answers.iter().filter_map(|(_, status)| status.as_ref().ok()));
-        let final_answers = first_answers.into_iter().map(async |(ordinal, status)| match status {
+        let first_responses = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;
+        let due = committed(first_responses.iter().filter_map(|(_, status)| status.as_ref().ok()));
+        let final_responses = first_responses.into_iter().map(async |(ordinal, status)| match status {
             Ok(status) if status.raft_applied_index < due => {
                 (ordinal, self.wait_until_applied(ordinal, due).await)
             }
-            answer => (ordinal, answer),
+            response => (ordinal, response),
         });
         let named = |(ordinal, status): (usize, Result<Status, Failure>)| {
             (self.names.member(ordinal), status.map_err(|failure| failure.to_string()))
         };
-        let statuses = join_all(final_answers).await.into_iter().map(named).collect();
+        let statuses = join_all(final_responses).await.into_iter().map(named).collect();
         EtcdState {
             membership: membership.clone(),
             linearizable: true,

@@ -43,7 +43,7 @@ use crate::{
     },
     world::{
         observed::{
-            self, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
+            self, Conflict, DryRun, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
             journal::Snapshot,
         },
         rules::pvcs::disk_waits::PvcUser,
@@ -308,7 +308,7 @@ impl World for LiveWorld {
         self.reader.secret_facts(&self.names, key).await
     }
 
-    async fn successor(&self, ordinal: usize) -> Proposal {
+    async fn successor(&self, ordinal: usize) -> DryRun {
         self.reader.dry_run_replacement_pod(&self.names, ordinal).await
     }
 

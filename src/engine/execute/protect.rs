@@ -23,7 +23,7 @@ impl<W: World> Run<'_, W> {
             let key = self.names.pod(ordinal);
             let unless_refused = async |run: &mut Self| match run.add_prune_protection(&key).await? {
                 Err(Failure::Refused(_)) => Ok(Ok(())),
-                answer => Ok(answer),
+                response => Ok(response),
             };
             self.retry_transient_failures(SOON, unless_refused).await?;
         }

@@ -120,15 +120,15 @@ impl<W: World> Run<'_, W> {
                 count(progress.remaining.len().next_multiple_of(PROGRESS_STEP).min(before), "key")
             ));
             let from = progress.remaining.len() - next_batch_len(&progress.remaining, max_request);
-            let answers =
+            let written =
                 match halt_unless_retryable(self.world.write_keys(via, &progress.remaining[from..]).await)? {
-                    Retryable::Succeeded(answers) => answers,
+                    Retryable::Succeeded(written) => written,
                     Retryable::TryAgain(why) if progress.remaining.len() < before => {
                         return Ok(Probe::Progress(why));
                     }
                     Retryable::TryAgain(why) => return Ok(Probe::NotYet(why)),
                 };
-            for (write, is_written) in progress.remaining.drain(from..).zip(answers) {
+            for (write, is_written) in progress.remaining.drain(from..).zip(written) {
                 if is_written {
                     progress.written += 1;
                 } else {

@@ -13,7 +13,7 @@ use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, unt
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR},
     plan::{
-        Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed, rollback::RollbackPlan,
+        Etcd, Expects, Fill, Plan, action_hashes, fields_set_by_others, removed, rollback::RollbackPlan,
         settings_after_success, settings_before,
     },
     value::{
@@ -71,7 +71,7 @@ impl<W: World> Run<'_, W> {
             digest: approved.clone(),
             actions: action_hashes(&plan.steps),
             removed: removed(&plan.steps).collect(),
-            not_ours: not_ours(plan).into_keys().collect(),
+            fields_set_by_others: fields_set_by_others(plan).into_keys().collect(),
             who: who.clone(),
             tool_version: tool_version.clone(),
             started_at: self.world.now(),
@@ -237,7 +237,7 @@ impl<W: World> Run<'_, W> {
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
                 Err(Failure::Unknown(_)) => self.world.sleep(SECOND).await,
-                answer => return Ok(answer?),
+                response => return Ok(response?),
             }
         }
         Ok(self.world.write_journal(&self.journal).await?)
@@ -316,7 +316,7 @@ fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
         if resumes {
             run.actions.clone_from(&last.actions);
             run.removed.clone_from(&last.removed);
-            run.not_ours.clone_from(&last.not_ours);
+            run.fields_set_by_others.clone_from(&last.fields_set_by_others);
         }
         // Runs that changed nothing are dropped, except for a user run that is followed by a repair. The journal must
         // always contain the latest user run.
@@ -340,7 +340,7 @@ fn history_entry(run: journal::Run) -> PastRun {
         digest,
         actions: _,
         removed: _,
-        not_ours: _,
+        fields_set_by_others: _,
         who,
         tool_version,
         started_at,

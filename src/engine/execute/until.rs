@@ -216,8 +216,8 @@ pub(super) fn wait_timeout_error(time: Duration, missing: &str) -> Halt {
 
 /// Separates retryable failures from fatal ones. A temporary rejection or an unknown outcome is returned in the
 /// `Retryable`. Any other failure halts the run.
-pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Retryable<T>, Halt> {
-    match answer {
+pub(super) fn halt_unless_retryable<T>(response: Result<T, Failure>) -> Result<Retryable<T>, Halt> {
+    match response {
         Err(failure) if failure.is_retryable() => Ok(Retryable::TryAgain(failure.to_string())),
         known => Ok(Retryable::Succeeded(known?)),
     }

@@ -29,7 +29,7 @@ use crate::{
     },
     world::{
         observed::{
-            Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, Pvc, SecretFacts,
+            Conflict, DryRun, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
             journal::Snapshot,
         },
         rules::pvcs::disk_waits::PvcUser,
@@ -71,7 +71,7 @@ pub trait World {
     /// Reads a certificate Secret and describes its contents.
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts>;
     /// Dry-runs the pod that the StatefulSet would now create for a member.
-    async fn successor(&self, ordinal: usize) -> Proposal;
+    async fn successor(&self, ordinal: usize) -> DryRun;
 
     /// Creates an object.
     async fn create(&self, object: &Object) -> Result<(), Failure>;

@@ -32,7 +32,7 @@ pub async fn observe_for_guard(reader: &Reader, stack: &Stack) -> Result<(Desire
         reads::for_repairs(desired, &observed.live)
     });
     let (desired, mut observed) = read.await?;
-    observed.proposals = predict(&desired, &observed.live, &intent);
+    observed.dry_runs = predict(&desired, &observed.live, &intent);
     Ok((desired, observed, Pulse(survey.clients)))
 }
 
@@ -41,9 +41,9 @@ impl Pulse {
     /// again, for example because a member's reachability, role, leader or errors have changed.
     pub async fn poll_if_unchanged(&self, before: &Members) -> Option<Members> {
         let asked = self.0.iter().map(async |(name, client)| (name.clone(), client.status().await.ok()));
-        let answers: BTreeMap<String, Option<Status>> = join_all(asked).await.into_iter().collect();
+        let responses: BTreeMap<String, Option<Status>> = join_all(asked).await.into_iter().collect();
         let Members::Read(mut etcd_state) = before.clone() else {
-            return answers.values().all(Option::is_none).then(|| before.clone());
+            return responses.values().all(Option::is_none).then(|| before.clone());
         };
         // The etcd status does not show whether a failed peer connection has recovered.
         if !links::confirmed_failures(&etcd_state).is_empty() {
@@ -51,10 +51,10 @@ impl Pulse {
         }
         let shape = |status: &Status| (status.member_id, status.role, status.leader, status.errors.clone());
         let earlier = |name: &String| etcd_state.statuses.get(name)?.as_ref().ok().map(shape);
-        if answers.iter().any(|(name, now)| now.as_ref().map(shape) != earlier(name)) {
+        if responses.iter().any(|(name, now)| now.as_ref().map(shape) != earlier(name)) {
             return None;
         }
-        etcd_state.statuses.extend(answers.into_iter().filter_map(|(name, now)| Some((name, Ok(now?)))));
+        etcd_state.statuses.extend(responses.into_iter().filter_map(|(name, now)| Some((name, Ok(now?)))));
         Some(Members::Read(etcd_state))
     }
 }

@@ -27,11 +27,11 @@ pub type Clients = BTreeMap<String, etcd::Client>;
 /// Returns the client of a voter, preferring a follower to the leader. Returns `None` without a quorum.
 pub fn preferred_voter_client<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
     let Members::Read(etcd_state) = &observed.members else { return None };
-    let answers = etcd_state
+    let responses = etcd_state
         .statuses
         .iter()
         .filter_map(|(name, status)| Some((clients.get(name)?, status.as_ref().ok()?)));
-    let voters = answers
+    let voters = responses
         .filter(|(_, status)| etcd_state.linearizable && status.role == Role::Voter && status.leader.0 != 0);
     Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
 }
@@ -145,17 +145,17 @@ pub async fn query_client_ports(
     let clients: Vec<_> = known.iter().map(client).collect();
     let ask_all = || join_all(clients.iter().map(|(ordinal, client)| query_member(*ordinal, client)));
     let began = tokio::time::Instant::now();
-    let (mut answers, journal) = tokio::join!(ask_all(), journal);
-    let mut mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
-    while began.elapsed() < ELECTION_TIMEOUT && is_electing(&answers) {
+    let (mut responses, journal) = tokio::join!(ask_all(), journal);
+    let mut mixups = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
+    while began.elapsed() < ELECTION_TIMEOUT && is_electing(&responses) {
         tokio::time::sleep(Duration::from_millis(250)).await;
-        answers = ask_all().await;
-        mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
+        responses = ask_all().await;
+        mixups = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
     }
-    let alarms = read_alarms(&clients, &answers).await;
+    let alarms = read_alarms(&clients, &responses).await;
     let said =
-        clients.iter().zip(&answers).zip(&known).map(async |(((ordinal, client), answer), (_, pod))| {
-            let said = match (client, &answer.status) {
+        clients.iter().zip(&responses).zip(&known).map(async |(((ordinal, client), response), (_, pod))| {
+            let said = match (client, &response.status) {
                 (Ok(client), Ok(_)) => tunnel::heard(client),
                 // The member may have rejected our certificate, so probe the handshake separately.
                 _ => {
@@ -166,7 +166,7 @@ pub async fn query_client_ports(
             Some((desired.names.member(*ordinal), Side::Client, said))
         });
     let said = join_all(said).await.into_iter().flatten().collect();
-    let mut members = combine_responses(desired, answers, alarms);
+    let mut members = combine_responses(desired, responses, alarms);
     let named = |(ordinal, client): (usize, Result<etcd::Client, etcd::Error>)| {
         Some((desired.names.member(ordinal), client.ok()?))
     };
@@ -247,29 +247,30 @@ struct MemberList {
 /// Finds the pods that report a different identity than the journal records, and replaces their responses with
 /// errors. Returns the mismatches by member name.
 fn reject_mismatched_members(
-    answers: &mut [MemberResponse],
+    responses: &mut [MemberResponse],
     names: &Names,
     journal: Option<&Journal>,
 ) -> BTreeMap<String, Mixup> {
     // If an entirely different cluster has replaced the recorded one, the fault could lie with the journal rather
     // than the pods. Keep the responses, and let the plan report the conflict.
-    let is_successor = |answer: &MemberResponse| {
-        let (Ok(status), Ok(MemberList { membership, .. })) = (&answer.status, &answer.list) else {
+    let is_successor = |response: &MemberResponse| {
+        let (Ok(status), Ok(MemberList { membership, .. })) = (&response.status, &response.list) else {
             return true;
         };
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
             && membership
-                .at(&names.peer_url(answer.ordinal))
+                .at(&names.peer_url(response.ordinal))
                 .is_some_and(|listed| listed.id == status.member_id)
     };
-    let has_majority = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
-    let journal = if has_majority && answers.iter().all(is_successor) { None } else { journal };
-    let identified = answers.iter_mut().filter_map(|answer| {
-        let name = names.member(answer.ordinal);
-        let mixup = Mixup::detect(&name, answer.status.as_ref().ok()?, journal?)?;
+    let has_majority =
+        2 * responses.iter().filter(|response| response.status.is_ok()).count() > responses.len();
+    let journal = if has_majority && responses.iter().all(is_successor) { None } else { journal };
+    let identified = responses.iter_mut().filter_map(|response| {
+        let name = names.member(response.ordinal);
+        let mixup = Mixup::detect(&name, response.status.as_ref().ok()?, journal?)?;
         let why = format!("its pod runs on {mixup}");
-        answer.status = Err(why.clone());
-        answer.list = Err(why);
+        response.status = Err(why.clone());
+        response.list = Err(why);
         Some((name, mixup))
     });
     identified.collect()
@@ -280,11 +281,11 @@ const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Returns true if an election may be in progress: a quorum of voters responded, but they do not agree on a
 /// leader or none returned a linearizable member list.
-fn is_electing(answers: &[MemberResponse]) -> bool {
-    let statuses = answers.iter().flat_map(|answer| &answer.status);
+fn is_electing(responses: &[MemberResponse]) -> bool {
+    let statuses = responses.iter().flat_map(|response| &response.status);
     let leaders: Vec<Id> =
         statuses.filter(|status| status.role == Role::Voter).map(|status| status.leader).collect();
-    let lists = || answers.iter().flat_map(|answer| &answer.list);
+    let lists = || responses.iter().flat_map(|response| &response.list);
     let agree = leaders.iter().all(|leader| leader.0 != 0 && *leader == leaders[0]);
     lists().any(|list| leaders.len() >= quorum(list.membership.voters()))
         && !(agree && lists().any(|list| list.linearizable))
@@ -314,13 +315,13 @@ async fn query_member(ordinal: usize, client: &Result<etcd::Client, etcd::Error>
 /// status mentions an alarm.
 async fn read_alarms(
     clients: &[(usize, Result<etcd::Client, etcd::Error>)],
-    answers: &[MemberResponse],
+    responses: &[MemberResponse],
 ) -> Result<Vec<Alarm>, String> {
-    let mut statuses = answers.iter().filter_map(|answer| answer.status.as_ref().ok());
+    let mut statuses = responses.iter().filter_map(|response| response.status.as_ref().ok());
     if !statuses.any(Status::repeats_alarms) {
         return Ok(Vec::new());
     }
-    let ours = clients.iter().zip(answers).filter(|(_, answer)| answer.status.is_ok());
+    let ours = clients.iter().zip(responses).filter(|(_, response)| response.status.is_ok());
     let asked = ours.filter_map(|((_, client), _)| client.as_ref().ok()).map(etcd::Client::alarms);
     let mut results = join_all(asked).await.into_iter();
     results.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
@@ -329,16 +330,16 @@ async fn read_alarms(
 /// Combines the members' responses, preferring a linearizable member list.
 fn combine_responses(
     desired: &Desired,
-    answers: Vec<MemberResponse>,
+    responses: Vec<MemberResponse>,
     alarms: Result<Vec<Alarm>, String>,
 ) -> Members {
     let confirmed =
-        answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|list| list.linearizable));
-    let any = confirmed.or_else(|| answers.iter().find_map(|answer| answer.list.as_ref().ok()));
+        responses.iter().find_map(|response| response.list.as_ref().ok().filter(|list| list.linearizable));
+    let any = confirmed.or_else(|| responses.iter().find_map(|response| response.list.as_ref().ok()));
     let Some(MemberList { membership, linearizable }) = any.cloned() else {
         let reason =
-            |answer: MemberResponse| Some((desired.names.member(answer.ordinal), answer.list.err()?));
-        return Members::Failed(each_once(answers.into_iter().filter_map(reason).collect()));
+            |response: MemberResponse| Some((desired.names.member(response.ordinal), response.list.err()?));
+        return Members::Failed(each_once(responses.into_iter().filter_map(reason).collect()));
     };
     // Listing alarms needs a quorum, so a failure is expected if the member list was not linearizable.
     let alarms = match (alarms, linearizable) {
@@ -346,8 +347,10 @@ fn combine_responses(
         (Err(_), false) => Vec::new(),
         (Err(reason), true) => return Members::Failed(reason),
     };
-    let statuses: BTreeMap<String, Result<Status, String>> =
-        answers.into_iter().map(|answer| (desired.names.member(answer.ordinal), answer.status)).collect();
+    let statuses: BTreeMap<String, Result<Status, String>> = responses
+        .into_iter()
+        .map(|response| (desired.names.member(response.ordinal), response.status))
+        .collect();
     let due = committed(statuses.values().flatten());
     let auth = Lookup::Absent;
     let metrics = BTreeMap::new();
@@ -418,13 +421,13 @@ mod tests {
         let stack =
             crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
         let desired = crate::desired::desired(&stack);
-        let mut answers =
+        let mut responses =
             vec![voter_response(1, Confirmed), MemberResponse { ordinal: 1, ..voter_response(0, Local) }];
-        answers[0].status.as_mut().unwrap().cluster_id = Id(7);
+        responses[0].status.as_mut().unwrap().cluster_id = Id(7);
         let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
-        let mixups = reject_mismatched_members(&mut answers, &desired.names, Some(&journal));
+        let mixups = reject_mismatched_members(&mut responses, &desired.names, Some(&journal));
         assert_eq!(mixups, [("s-0".to_owned(), Mixup::Foreign(Id(7)))].into());
-        let Members::Read(read) = combine_responses(&desired, answers, Ok(Vec::new())) else {
+        let Members::Read(read) = combine_responses(&desired, responses, Ok(Vec::new())) else {
             panic!("s-1 answers")
         };
         assert!(!read.linearizable && read.statuses["s-0"].is_err());

@@ -8,11 +8,11 @@ use crate::{
     desired::{Desired, desired},
     engine::stack_file::StackFile,
     plan::{
-        Against, Caller, Draft, Intent, PlanInputs, Warning, as_applied, draft, may_be_renamed,
+        Against, Caller, Draft, Intent, PlanInputs, Warning, adjust_to_live, as_applied, draft,
+        may_be_renamed,
         new_defaults::{self, Choice},
         peers_are_as_mounted, plan, predict,
         reads::{self, Read, Reads},
-        settle,
     },
     stack::Stack,
     world::observed::Observed,
@@ -106,7 +106,7 @@ pub async fn gather(
     let Some(desired) = kept.desired_with_new_defaults(stack, intent) else { return Ok(kept) };
     // The members' responses are still valid, but the reads that depend on the desired objects must be
     // repeated.
-    let mut observed = Observed { proposals: Default::default(), ..kept.observed.clone() };
+    let mut observed = Observed { dry_runs: Default::default(), ..kept.observed.clone() };
     survey.done.retain(|read| [Read::Peers, Read::Metrics, Read::Links].contains(read));
     let mut again = &reads::for_changes(&observed.live) - &survey.done;
     again.extend([Read::Setbacks, Read::RecoveringPod]);
@@ -129,7 +129,7 @@ pub(crate) async fn gather_with_kept_defaults(
 
 /// Observes the stack and plans for a desired state that has already been adjusted to the cluster. A run that has stopped
 /// uses this to see what its edit has done to the members.
-pub(crate) async fn observe_settled(
+pub(crate) async fn observe_adjusted(
     reader: &Reader,
     desired: &Desired,
     clock: fn() -> Timestamp,
@@ -137,7 +137,7 @@ pub(crate) async fn observe_settled(
     let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
     survey.clock = clock;
-    survey.settle = |desired, _| desired.clone();
+    survey.adjust_to_live = |desired, _| desired.clone();
     let (desired, observed) = survey.begin(desired, reads::PLAN, reads_for_possible_changes).await?;
     let gathered = read_missing(&mut survey, desired, observed).await?;
     Ok(gathered.plan_without_file(&intent, reader.to_server_time(clock())))
@@ -170,7 +170,7 @@ fn reads_for_possible_changes(desired: &Desired, observed: &mut Observed, intent
     if *intent == Intent::default()
         && let Some(known) = as_applied(desired, &observed.live)
     {
-        observed.proposals.extend(known);
+        observed.dry_runs.extend(known);
         return Reads::from_iter((!peers_are_as_mounted(desired, &observed.live)).then_some(Read::Peers));
     }
     reads::for_changes(&observed.live)
@@ -188,12 +188,12 @@ impl StackFile {
     ) -> Planned {
         let predicted = |desired: Desired| {
             let observed =
-                Observed { proposals: predict(&desired, &recorded.live, intent), ..recorded.clone() };
+                Observed { dry_runs: predict(&desired, &recorded.live, intent), ..recorded.clone() };
             let draft = draft(&desired, &observed, intent, now);
             Gathered { desired, observed, draft, defaults_warning: None }
         };
         let stack = &self.checked.stack;
-        let kept = predicted(settle(&desired(stack), &recorded.live));
+        let kept = predicted(adjust_to_live(&desired(stack), &recorded.live));
         let gathered = match kept.desired_with_new_defaults(stack, intent) {
             Some(desired) => kept.or_renewed(predicted(desired)),
             None => kept,

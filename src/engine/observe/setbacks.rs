@@ -11,7 +11,7 @@ use crate::{
     desired::Names,
     value::{crash_log, metrics, object::ObjectKey},
     world::{
-        observed::{Evidence, LastExit, Live, Lookup, Observed, Pod, Proposal},
+        observed::{DryRun, Evidence, LastExit, Live, Lookup, Observed, Pod},
         roster::{MemberFacts, Roster},
         rules::restarts,
     },
@@ -27,7 +27,7 @@ pub async fn read_pod_failures(
     names: &Names,
     live: &Live,
     now: Timestamp,
-) -> (Lookup<Vec<Pod>>, Vec<(ObjectKey, Proposal)>) {
+) -> (Lookup<Vec<Pod>>, Vec<(ObjectKey, DryRun)>) {
     let Lookup::Found(mut pods) = live.pods.clone() else { return (live.pods.clone(), Vec::new()) };
     let events = pods.iter_mut().map(async |pod| {
         let Some(key) = names.ordinal_named(&pod.name).map(|ordinal| names.pod(ordinal)) else { return };
@@ -43,7 +43,7 @@ pub async fn read_pod_failures(
     (Lookup::Found(pods), refusals)
 }
 
-async fn read_creation_failures(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey, Proposal)> {
+async fn read_creation_failures(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey, DryRun)> {
     let Some(set) = live.object(&names.stateful_set()) else { return Vec::new() };
     let expected = (0..set.replicas().unwrap_or(1)).map(|ordinal| names.pod(ordinal));
     let refusals = expected.filter(|pod| live.pod(&pod.name).is_none()).map(async |pod| {
@@ -51,7 +51,7 @@ async fn read_creation_failures(reader: &Reader, names: &Names, live: &Live) -> 
         let event = events.into_iter().find(|event| event.reason == "FailedCreate")?;
         let message =
             event.message.split_once("failed error: ").map_or(event.message.as_str(), |(_, why)| why);
-        Some((pod, Proposal::Rejected { message: message.to_owned(), fields: Vec::new() }))
+        Some((pod, DryRun::Rejected { message: message.to_owned(), fields: Vec::new() }))
     });
     join_all(refusals).await.into_iter().flatten().collect()
 }
@@ -71,7 +71,7 @@ pub async fn evidence(
     let is_down = |member: &&MemberFacts<'_>| match member.pod {
         _ if member.mixup().is_some() => false,
         Some(pod) => {
-            member.answer().is_none()
+            member.response().is_none()
                 || roster.ailment(member).is_some()
                 || member.is_voter() && pod.is_unready_too_long(now)
         }

@@ -43,7 +43,7 @@ pub async fn compare_restored_keys(
     sources: Sources<'_>,
 ) -> Result<KeyChanges, NotCompared> {
     if asked.cluster_id.is_some() && sources.member.is_none() {
-        return Err(NotCompared::NoAnswer("no voter answers".to_owned()));
+        return Err(NotCompared::NoResponse("no voter answers".to_owned()));
     }
     let purpose = if is_whole { Purpose::WholeRestore } else { Purpose::Plan };
     Ok(Box::pin(keys::compare(&asked, sources, purpose)).await?.0)

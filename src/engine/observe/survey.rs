@@ -34,9 +34,9 @@ use crate::{
     },
     desired::{Desired, ORDINALS, holder, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key},
     plan::{
-        Draft, Intent, Restore, adoptions, draft, questions,
+        Draft, Intent, Restore, adjust_to_live, adoptions, draft, objects_to_dry_run,
         reads::{self, Milestone, Read, Reads},
-        recovering_pod, settle, snapshot_objects_to_dry_run, to_compare, with_reconciled_journal,
+        recovering_pod, snapshot_objects_to_dry_run, to_compare, with_reconciled_journal,
     },
     value::{
         metrics::MemberMetrics,
@@ -55,7 +55,7 @@ pub struct Survey<'a> {
     /// Used to work out how long a pod has been unready. Only set when planning.
     pub clock: fn() -> Timestamp,
     /// Adjusts the desired state to the live objects.
-    pub settle: fn(&Desired, &Live) -> Desired,
+    pub adjust_to_live: fn(&Desired, &Live) -> Desired,
     /// The members' clients, kept so that later reads reuse their connections.
     pub clients: Clients,
     /// Whether the plan is only shown. Such a plan starts no pod to look for a snapshot, and says what it has not checked.
@@ -77,7 +77,7 @@ impl<'a> Survey<'a> {
             intent,
             backups: Backups::default(),
             clock: Timestamp::default,
-            settle,
+            adjust_to_live,
             clients: Clients::new(),
             is_preview: false,
             done: Reads::new(),
@@ -117,7 +117,7 @@ impl<'a> Survey<'a> {
         let objects = async {
             let mut observed = Observed {
                 live: Live::unread(),
-                proposals: BTreeMap::new(),
+                dry_runs: BTreeMap::new(),
                 members: Members::Failed("they were not asked".to_owned()),
                 handshakes: BTreeMap::new(),
             };
@@ -133,7 +133,7 @@ impl<'a> Survey<'a> {
                 &mut observed,
             )
             .await?;
-            let desired = (self.settle)(wanted, &observed.live);
+            let desired = (self.adjust_to_live)(wanted, &observed.live);
             self.read(select_reads(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };
@@ -403,7 +403,7 @@ impl<'a> Survey<'a> {
                 let now = reader.to_server_time(clock());
                 deferred_update(read_pod_failures(reader, names, live, now).await, |to, (pods, refusals)| {
                     to.live.pods = pods;
-                    to.proposals.extend(refusals);
+                    to.dry_runs.extend(refusals);
                 })
             }
             Read::Evidence => deferred_update(
@@ -425,23 +425,23 @@ impl<'a> Survey<'a> {
             }
             Read::DryRuns => {
                 // Objects that will be deleted or released need no dry-run.
-                let (mut questions, adoptions) = match intent.end {
+                let (mut objects, adoptions) = match intent.end {
                     Some(_) => (Vec::new(), Vec::new()),
-                    None => (questions(desired, live), adoptions(desired, live, intent)),
+                    None => (objects_to_dry_run(desired, live), adoptions(desired, live, intent)),
                 };
-                questions.extend(snapshot_objects_to_dry_run(desired, live, intent));
-                let both = join(reader.ask(&questions), reader.ask_adopting(&adoptions)).await;
+                objects.extend(snapshot_objects_to_dry_run(desired, live, intent));
+                let both = join(reader.ask(&objects), reader.ask_adopting(&adoptions)).await;
                 deferred_update(both, |to, (asked, adopted)| {
-                    to.proposals.extend(asked.into_iter().chain(adopted))
+                    to.dry_runs.extend(asked.into_iter().chain(adopted))
                 })
             }
             Read::RecoveringPod => {
                 let pod = Vec::from_iter(recovering_pod(desired, observed, intent));
-                deferred_update(reader.ask(&pod).await, |to, value| to.proposals.extend(value))
+                deferred_update(reader.ask(&pod).await, |to, value| to.dry_runs.extend(value))
             }
             Read::Successor(ordinal) => {
-                let proposal = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
-                deferred_update(proposal, |to, value| to.proposals.extend([value]))
+                let entry = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
+                deferred_update(entry, |to, value| to.dry_runs.extend([value]))
             }
             Read::Nodes => deferred_update(reader.nodes().await?, |to, value| to.live.nodes = value),
             Read::Volumes => {

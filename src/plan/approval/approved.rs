@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::same_action::{is_left_of, not_ours};
+use super::same_action::{fields_set_by_others, is_left_of};
 use crate::{
     plan::{Intent, Plan, Restore},
     world::observed::{
@@ -112,7 +112,9 @@ impl Approval {
             .and_then(|journal| journal.run.as_ref())
             .filter(is_approved_run)
             .ok_or(NotApproved::Changed)?;
-        let new = not_ours(plan).into_iter().filter(|(hash, _)| !run.not_ours.contains(hash));
+        let new = fields_set_by_others(plan)
+            .into_iter()
+            .filter(|(hash, _)| !run.fields_set_by_others.contains(hash));
         let new: Vec<String> = new.map(|(_, message)| message).collect();
         if plan.is_empty() || new.is_empty() { Ok(run.digest.clone()) } else { Err(NotApproved::Added(new)) }
     }

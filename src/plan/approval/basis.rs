@@ -19,7 +19,7 @@ use crate::{
         object::{Kind, ObjectKey},
         version::PLAN_SEMANTICS,
     },
-    world::observed::{Live, Lookup, Members, Observed, Proposal, Pvc, ResolvedIntent},
+    world::observed::{DryRun, Live, Lookup, Members, Observed, Pvc, ResolvedIntent},
 };
 
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
@@ -91,13 +91,12 @@ fn pvc_entry(Pvc { name, uid, terminating, .. }: &Pvc) -> (String, String) {
 
 /// Returns an object's live state together with its dry-run result.
 fn object_input(plan: &Draft, observed: &Observed, key: &ObjectKey) -> Value {
-    let proposal =
-        observed.proposals.get(key).filter(|proposal| !is_unaltered_role_binding(plan, key, proposal));
+    let dry_run = observed.dry_runs.get(key).filter(|dry_run| !is_unaltered_role_binding(plan, key, dry_run));
     let object = observed.live.object(key);
     json!({
         "uid": object.and_then(|object| object.uid()),
         "live": object.map(|object| change::stable(&object.body)),
-        "proposed": proposal.map(dry_run_input),
+        "proposed": dry_run.map(dry_run_input),
         "secret": observed.live.secrets.get(key),
     })
 }
@@ -106,20 +105,18 @@ fn object_input(plan: &Draft, observed: &Observed, key: &ObjectKey) -> Value {
 ///
 /// Only an administrator can dry-run a binding to a Role that does not exist yet. Such a result is not hashed, so that
 /// the Helm chart's Job gets the same digest as the administrator who reviewed the plan.
-fn is_unaltered_role_binding(plan: &Draft, key: &ObjectKey, proposal: &Proposal) -> bool {
+fn is_unaltered_role_binding(plan: &Draft, key: &ObjectKey, dry_run: &DryRun) -> bool {
     if key.kind != Kind::RoleBinding {
         return false;
     }
     let is_creation = |change: &&Change| change.key == *key && change.verb == Verb::Create;
     let Some(creation) = plan.changes.iter().find(is_creation) else { return false };
-    match proposal {
-        Proposal::Accepted { object, warnings } => {
+    match dry_run {
+        DryRun::Accepted { object, warnings } => {
             warnings.is_empty() && change::stable(&object.body) == creation.wanted
         }
-        Proposal::NamespaceMissing => true,
-        Proposal::Conflict { .. } | Proposal::Exists | Proposal::Rejected { .. } | Proposal::Failed(_) => {
-            false
-        }
+        DryRun::NamespaceMissing => true,
+        DryRun::Conflict { .. } | DryRun::Exists | DryRun::Rejected { .. } | DryRun::Failed(_) => false,
     }
 }
 
@@ -229,18 +226,18 @@ fn approved_checks(plan: &Draft, dry_runs: &[Check]) -> Vec<Value> {
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
 }
 
-fn dry_run_input(proposal: &Proposal) -> Value {
-    match proposal {
-        Proposal::Accepted { object, warnings } => {
+fn dry_run_input(dry_run: &DryRun) -> Value {
+    match dry_run {
+        DryRun::Accepted { object, warnings } => {
             json!({ "object": change::stable(&object.body), "warnings": warnings })
         }
-        Proposal::Conflict { conflicts, forced } => {
+        DryRun::Conflict { conflicts, forced } => {
             json!({ "conflicts": conflicts, "forced": dry_run_input(forced) })
         }
-        Proposal::Exists => json!("exists"),
-        Proposal::Rejected { message, fields } => json!({ "rejected": message, "fields": fields }),
-        Proposal::NamespaceMissing => json!("namespace missing"),
-        Proposal::Failed(reason) => json!({ "failed": reason }),
+        DryRun::Exists => json!("exists"),
+        DryRun::Rejected { message, fields } => json!({ "rejected": message, "fields": fields }),
+        DryRun::NamespaceMissing => json!("namespace missing"),
+        DryRun::Failed(reason) => json!({ "failed": reason }),
     }
 }
 

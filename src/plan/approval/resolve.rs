@@ -59,8 +59,9 @@ pub fn resolve(
     // When a user resumes the guard's repair, the run no longer counts as a repair. Members that respond again do not
     // need to be replaced.
     if !std::mem::take(&mut resolved_intent.repairs).is_empty() {
-        let is_back =
-            |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(MemberFacts::answer).is_some();
+        let is_back = |old: &Replaced| {
+            old.id.and_then(|id| roster.with_id(id)).and_then(MemberFacts::response).is_some()
+        };
         resolved_intent.replace.retain(|_, old| !is_back(old));
     }
     let cancelled =

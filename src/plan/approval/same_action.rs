@@ -109,7 +109,7 @@ fn kind_and_name(key: &ObjectKey) -> String {
 ///
 /// An approval only covers a resumed run if no new entries have appeared. Entries may disappear, because a
 /// completed step may have taken those fields.
-pub fn not_ours(plan: &Draft) -> BTreeMap<String, String> {
+pub fn fields_set_by_others(plan: &Draft) -> BTreeMap<String, String> {
     let set = plan.foreign.iter().map(|foreign| {
         let Foreign { key, field, manager, fingerprint, .. } = foreign;
         (

@@ -8,7 +8,7 @@ use crate::{
         objects::dry_runs::changed_cron_jobs,
     },
     value::object::Object,
-    world::observed::{Lookup, Proposal},
+    world::observed::{DryRun, Lookup},
 };
 
 /// Blocks the plan if it changes the backup pods' ephemeral storage and the API server rejects the new amount. Any
@@ -19,10 +19,10 @@ pub fn check(
 ) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {
-        let message = match observed.proposals.get(&pod_from_cron_job(job).key) {
+        let message = match observed.dry_runs.get(&pod_from_cron_job(job).key) {
             // Ignore a missing ServiceAccount. The dry run uses the default ServiceAccount, which appears a moment
             // after the namespace is created.
-            Some(Proposal::Rejected { message, .. })
+            Some(DryRun::Rejected { message, .. })
                 if !admission_help::is_missing_service_account(message) =>
             {
                 message

@@ -52,7 +52,7 @@ pub fn check(desired: &Desired, observed: &Observed) -> Findings {
     }
 
     // All members share a pod template, so one dry run stands in for all of them.
-    let dry_run = observed.proposals.get(&desired.names.pod(first_ordinal));
+    let dry_run = observed.dry_runs.get(&desired.names.pod(first_ordinal));
     match dry_run.map(|response| admission::of_replacement_pod(response, Some(&first_pod.counted))) {
         Some(Admission::Refused(message)) => findings.obstacles.push(format!(
             "an evicted member would not come back, because the API server would refuse its new pod: \
@@ -72,7 +72,7 @@ pub fn check(desired: &Desired, observed: &Observed) -> Findings {
 /// Returns the ordinal of the member whose replacement pod [`check`] needs a dry run of, unless it already has one.
 pub fn pod_to_dry_run(desired: &Desired, observed: &Observed) -> Option<usize> {
     let (ordinal, _) = evictable_pods(desired, &observed.live).next()?;
-    (!observed.proposals.contains_key(&desired.names.pod(ordinal))).then_some(ordinal)
+    (!observed.dry_runs.contains_key(&desired.names.pod(ordinal))).then_some(ordinal)
 }
 
 /// Whether [`check`] needs the volumes. It only does if a member could not return to its node.

@@ -14,7 +14,7 @@ use crate::{
         object::{Kind, items},
         quantity::Quantity,
     },
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 
 impl Comparison {
@@ -29,7 +29,7 @@ impl Comparison {
         }
         let is_member = |name: &str| desired.names.ordinal_named(name).is_some();
         let mut responses =
-            observed.proposals.iter().filter(|(key, _)| key.kind == Kind::Pod && is_member(&key.name));
+            observed.dry_runs.iter().filter(|(key, _)| key.kind == Kind::Pod && is_member(&key.name));
         let configured = low_limit_in_stack_file(desired);
         let added = responses.find_map(|(_, response)| low_limit_from_admission(desired, response));
         if !bootstrapped || self.template != Template::Stays {
@@ -51,15 +51,15 @@ fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
 }
 
 /// Checks a pod's dry run for a low disk limit added by a LimitRange, an admission policy or the platform.
-fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Blocked> {
+fn low_limit_from_admission(desired: &Desired, response: &DryRun) -> Option<Blocked> {
     let stack = &desired.stack;
     let lowest = desired.stack.min_safe_disk_limit();
     // Some platforms replace the limit with the request.
     let table = if stack.resources.limits.contains_key(DISK) { "requests" } else { "limits" };
     let help = format!("set `{table}.{DISK} = \"{lowest}\"` under `[resources]`, or store the data on PVCs");
     let spec = match response {
-        Proposal::Accepted { object, .. } => &object.body["spec"],
-        Proposal::Rejected { message, .. } if message.contains(&format!("equal to {DISK} limit")) => {
+        DryRun::Accepted { object, .. } => &object.body["spec"],
+        DryRun::Rejected { message, .. } if message.contains(&format!("equal to {DISK} limit")) => {
             return Some(eviction_reason(
                 "a LimitRange or admission webhook sets each member's ephemeral-storage limit below its request",
                 help,

@@ -6,17 +6,17 @@
 use super::Comparison;
 use crate::{
     desired::Desired, plan::WarningCode, plan::model::context::PlanContext, value::object::Kind,
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 
 impl Comparison {
     /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
     pub(super) fn check_memory_limit(&mut self, PlanContext { desired, observed, .. }: PlanContext<'_>) {
-        let is_too_high = |response: &Proposal| {
-            matches!(response, Proposal::Rejected { message, .. }
+        let is_too_high = |response: &DryRun| {
+            matches!(response, DryRun::Rejected { message, .. }
                 if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))
         };
-        if observed.proposals.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
+        if observed.dry_runs.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
             let advice = memory_limit_advice(desired);
             self.warnings.extend(advice.map(|advice| WarningCode::MemoryLimitAdvice.warning(advice)));
         }

@@ -17,12 +17,12 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    plan::{Intent, adoptions, model::defaults::Defaults, questions},
+    plan::{Intent, adoptions, model::defaults::Defaults, objects_to_dry_run},
     value::{
         field::{self, Owner, Path, takeover},
         object::{Object, ObjectKey},
     },
-    world::observed::{Conflict, Live, Proposal},
+    world::observed::{Conflict, DryRun, Live},
 };
 
 mod merge;
@@ -30,14 +30,14 @@ mod merge;
 use merge::Merge;
 
 /// Predicts the dry-run result for each desired object that already exists.
-pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<ObjectKey, Proposal> {
+pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<ObjectKey, DryRun> {
     if intent.end.is_some() {
         // Deleting or releasing a stack needs no dry-runs.
         return BTreeMap::new();
     }
     let defaults = Defaults::of(live.kubernetes.as_deref());
     let found = |object: &Object| live.object(&object.key);
-    let applied = questions(desired, live)
+    let applied = objects_to_dry_run(desired, live)
         .into_iter()
         .filter_map(|sent| Some((sent.key.clone(), simulate_apply(&sent, found(&sent)?, defaults))));
     let adopted = adoptions(desired, live, intent).into_iter().filter_map(|sent| {
@@ -48,7 +48,7 @@ pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<Obje
 }
 
 /// Simulates a server-side apply of `sent` to `live`.
-fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
+fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> DryRun {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.is_us());
     let merge = Merge { kind: sent.key.kind, defaults };
@@ -63,8 +63,8 @@ fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal 
         metadata.remove("managedFields");
     }
     let object = Object { key: sent.key.clone(), body };
-    let accepted = Proposal::Accepted { object, warnings: Vec::new() };
-    if conflicts.is_empty() { accepted } else { Proposal::Conflict { conflicts, forced: Box::new(accepted) } }
+    let accepted = DryRun::Accepted { object, warnings: Vec::new() };
+    if conflicts.is_empty() { accepted } else { DryRun::Conflict { conflicts, forced: Box::new(accepted) } }
 }
 
 /// Returns true if another field manager owns the field or anything inside it.
@@ -149,7 +149,7 @@ mod tests {
         )
     }
 
-    fn predicted(metadata: Value, spec: Value) -> Proposal {
+    fn predicted(metadata: Value, spec: Value) -> DryRun {
         simulate_apply(&object(metadata, spec), &live(), Defaults::of(None))
     }
 
@@ -162,7 +162,7 @@ mod tests {
         // `revisionHistoryLimit` reverts to the API server's default.
         let spec = json!({ "revisionHistoryLimit": 10, "containers": [theirs] });
         let object = object(json!({ "labels": { "b": "2" } }), spec);
-        assert_eq!(stored, Proposal::Accepted { object, warnings: Vec::new() });
+        assert_eq!(stored, DryRun::Accepted { object, warnings: Vec::new() });
     }
 
     #[test]
@@ -173,8 +173,8 @@ mod tests {
             let metadata = json!({ "labels": { "a": "8", "b": label } });
             predicted(metadata, json!({ "revisionHistoryLimit": 3, "containers": [etcd] }))
         };
-        assert!(matches!(send("2", "--x=1"), Proposal::Accepted { .. }));
-        let Proposal::Conflict { conflicts, forced } = send("7", "--x=2") else { panic!("no conflict") };
+        assert!(matches!(send("2", "--x=1"), DryRun::Accepted { .. }));
+        let DryRun::Conflict { conflicts, forced } = send("7", "--x=2") else { panic!("no conflict") };
         let conflict =
             |field: &str, manager: &str| Conflict { field: field.to_owned(), manager: manager.to_owned() };
         let arguments = conflict("spec.containers[name=\"etcd\"].args", "kubectl");

@@ -262,7 +262,7 @@ pub fn describe_full_restore_changes(
             )));
         }
         Some(Err(NotCompared::Failed(why, _))) => why.clone(),
-        Some(Err(NotCompared::NoAnswer(why))) => why.into(),
+        Some(Err(NotCompared::NoResponse(why))) => why.into(),
         _ => "a comparison needs a snapshot and a cluster with a quorum".into(),
     };
     Some(WarningCode::KeysNotCompared.warning(message!("the keys were not compared: {why}", why)))
@@ -407,7 +407,7 @@ fn comparison_error(context: PlanContext<'_>, request: &PutBack, why: &NotCompar
             });
             cannot_restore(message!("the old keys cannot be read: {why}", why), help)
         }
-        NotCompared::NoAnswer(why) => {
+        NotCompared::NoResponse(why) => {
             cannot_restore(format!("the keys cannot be read now: {why}"), "plan again")
         }
     }
@@ -427,7 +427,7 @@ fn effective_limits(PlanContext { desired, observed, roster, .. }: PlanContext<'
     let etcd = &desired.stack.etcd;
     let set = observed.live.object(&desired.names.stateful_set());
     let quotas =
-        roster.members().filter_map(MemberFacts::answer).filter_map(|status| running_quota(status, set));
+        roster.members().filter_map(MemberFacts::response).filter_map(|status| running_quota(status, set));
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
     SizeLimits {
         quota: quotas.fold(etcd.quota, u64::min),
@@ -467,7 +467,7 @@ fn check_size_limits(context: PlanContext<'_>, changes: &KeyChanges) -> Option<B
     }
     let in_use = roster
         .members()
-        .filter_map(MemberFacts::answer)
+        .filter_map(MemberFacts::response)
         .map(|status| status.db_size_in_use.unsigned_abs())
         .max();
     let needs = in_use.unwrap_or(0) + changes.bytes + OVERHEAD_BYTES_PER_KEY * changes.writes() as u64;

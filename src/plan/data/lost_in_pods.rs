@@ -62,11 +62,14 @@ pub fn warning(context: PlanContext<'_>) -> Option<Warning> {
 /// Blocks the deletion of the pods if an unresponsive member might have the newest data. Returns `None` if a quorum
 /// of voters responds, because one of them has every acknowledged write.
 pub fn check_unsaved_data(PlanContext { desired, roster, .. }: PlanContext<'_>) -> Option<Blocked> {
-    let responding_voters =
-        roster.members().filter_map(MemberFacts::answer).filter(|status| status.role == Role::Voter).count();
+    let responding_voters = roster
+        .members()
+        .filter_map(MemberFacts::response)
+        .filter(|status| status.role == Role::Voter)
+        .count();
     let may_have_unsaved_data = |member: &&MemberFacts<'_>| {
         member.has_data_in_pod()
-            && member.answer().is_none()
+            && member.response().is_none()
             && member.pod.is_some_and(|pod| !pod.terminating)
     };
     // Any quorum includes a member that has every acknowledged write.
@@ -132,7 +135,7 @@ pub fn check_quorum_recoverable(context: PlanContext<'_>) -> Option<Blocked> {
     let help = match roster.most_up_to_date_voter() {
         Some(member)
             if let Some(newer_backup) =
-                way_back::block_if_backup_is_newer(context, member.answer()?.revision) =>
+                way_back::block_if_backup_is_newer(context, member.response()?.revision) =>
         {
             newer_backup.help?
         }

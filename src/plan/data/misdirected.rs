@@ -29,7 +29,7 @@ impl Misdirected {
         let journal = live.journal.found().filter(|journal| journal.unfinished_restore().is_none())?;
         let (running, cluster) = journal.previous()?;
         let roster = Roster::of(&desired.names, observed);
-        let mut statuses = roster.members().filter_map(MemberFacts::answer);
+        let mut statuses = roster.members().filter_map(MemberFacts::response);
         let is_running = statuses.any(|status| Some(status.cluster_id) == cluster.cluster_id);
         if !is_running || !data_dirs::may_have_newer_directory(desired, live) {
             return None;

@@ -436,7 +436,7 @@ pub fn check_restore_preconditions(context: PlanContext<'_>, recreate: bool) -> 
     blocked.extend(larger::check_full_volumes(context, recreate));
     // For a recovery without a quorum, the `recover` module checks the nodes.
     let recovers = context.restore.is_some_and(Restored::is_recovery);
-    if roster.has_quorum() || !recovers && roster.has_answers() {
+    if roster.has_quorum() || !recovers && roster.has_responses() {
         blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(context)));
     }
     if roster.has_quorum() && lost_ca::is_pending(context) {

@@ -96,7 +96,7 @@ pub fn help_for_choices(judge: &Judge<'_>) -> Option<Message> {
 pub fn backups_ahead_of_members(
     PlanContext { desired, observed, roster, .. }: PlanContext<'_>,
 ) -> Vec<KnownSnapshot> {
-    let best = roster.members().filter_map(MemberFacts::answer).map(|status| status.revision).max();
+    let best = roster.members().filter_map(MemberFacts::response).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
     judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()

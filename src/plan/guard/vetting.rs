@@ -96,7 +96,7 @@ fn repair_allows(
         Action::RemoveMember { id: None, .. } | Action::ForgetMember { .. } => repair.scales(),
         Action::RemoveMember { name, .. } => names.ordinal_named(name).is_some_and(|ordinal| {
             let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
-            leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(MemberFacts::answer).is_none()
+            leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(MemberFacts::response).is_none()
         }),
         Action::Empty { ordinal, .. } | Action::DeletePvc { ordinal, .. } => {
             is_replaced(*ordinal)

@@ -86,7 +86,7 @@ impl Waits {
         needs: &[Need],
         concerns: &[Concern],
     ) {
-        let is_down = |member: &&MemberFacts<'_>| member.listed.is_some() && member.answer().is_none();
+        let is_down = |member: &&MemberFacts<'_>| member.listed.is_some() && member.response().is_none();
         let down: Vec<&MemberFacts<'_>> = context.roster.members().filter(is_down).collect();
         let is_still_down = |member: &Id| down.iter().any(|facts| facts.id() == Some(*member));
         self.first_pods.retain(|member, _| is_still_down(member));

@@ -14,7 +14,7 @@ use crate::{
             upgrade::Upgrade,
         },
         model::context::PlanContext,
-        objects::settle::settle_for_later_version,
+        objects::adjust::adjust_for_later_version,
     },
     value::{object::Object, version::Version},
 };
@@ -52,7 +52,7 @@ pub fn add_later_versions(
     state.rollout.outdated = state.members.keys().copied().collect();
     let mut before = desired.clone();
     for version in &desired.onward {
-        let wanted = settle_for_later_version(desired, *version, &observed.live);
+        let wanted = adjust_for_later_version(desired, *version, &observed.live);
         let inputs =
             Inputs::of(PlanContext { desired: &wanted, ..context }, &Comparison::default(), snapshot);
         let old = before.objects();

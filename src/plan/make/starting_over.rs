@@ -144,7 +144,7 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
     for key in recreated_objects(desired) {
-        emptied.proposals.remove(&key);
+        emptied.dry_runs.remove(&key);
         live.objects.insert(key, Lookup::Absent);
     }
     live.pods = live.pods.clone().map(|_| Vec::new());
@@ -199,9 +199,9 @@ fn block_if_survivors_unsuitable(
     if !resolved_intent.restore.as_ref()?.is_recovery() {
         return None;
     }
-    let answers =
-        roster.members().filter_map(MemberFacts::answer).filter(|status| status.role == Role::Voter);
-    let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
+    let responses =
+        roster.members().filter_map(MemberFacts::response).filter(|status| status.role == Role::Voter);
+    let Some(newest_revision) = responses.map(|status| status.revision).chain(saved).max() else {
         let reason =
             "no member answers, and data that is stored in a pod can only be read through a running etcd";
         return Some(Blocked::because(
@@ -214,7 +214,7 @@ fn block_if_survivors_unsuitable(
         return Some(reason);
     }
     let member = roster.most_up_to_date_voter()?;
-    limit::OLD_KEYS.admit(member.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
+    limit::OLD_KEYS.admit(member.response()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
         let reason = format!(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",
             member.name
@@ -244,7 +244,7 @@ fn teardown_steps(
     let mut steps = Vec::new();
     // A learner refuses to send a snapshot.
     let can_send = |member: &MemberFacts<'_>| {
-        member.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
+        member.response().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
     };
     let ordinals = Vec::from_iter(context.ordinals_where(can_send));
     if !ordinals.is_empty() {

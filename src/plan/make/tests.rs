@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, WarningCode, action_hashes, helm, plan,
-        predict, reads, removed, settle,
+        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, WarningCode, action_hashes, adjust_to_live,
+        helm, plan, predict, reads, removed,
     },
     quickstart,
     value::canonical::sha256,
@@ -27,8 +27,8 @@ impl Scene {
     /// `more` continues the stack file, whose last table is `[cluster]`.
     fn new(more: &str) -> Self {
         let mut observed = quickstart::observed();
-        let desired = settle(&quickstart::desired(more), &observed.live);
-        observed.proposals = predict(&desired, &observed.live, &Intent::default());
+        let desired = adjust_to_live(&quickstart::desired(more), &observed.live);
+        observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
         Scene { desired, observed, intent: Intent::default() }
     }
 
@@ -106,8 +106,8 @@ fn edited(before: &str, after: &str) -> Scene {
     journal.run.as_mut().unwrap().stack = quickstart::stack_file(before);
     journal.inventory.record(&cron_job.key, "cron-job");
     observed.live.objects.insert(cron_job.key.clone(), Lookup::Found(cron_job));
-    let desired = settle(&quickstart::desired(after), &observed.live);
-    observed.proposals = predict(&desired, &observed.live, &Intent::default());
+    let desired = adjust_to_live(&quickstart::desired(after), &observed.live);
+    observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
     Scene { desired, observed, intent: Intent::default() }
 }
 

@@ -458,14 +458,14 @@ fn size_before_resizing(moves: &[Moved]) -> Option<usize> {
 /// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
 fn blocked_by_version_skew(etcd_state: &EtcdState, size: usize) -> Option<Blocked> {
     let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
-    let answers =
+    let responses =
         || etcd_state.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
-    let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
-    let all: Vec<String> = answers().map(|(name, status)| format!("{name} {}", status.version)).collect();
+    let minors: BTreeSet<Option<String>> = responses().map(|(_, status)| minor(&status.version)).collect();
+    let all: Vec<String> = responses().map(|(name, status)| format!("{name} {}", status.version)).collect();
     // Allow version skew while adopting a cluster that runs 3.3 or 3.4. Such a cluster is upgraded and gets its volumes
     // at the same time.
     let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
-    let adopts = answers().any(|(_, status)| is_on_the_way(status));
+    let adopts = responses().any(|(_, status)| is_on_the_way(status));
     (minors.len() > 1 && !adopts).then(|| {
         Blocked::because(
             Code::VersionSkew,
@@ -493,8 +493,8 @@ pub fn unhealthy_voters(
 /// Returns the voters that have fallen behind the leader.
 pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     let lags = |member: &&MemberFacts<'_>| {
-        let answer = roster.etcd_state.zip(member.answer());
-        answer.is_some_and(|(etcd_state, status)| etcd_state.membership.lags(status, etcd_state.due))
+        let response = roster.etcd_state.zip(member.response());
+        response.is_some_and(|(etcd_state, status)| etcd_state.membership.lags(status, etcd_state.due))
     };
     roster.members().filter(lags).map(|member| member.ordinal).collect()
 }

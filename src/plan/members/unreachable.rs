@@ -17,7 +17,7 @@ use crate::{
 
 /// Returns the members that are Ready but have not responded since their pod template changed.
 pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
-    let answering = context.roster.members().filter(|member| member.answer().is_some());
+    let answering = context.roster.members().filter(|member| member.response().is_some());
     let answering: Vec<&Pod> = answering.filter_map(|member| member.pod).collect();
     let since = context.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
     // A pod's creation time has a resolution of one second.
@@ -36,7 +36,7 @@ pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
         }
     };
     let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
-    context.ordinals_where(|member| member.answer().is_none() && member.pod.is_some_and(runs_changed))
+    context.ordinals_where(|member| member.response().is_none() && member.pod.is_some_and(runs_changed))
 }
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
@@ -60,7 +60,7 @@ pub fn unresponsive_learner_warning(context: PlanContext<'_>, state: &State) -> 
         is_learner
             && stays
             && runs
-            && member.answer().is_none()
+            && member.response().is_none()
             && state.rollout.outdated.contains(&member.ordinal)
     };
     let name = &context.roster.members().find(is_stuck_learner)?.name;

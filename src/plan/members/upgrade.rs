@@ -257,7 +257,7 @@ impl RunningVersions {
         let versions = etcd_state.versions();
         let oldest = *versions.first()?;
         let template = running_version(context.desired, &context.observed.live);
-        let silent = context.roster.members().filter(|member| member.answer().is_none());
+        let silent = context.roster.members().filter(|member| member.response().is_none());
         Some(RunningVersions {
             is_anybody_silent: etcd_state.is_anybody_silent(),
             silent_roles: silent.filter_map(|member| Some(member.listed?.role)).collect(),
@@ -407,7 +407,7 @@ fn blocked_by_removing_last_old_member(context: PlanContext<'_>, moves: &[Moved]
     }
     let wanted = context.desired.stack.version;
     let newer = |ordinal: usize| {
-        let version: Version = context.roster.at(ordinal)?.answer()?.version.parse().ok()?;
+        let version: Version = context.roster.at(ordinal)?.response()?.version.parse().ok()?;
         Some(version).filter(|version| version.minor > wanted.minor)
     };
     // An unresponsive member counts as old, because it also keeps etcd from finishing the upgrade.

@@ -10,23 +10,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{dry_runs::questions, same_value::is_still_wanted};
+use super::{dry_runs::objects_to_dry_run, same_value::is_still_wanted};
 use crate::{
     desired::Desired,
     value::{
         field::{self, Owner, Path, pointer_and_ancestors, token},
         object::{Kind, Object, ObjectKey},
     },
-    world::observed::{Live, Proposal},
+    world::observed::{DryRun, Live},
 };
 
 /// Predicts the dry-run result for every object. Returns `None` if any object needs a real dry run.
-pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
+pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, DryRun>> {
     let predict = |sent: Object| Some((sent.key.clone(), predict_dry_run(&sent, live)?));
     // A hibernating cluster has fewer pods than members, but no pod or PVC is about to be created.
     let is_pod_or_pvc = |sent: &Object| matches!(sent.key.kind, Kind::Pod | Kind::PersistentVolumeClaim);
-    let to_dry_run =
-        questions(desired, live).into_iter().filter(|sent| !(desired.stack.hibernate && is_pod_or_pvc(sent)));
+    let to_dry_run = objects_to_dry_run(desired, live)
+        .into_iter()
+        .filter(|sent| !(desired.stack.hibernate && is_pod_or_pvc(sent)));
     to_dry_run.map(predict).collect()
 }
 
@@ -52,13 +53,13 @@ fn secret_predates_pod(secret: &Value, pod_created: Timestamp) -> bool {
         && field::owners(secret).iter().all(|owner| time(owner.time.as_deref()).is_some_and(is_before))
 }
 
-fn predict_dry_run(wanted: &Object, live: &Live) -> Option<Proposal> {
+fn predict_dry_run(wanted: &Object, live: &Live) -> Option<DryRun> {
     let found = live.object(&wanted.key)?;
     let owners = field::owners(&found.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us());
     let (Some(applied), None) = (ours.next(), ours.next()) else { return None };
     is_unchanged_since_apply(wanted, found, applied)
-        .then(|| Proposal::Accepted { object: found.clone(), warnings: Vec::new() })
+        .then(|| DryRun::Accepted { object: found.clone(), warnings: Vec::new() })
 }
 
 /// Returns true if we own exactly the fields that we would send, and their live values match.

@@ -13,12 +13,12 @@ use crate::{
         field::{self, Owner, Path},
         object::{Object, ObjectKey},
     },
-    world::observed::{Live, Lookup, Observed, Proposal},
+    world::observed::{DryRun, Live, Lookup, Observed},
 };
 
 /// Returns the objects to dry-run, skipping any that could not be read. The list is empty if the namespace does
 /// not exist yet.
-pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
+pub fn objects_to_dry_run(desired: &Desired, live: &Live) -> Vec<Object> {
     if live.object(&desired.namespace.key).is_none() {
         return Vec::new();
     }
@@ -68,8 +68,8 @@ pub fn admitted_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<&'a
 
 /// Returns an object with any changes made by admission, if the API server accepted its dry run.
 pub fn admitted_object<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Object> {
-    match observed.proposals.get(key)? {
-        Proposal::Accepted { object, .. } => Some(object),
+    match observed.dry_runs.get(key)? {
+        DryRun::Accepted { object, .. } => Some(object),
         _ => None,
     }
 }

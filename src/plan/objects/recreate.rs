@@ -6,8 +6,8 @@
 use serde_json::Value;
 
 use super::{
+    adjust,
     immutable::{self, Unchangeable},
-    settle,
 };
 use crate::{
     desired::{Desired, SecretRequest},
@@ -115,7 +115,7 @@ pub fn recreation_blockers(
         )
     });
     let left =
-        settle::fields_left_to_others(desired, found).into_iter().map(|Owned { field, manager, .. }| {
+        adjust::fields_left_to_others(desired, found).into_iter().map(|Owned { field, manager, .. }| {
             Blocked::because(
                 Code::ToleratedField,
                 format!(

@@ -164,7 +164,7 @@ pub fn lost_quorum_without_pvcs_blocker(
     }
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
     let saved = run.and_then(|run| run.snapshot.as_ref());
-    let snapshot = match (roster.members().find(|member| member.answer().is_some()), saved) {
+    let snapshot = match (roster.members().find(|member| member.response().is_some()), saved) {
         (Some(member), _) => {
             message!(
                 "save a snapshot of {member} with {save}",

@@ -31,7 +31,7 @@ use crate::{
         member::{Id, Member},
         object::{Kind, NOT_SHOWN, Object, ObjectKey},
     },
-    world::observed::{Lookup, Members, Observed, Proposal, Unread, journal::RecordedMember},
+    world::observed::{DryRun, Lookup, Members, Observed, Unread, journal::RecordedMember},
 };
 
 /// The differences between the cluster and the last applied configuration.
@@ -107,7 +107,7 @@ impl Drift {
 }
 
 /// Compares the cluster with the last apply, which finished at `since`. `applied` must be built from that
-/// apply's stack file and passed through [`settle`](crate::plan::settle()).
+/// apply's stack file and passed through [`adjust_to_live`](crate::plan::adjust_to_live()).
 pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift {
     let mut drift = Drift::default();
     for object in applied.objects() {
@@ -143,7 +143,7 @@ impl Drift {
         if key.kind == Kind::Namespace {
             return;
         }
-        let Some(stored) = observed.proposals.get(key).and_then(Proposal::stored) else {
+        let Some(stored) = observed.dry_runs.get(key).and_then(DryRun::stored) else {
             return self.unread.push(format!("`{key}` could not be compared: the API server rejects it"));
         };
         let mut wanted = stored.body.clone();

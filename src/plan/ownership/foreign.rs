@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{Desired, is_our_secret_key},
-    plan::{Blocked, Code, Fact, questions},
+    plan::{Blocked, Code, Fact, objects_to_dry_run},
     value::{
         canonical::sha256,
         command::Command,
@@ -92,7 +92,7 @@ impl Foreign {
 
 /// Every foreign field, sorted by object and path.
 pub fn find_foreign_fields(desired: &Desired, live: &Live) -> Vec<Foreign> {
-    let sent = questions(desired, live);
+    let sent = objects_to_dry_run(desired, live);
     let objects = sent.iter().filter_map(|object| Some((object, live.object(&object.key)?)));
     let mut all: Vec<Foreign> =
         objects.flat_map(|(sent, live)| foreign_fields_of(desired, sent, live)).collect();

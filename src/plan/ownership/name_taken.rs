@@ -17,7 +17,7 @@ use crate::{
         quantity::count,
     },
     world::{
-        observed::{Live, Lookup, Observed, Proposal, journal::Ending},
+        observed::{DryRun, Live, Lookup, Observed, journal::Ending},
         roster::Roster,
     },
 };
@@ -104,7 +104,7 @@ fn describe_stateful_set(found: &Object) -> String {
 fn conflicting_pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
     let key = next_pod(desired, &observed.live)?.key;
     let is_absent = observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent);
-    (is_absent && observed.proposals.get(&key) == Some(&Proposal::Exists)).then_some(key)
+    (is_absent && observed.dry_runs.get(&key) == Some(&DryRun::Exists)).then_some(key)
 }
 
 /// Lists the other cluster's PVCs and the objects that it needs.

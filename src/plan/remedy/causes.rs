@@ -205,7 +205,7 @@ pub fn raise_limits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advic
     let mut contested = plain_plan.blocked.iter().filter_map(edits::conflicting_field);
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
         || contested.any(|owned| edits::is_resources_field(&owned));
-    let down = || roster.members().filter(|member| member.answer().is_none());
+    let down = || roster.members().filter(|member| member.response().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
     let as_wanted = || down().filter(|member| member.pod.iter().any(keeps_its_template));
     if let Some(MemberFacts { name, .. }) = as_wanted().find(|member| member.lacks_write_permission()) {

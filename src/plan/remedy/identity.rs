@@ -57,7 +57,7 @@ fn may_wait_for_other_fault(
     mixed_up: &[&MemberFacts<'_>],
 ) -> bool {
     let is_down = |member: &MemberFacts<'_>| {
-        member.record.is_some() && member.mixup().is_none() && member.answer().is_none()
+        member.record.is_some() && member.mixup().is_none() && member.response().is_none()
     };
     mixed_up.iter().all(|member| member.mixup() == Some(&Mixup::Unseen))
         && (desired.names.data_dir_prefix.is_none() || roster.has_quorum() || roster.members().any(is_down))

@@ -16,7 +16,7 @@ pub fn suggest_recreating_pods(PlanContext { desired, roster, .. }: PlanContext<
     let is_unresponsive = |member: &&MemberFacts<'_>| {
         let is_there = member.pod.is_some_and(|pod| !pod.ready && !pod.terminating)
             && member.not_ready_node_if_unresponsive().is_none();
-        is_there && member.answer().is_none() && member.pvc.is_some() && !member.is_pvc_terminating()
+        is_there && member.response().is_none() && member.pvc.is_some() && !member.is_pvc_terminating()
     };
     let pods: Vec<&str> =
         roster.members().filter(is_unresponsive).map(|member| member.name.as_str()).collect();

@@ -55,7 +55,7 @@ pub fn advise_on_not_ready_nodes(PlanContext { roster, .. }: PlanContext<'_>) ->
              not delete any nodes or pods",
             voting.iter().map(node).collect::<Vec<_>>().join(" and ")
         )
-    } else if nodes.is_empty() || roster.has_answers() && !may_serve {
+    } else if nodes.is_empty() || roster.has_responses() && !may_serve {
         let start = format!("start {node_list} again, or wait until it is back");
         return Some(Advice::conditional(
             start.into(),

@@ -11,14 +11,14 @@ use serde_json::{Map, Value, json};
 use super::{Remedy, causes::kubectl_remedy};
 use crate::{
     desired::{self, STACK_LABEL, parse_applied_stack},
-    plan::{model::context::PlanContext, objects::settle::settle},
+    plan::{model::context::PlanContext, objects::adjust::adjust_to_live},
 };
 
 /// Advises patching the first Service whose pod selection differs from what the last run applied. Pending changes in
 /// the stack file are left to `apply`, which updates the Service together with the pods' labels.
 pub fn restore_selection(PlanContext { desired, observed, .. }: PlanContext<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
-    let applied = settle(&desired::desired(&parse_applied_stack(&run.stack)?), &observed.live);
+    let applied = adjust_to_live(&desired::desired(&parse_applied_stack(&run.stack)?), &observed.live);
     [applied.peer_service, applied.client_service].iter().find_map(|wanted| {
         let live = observed.live.object(&wanted.key).filter(|live| live.label(STACK_LABEL).is_some())?;
         let patch =

@@ -51,9 +51,9 @@ pub fn generic_advice(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Adv
     let explained = stuck
         .iter()
         .filter(|member| member.cause_from_evidence().is_some() && !member.is_ready_without_client_port())
-        .min_by_key(|member| member.answer().is_some());
+        .min_by_key(|member| member.response().is_some());
     let cure = explained.and_then(|member| Some(member.cause_from_evidence()?.suggest_fix(&member.name)));
-    let waits_in_vain = explained.is_some_and(|member| has_waited(member) && member.answer().is_none())
+    let waits_in_vain = explained.is_some_and(|member| has_waited(member) && member.response().is_none())
         && plan_only_resumes_run(context, plain_plan);
     if !context.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;

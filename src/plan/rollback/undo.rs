@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::{Previous, record::failed_template};
 use crate::{
     desired::{Desired, TEMPLATE_RECORD, desired, guard, parse_applied_stack},
-    plan::{Action, Fill, Plan, failed_start::stack_hash, settle},
+    plan::{Action, Fill, Plan, adjust_to_live, failed_start::stack_hash},
     stack::{changed_keys, with_volumes_of},
     value::{
         command::Command,
@@ -187,7 +187,7 @@ fn stack_file_to_record(run: &FailedRun<'_>, previous: &Previous<'_>) -> Option<
     }
     // With the old `[storage]`, a restore from this file would be blocked, and so would every plan if the volumes grew.
     let text = with_volumes_of(run.stack, text, &previous.desired.stack);
-    let recorded = settle(&desired(&parse_applied_stack(&text)?), run.live);
+    let recorded = adjust_to_live(&desired(&parse_applied_stack(&text)?), run.live);
     Some((text, recorded))
 }
 

@@ -72,7 +72,7 @@ fn attempts_from_logs(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
     logs.iter().zip(members).map(attempt).collect()
 }
 
-const ANSWER: &str = r#"{"header":{"cluster_id":CLUSTER,"member_id":MEMBER,"revision":1}}"#;
+const RESPONSE: &str = r#"{"header":{"cluster_id":CLUSTER,"member_id":MEMBER,"revision":1}}"#;
 const DROPPED: &str = r#"{"level":"warn","error":"rpc error: code = DeadlineExceeded desc = latest balancer error: connection error: desc = \"transport: Error while dialing: dial tcp 10.96.4.7:2379: i/o timeout\""}
 Error: context deadline exceeded"#;
 
@@ -96,9 +96,9 @@ fn all_notes(probed: &Probed) -> String {
 
 #[test]
 fn probe_passes_only_if_the_expected_member_answers_every_request() {
-    assert!(diagnose_logs(&[ANSWER; 4]).has_passed());
+    assert!(diagnose_logs(&[RESPONSE; 4]).has_passed());
     for wrong in ["CLUSTER", "MEMBER"] {
-        let other = diagnose_logs(&[ANSWER, ANSWER, &ANSWER.replace(wrong, "7"), ANSWER]);
+        let other = diagnose_logs(&[RESPONSE, RESPONSE, &RESPONSE.replace(wrong, "7"), RESPONSE]);
         assert_eq!(verdict_symbols(&other), "+++++x");
         assert!(other.path[5].failures()[0].problem.ends_with("quickstart-1"));
     }
@@ -112,13 +112,13 @@ fn probe_reports_the_first_failed_stage_and_bases_its_advice_on_it() {
     assert_eq!(all.path[1].failures()[0].seen, [seen]);
     assert!(advice(&all).starts_with("allow traffic on port 2379 from pods in shop"), "{}", advice(&all));
     assert!(advice(&all).ends_with("do not restart or replace them"));
-    assert!(advice(&diagnose_logs(&[DROPPED, ANSWER, ANSWER, ANSWER])).starts_with("check kube-proxy"));
+    assert!(advice(&diagnose_logs(&[DROPPED, RESPONSE, RESPONSE, RESPONSE])).starts_with("check kube-proxy"));
 }
 
 #[test]
 fn unrecognised_etcdctl_output_fails_the_probe_without_blaming_a_stage() {
     for log in ["Error: gremlins", ""] {
-        let probed = diagnose_logs(&[log, ANSWER, ANSWER, ANSWER]);
+        let probed = diagnose_logs(&[log, RESPONSE, RESPONSE, RESPONSE]);
         assert!(probed.has_failed() && !probed.has_passed());
         assert_eq!(verdict_symbols(&probed), "??????");
     }
@@ -134,9 +134,9 @@ fn probe_leaves_network_stages_unknown_if_the_certificate_cannot_be_loaded() {
 
 #[test]
 fn passing_probe_reports_what_it_could_not_check() {
-    let passed = diagnose_logs(&[ANSWER; 4]);
+    let passed = diagnose_logs(&[RESPONSE; 4]);
     assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
-    let unread = diagnose_with_policies(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
+    let unread = diagnose_with_policies(&Lookup::Failed("not allowed".into()), &[RESPONSE; 4]);
     assert!(unread.has_passed());
     assert!(unread.notes[0].text().ends_with("may not apply to the application: not allowed"));
 }
@@ -291,7 +291,7 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
     let mut planned = plan_quickstart_with("");
     planned.observed.live.network.rejections =
         Lookup::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
-    let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
+    let probed = diagnose_for_stack(&planned, &[RESPONSE; 4]);
     assert!(probed.has_passed());
     assert!(
         matches!(&probed.notes[..], [note] if note.text().starts_with("TLS with pod shop/app")),
@@ -335,7 +335,7 @@ fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network()
     let fields = json!({ "f:spec": { "f:template": { "f:spec": containers } } });
     let edit = json!({ "manager": "kubectl-replace", "operation": "Update", "fieldsV1": fields });
     set.body["metadata"]["managedFields"].as_array_mut().unwrap().push(edit);
-    observed.proposals = crate::plan::predict(desired, &observed.live, &Intent::default());
+    observed.dry_runs = crate::plan::predict(desired, &observed.live, &Intent::default());
     *plan = crate::plan::plan(PlanInputs::new(desired, observed, &Intent::default(), NOW));
 
     assert_eq!(with_probe_in_shop(&planned, |probing| probing.status.remedy.clone()), None);
@@ -351,7 +351,7 @@ fn passing_probe_points_to_an_alarm_instead_of_the_application() {
     let mut planned = plan_quickstart_with("");
     let Members::Read(etcd_state) = &mut planned.observed.members else { panic!("no members") };
     etcd_state.alarms.push(Alarm { member_id: etcd_state.membership.members[0].id, name: "NOSPACE".into() });
-    let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
+    let probed = diagnose_for_stack(&planned, &[RESPONSE; 4]);
     assert!(
         probed.has_passed() && probed.notes[0].text().starts_with("NOSPACE alarm on"),
         "{:?}",
@@ -366,7 +366,7 @@ fn passing_probe_points_to_repeated_kills_instead_of_the_application() {
     let Lookup::Found(pods) = &mut planned.observed.live.pods else { panic!("no pods") };
     pods[1].exited_at = Some(NOW);
     pods[1].last_exit = Some(LastExit { count: 3, started_at: Some(NOW), code: 137, ..LastExit::default() });
-    let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
+    let probed = diagnose_for_stack(&planned, &[RESPONSE; 4]);
     assert!(probed.has_passed() && probed.notes[0].text().starts_with("quickstart-1 keeps restarting"));
     assert!(advice(&probed).contains("status FILE` for advice on the restarts"));
 }
@@ -380,11 +380,12 @@ fn probe_says_so_if_only_the_member_on_its_own_node_answers() {
             advice(&diagnose_attempts(Probing { node, ..probing }, &attempts, &Lookup::Absent, NOW))
         })
     };
-    let only_one = [DROPPED, DROPPED, ANSWER, DROPPED];
+    let only_one = [DROPPED, DROPPED, RESPONSE, DROPPED];
     assert!(advice_from_node_of("quickstart-1", only_one).contains("only quickstart-1, on its own node"));
     assert!(advice_from_node_of("quickstart-0", only_one).starts_with("allow traffic"));
     assert!(
-        advice_from_node_of("quickstart-1", [ANSWER, ANSWER, ANSWER, DROPPED]).starts_with("allow traffic")
+        advice_from_node_of("quickstart-1", [RESPONSE, RESPONSE, RESPONSE, DROPPED])
+            .starts_with("allow traffic")
     );
 }
 
@@ -395,8 +396,8 @@ fn slow_or_repeated_lookup_is_a_note_on_a_probe_that_passes() {
         (r#""lookups":1,"seconds":7"#, Some("looking up quickstart-0 and reading from it took 7 s.")),
         (r#""lookups":2,"seconds":1"#, Some("took 1 s and 2 attempts")),
     ] {
-        let timed = ANSWER.replacen('{', &format!("{{{timing},"), 1);
-        let probed = diagnose_logs(&[ANSWER, &timed, ANSWER, ANSWER]);
+        let timed = RESPONSE.replacen('{', &format!("{{{timing},"), 1);
+        let probed = diagnose_logs(&[RESPONSE, &timed, RESPONSE, RESPONSE]);
         assert!(probed.has_passed() && advice(&probed).contains("one moment only"));
         assert_eq!(probed.notes.len(), usize::from(note.is_some()));
         assert!(all_notes(&probed).contains(note.unwrap_or_default()), "{:?}", probed.notes);
@@ -418,11 +419,11 @@ fn large_request_fails_the_connection_only_if_it_alone_times_out() {
         })
     };
     let unanswered = r#"{"error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded"}"#;
-    let dropped = diagnose(ANSWER, unanswered);
+    let dropped = diagnose(RESPONSE, unanswered);
     assert_eq!(verdict_symbols(&dropped), "+x++++");
     assert!(advice(&dropped).starts_with("check the MTU"));
     assert_eq!(verdict_symbols(&diagnose(unanswered, unanswered)), "+++x??");
-    assert!(diagnose(ANSWER, ANSWER).has_passed());
-    let unconnected = diagnose(ANSWER, DROPPED);
+    assert!(diagnose(RESPONSE, RESPONSE).has_passed());
+    let unconnected = diagnose(RESPONSE, DROPPED);
     assert!(unconnected.has_passed() && all_notes(&unconnected).contains("may come and go"));
 }

@@ -32,7 +32,7 @@ fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     let usage = |member: &MemberFacts<'_>| {
         let log = roster.metrics(member)?.log_bytes;
         let size = member.pvc.and_then(|pvc| pvc.capacity).unwrap_or(storage.size);
-        let database = u64::try_from(member.answer()?.db_size).ok()?;
+        let database = u64::try_from(member.response()?.db_size).ok()?;
         let percent_used = ((log + PREALLOCATED_WAL_BYTES + database) * 100).checked_div(size.bytes())?;
         // A large database is covered by the quota warning.
         (log > database).then(|| (percent_used, member.name.clone(), log, size))

@@ -52,7 +52,7 @@ fn member_status(
     listed: Option<&Member>,
     stateful_set: Option<&Object>,
 ) -> MemberStatus {
-    let answer = facts.answer();
+    let status = facts.response();
     let leads = |member: &Member| etcd_state.and_then(EtcdState::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
     let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
@@ -64,19 +64,19 @@ fn member_status(
         listed: etcd_state.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
         leader: etcd_state
-            .map(|_| (answer.is_some() || facts.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
+            .map(|_| (status.is_some() || facts.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
         // If no member responds, health is unknown unless Kubernetes shows a problem.
         healthy: if problem.is_none() && etcd_state.is_none() { None } else { Some(problem.is_none()) },
         problem,
         cause: None,
         likely: facts.likely_cause().map(|cause| Likely(cause.to_string())),
         evidence: facts.clues(),
-        version: answer.map(|status| status.version.clone()),
+        version: status.map(|status| status.version.clone()),
         node: facts.pod.and_then(|pod| pod.node.clone()),
         zone: facts.node.and_then(|node| node.zone.clone()),
-        db_size: answer.map(|status| status.db_size),
-        db_size_in_use: answer.map(|status| status.db_size_in_use),
-        quota: answer.and_then(|status| running_quota(status, stateful_set)),
+        db_size: status.map(|status| status.db_size),
+        db_size_in_use: status.map(|status| status.db_size_in_use),
+        quota: status.and_then(|status| running_quota(status, stateful_set)),
         restarts: facts.pod.map(|pod| pod.restarts),
         killed_for_memory: facts.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
@@ -103,7 +103,7 @@ fn describe_problem(
             "still votes, but its status cannot be read: the kubelet of {node} is not responding"
         ));
     }
-    if facts.answer().is_none()
+    if facts.response().is_none()
         && facts.not_ready_node_if_unresponsive().is_none()
         && let Some(cause) = facts.describe_finalizer_or_rejection()
     {
@@ -125,7 +125,7 @@ fn describe_problem(
     }
     Some(match facts.pod {
         None if will_be_recreated => "has no pod; the StatefulSet has not created one yet".to_owned(),
-        Some(_) if facts.answer().is_none() => stopped.unwrap_or(complaint),
+        Some(_) if facts.response().is_none() => stopped.unwrap_or(complaint),
         _ => complaint,
     })
 }

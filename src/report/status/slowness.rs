@@ -159,7 +159,7 @@ fn memory_pressure_warning(measured: &Measured<'_>, roster: &Roster<'_>, stack: 
         let facts = roster.members().find(|facts| facts.name == member.name)?;
         let limit = *facts.pod?.counted.get("limits.memory")?;
         let log = roster.metrics(facts)?.log_bytes;
-        let files = facts.answer()?.db_size.unsigned_abs() + log;
+        let files = facts.response()?.db_size.unsigned_abs() + log;
         let held = figures.memory_bytes + if stack.storage.kind == StorageKind::Memory { files } else { 0 };
         Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))
     });

@@ -298,8 +298,8 @@ pub struct Run {
     pub removed: BTreeSet<Id>,
     /// The hashes of the foreign fields that the plan showed, and of the fields that it showed admission control
     /// changing.
-    #[serde(default)]
-    pub not_ours: BTreeSet<String>,
+    #[serde(rename = "not_ours", default)]
+    pub fields_set_by_others: BTreeSet<String>,
     /// The user, host and process that started the run.
     pub who: String,
     /// The tool's version.
@@ -353,7 +353,7 @@ impl Run {
             digest: String::new(),
             actions: Vec::new(),
             removed: BTreeSet::new(),
-            not_ours: BTreeSet::new(),
+            fields_set_by_others: BTreeSet::new(),
             who: String::new(),
             tool_version: String::new(),
             started_at,

@@ -20,7 +20,8 @@ pub struct Etcd {
     members: Vec<Member>,
     linearizable: bool,
     /// Each member's status or error message, by pod name.
-    answers: BTreeMap<String, Result<Answer, String>>,
+    #[serde(rename = "answers")]
+    statuses: BTreeMap<String, Result<RecordedStatus, String>>,
     alarms: Vec<Alarm>,
     /// etcd's users and roles. Omitted if the stack does not manage them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -31,7 +32,7 @@ pub struct Etcd {
 /// on it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Answer {
+struct RecordedStatus {
     cluster_id: Id,
     member_id: Id,
     leader: Id,
@@ -56,7 +57,7 @@ impl Etcd {
             cluster_id: membership.cluster_id,
             members: membership.members.clone(),
             linearizable: *linearizable,
-            answers: statuses.iter().map(|(name, status)| (name.clone(), to_stored(status))).collect(),
+            statuses: statuses.iter().map(|(name, status)| (name.clone(), to_stored(status))).collect(),
             alarms: alarms.clone(),
             auth: auth.found().cloned(),
         })
@@ -64,8 +65,8 @@ impl Etcd {
 
     /// Rebuilds the etcd status. Database sizes, revisions and Raft counters are not recorded, so they are zero.
     pub fn members(&self) -> Members {
-        let Etcd { cluster_id, members, linearizable, answers, alarms, auth } = self.clone();
-        let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status_from_stored)));
+        let Etcd { cluster_id, members, linearizable, statuses, alarms, auth } = self.clone();
+        let statuses = statuses.into_iter().map(|(name, response)| (name, response.map(status_from_stored)));
         Members::Read(EtcdState {
             membership: Membership { cluster_id, members },
             linearizable,
@@ -78,7 +79,7 @@ impl Etcd {
     }
 }
 
-fn status_to_stored(status: &Status) -> Answer {
+fn status_to_stored(status: &Status) -> RecordedStatus {
     let Status {
         cluster_id,
         member_id,
@@ -91,12 +92,21 @@ fn status_to_stored(status: &Status) -> Answer {
         errors,
         ..
     } = status.clone();
-    Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors }
+    RecordedStatus { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors }
 }
 
-fn status_from_stored(answer: Answer) -> Status {
-    let Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors } =
-        answer;
+fn status_from_stored(status: RecordedStatus) -> Status {
+    let RecordedStatus {
+        cluster_id,
+        member_id,
+        leader,
+        role,
+        version,
+        storage_version,
+        downgrade,
+        quota,
+        errors,
+    } = status;
     Status {
         cluster_id,
         member_id,

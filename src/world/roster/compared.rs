@@ -37,6 +37,6 @@ impl Roster<'_> {
     /// Returns the members whose database is over 50% and over 16 MiB larger than the smallest among healthy
     /// voters. Each name maps to `(size, smallest size)` in bytes.
     pub(crate) fn oversized_databases(&self) -> BTreeMap<&str, (u64, u64)> {
-        self.outliers(16 << 20, |member| Some(member.answer()?.db_size.unsigned_abs()))
+        self.outliers(16 << 20, |member| Some(member.response()?.db_size.unsigned_abs()))
     }
 }

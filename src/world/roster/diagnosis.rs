@@ -182,7 +182,7 @@ impl MemberFacts<'_> {
         self.pvc.zip(self.record).is_some_and(|(pvc, record)| {
             let is_provisioned = pvc.volume.as_ref().is_some_and(|name| name.ends_with(&pvc.uid));
             let is_new = pvc.uid != record.pvc_uid && (is_provisioned || is_removed);
-            !is_new && self.answer().is_none() && self.id().is_none_or(|id| id == record.id)
+            !is_new && self.response().is_none() && self.id().is_none_or(|id| id == record.id)
         })
     }
 
@@ -202,7 +202,7 @@ impl MemberFacts<'_> {
     /// Whether the pod's Ready status is misleading. The member is unresponsive, and its log shows that it has not
     /// opened its client port.
     pub(crate) fn is_ready_without_client_port(&self) -> bool {
-        self.answer().is_none() && self.cause_from_evidence() == Some(&Cause::Unpublished)
+        self.response().is_none() && self.cause_from_evidence() == Some(&Cause::Unpublished)
     }
 
     /// If the member has the wrong volume, describes that as a phrase to put after its name.
@@ -233,7 +233,8 @@ impl MemberFacts<'_> {
     /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
     /// because its own data might be intact on another volume.
     pub(crate) fn proof_of_data_loss(&self) -> Option<Proof<'_>> {
-        let is_down = self.answer().is_none() && !self.is_unresponsive_but_voting() && self.mixup().is_none();
+        let is_down =
+            self.response().is_none() && !self.is_unresponsive_but_voting() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)
@@ -263,7 +264,7 @@ impl MemberFacts<'_> {
             // missing.
             Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
-        self.answer().is_none()
+        self.response().is_none()
             && (is_pvc_lost
                 || self.diagnosis.loss.is_some()
                 || self.volume_is_gone()
@@ -351,7 +352,7 @@ impl MemberFacts<'_> {
 impl MemberFacts<'_> {
     fn sign_of_life(&self) -> SignOfLife {
         let has_lost_contact = self.silent_node().is_some() || self.is_volume_unreachable();
-        if self.answer().is_some() {
+        if self.response().is_some() {
             SignOfLife::Answers
         } else if has_lost_contact && self.diagnosis.is_heard && self.mixup().is_none() {
             SignOfLife::VotesUnseen
@@ -397,7 +398,7 @@ impl MemberFacts<'_> {
     /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may
     /// still be running there.
     pub(crate) fn not_ready_node_if_unresponsive(&self) -> Option<&str> {
-        if self.answer().is_none() { self.silent_node() } else { None }
+        if self.response().is_none() { self.silent_node() } else { None }
     }
 
     /// Whether the member is unresponsive, but the other voters still hear from it. Only applies if the member's node
@@ -413,7 +414,7 @@ impl MemberFacts<'_> {
 
     /// Whether the member is unresponsive because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
-        self.answer().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::DiskFull)
+        self.response().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::DiskFull)
     }
 
     /// Whether the member is unresponsive because its volume is full, and the volume cannot be expanded.
@@ -428,7 +429,8 @@ impl MemberFacts<'_> {
 
     /// Whether the member is unresponsive because it lacks permission to write to its volume.
     pub(crate) fn lacks_write_permission(&self) -> bool {
-        self.answer().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
+        self.response().is_none()
+            && self.os_errors().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
     }
 
     /// Returns the operating system errors found in the member's log and termination message.
@@ -448,7 +450,7 @@ impl MemberFacts<'_> {
     /// Returns the finalizers that we advise the user to remove. They block the deletion of an unresponsive member's
     /// pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the member list.
     pub(crate) fn finalizers_to_remove(&self, has_quorum: bool) -> Option<Hold> {
-        let pod = if self.answer().is_none() { self.pod } else { None };
+        let pod = if self.response().is_none() { self.pod } else { None };
         let pvc = if has_quorum && self.listed.is_none() { self.pvc } else { None };
         Hold::blocking_deletion(pod, pvc).next()
     }
@@ -515,7 +517,7 @@ impl MemberFacts<'_> {
     pub(super) fn cause_to_display_or(&self, fallback: &str) -> Option<String> {
         let is_unexplained =
             self.describe_cause_beyond_pod_status().or_else(|| self.describe_why_down()).is_none()
-                && self.answer().is_none()
+                && self.response().is_none()
                 && self.pod.is_none_or(|pod| !pod.terminating)
                 && self.not_ready_node_if_unresponsive().is_none();
         let unknown = || {

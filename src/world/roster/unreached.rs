@@ -37,7 +37,8 @@ impl Roster<'_> {
     /// timeout.
     pub(crate) fn seems_healthy_but_unreachable(&self) -> bool {
         let Some(etcd_state) = self.etcd_state else { return false };
-        let mut unresponsive = self.members().filter(|member| member.is_voter() && member.answer().is_none());
+        let mut unresponsive =
+            self.members().filter(|member| member.is_voter() && member.response().is_none());
         links::responding_voters(etcd_state).count() < quorum(self.voters())
             && links::responding_voters(etcd_state).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
@@ -50,7 +51,7 @@ impl Roster<'_> {
         let is_up = |unreached: &&Unreached| {
             self.members().filter(|member| member.name == unreached.member).any(|member| {
                 let is_same_pod = member.pod.is_some_and(|pod| pod.ip == Some(unreached.address.ip()));
-                member.answer().is_some()
+                member.response().is_some()
                     && is_same_pod
                     && member.pod.is_some_and(|pod| pod.ready && pod.has_stable_readiness(now))
             })

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{value::quantity::Quantity, world::observed::Proposal};
+use crate::{value::quantity::Quantity, world::observed::DryRun};
 
 /// Whether the API server would admit a replacement pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,17 +25,15 @@ pub type Amounts = BTreeMap<String, Quantity>;
 
 /// Interprets the dry run of a replacement pod. `freed` is the current pod's quota usage, which is released when
 /// that pod is deleted.
-pub fn of_replacement_pod<'a>(dry_run: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
+pub fn of_replacement_pod<'a>(dry_run: &'a DryRun, freed: Option<&Amounts>) -> Admission<'a> {
     match dry_run {
         // The API server checks for name conflicts after admission, so a conflict means that admission passed.
-        Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
-        Proposal::Rejected { message, .. } if fits_quota_after_deletion(message, freed) => {
-            Admission::Admitted
-        }
-        Proposal::Rejected { message, .. } => Admission::Refused(message),
-        Proposal::Failed(reason) if reason.contains("failed calling webhook") => Admission::Refused(reason),
-        Proposal::Failed(reason) => Admission::Unknown(reason),
-        Proposal::NamespaceMissing => Admission::Unknown("the namespace does not exist"),
+        DryRun::Accepted { .. } | DryRun::Exists | DryRun::Conflict { .. } => Admission::Admitted,
+        DryRun::Rejected { message, .. } if fits_quota_after_deletion(message, freed) => Admission::Admitted,
+        DryRun::Rejected { message, .. } => Admission::Refused(message),
+        DryRun::Failed(reason) if reason.contains("failed calling webhook") => Admission::Refused(reason),
+        DryRun::Failed(reason) => Admission::Unknown(reason),
+        DryRun::NamespaceMissing => Admission::Unknown("the namespace does not exist"),
     }
 }
 
@@ -72,7 +70,7 @@ mod tests {
              limited: cpu=1,pods=3"
         );
         let freed = [("requests.cpu".to_owned(), Quantity::milli(100))].into();
-        of_replacement_pod(&Proposal::Rejected { message, fields: Vec::new() }, Some(&freed))
+        of_replacement_pod(&DryRun::Rejected { message, fields: Vec::new() }, Some(&freed))
             == Admission::Admitted
     }
 

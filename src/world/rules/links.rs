@@ -186,8 +186,9 @@ pub fn is_heard_by_peers(etcd_state: &EtcdState, id: Id) -> bool {
 
 /// Returns the name and status of each responding voter.
 pub fn responding_voters(etcd_state: &EtcdState) -> impl Iterator<Item = (&String, &Status)> {
-    let answers = etcd_state.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
-    answers.filter(|(_, status)| {
+    let responses =
+        etcd_state.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
+    responses.filter(|(_, status)| {
         etcd_state
             .membership
             .members

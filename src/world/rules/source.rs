@@ -50,8 +50,10 @@ pub fn find_move_blocker(source: &SourceState, fence: Option<Fence>) -> Option<U
             ),
         ));
     }
-    if let Some(why) =
-        source.endpoints.iter().find_map(|(url, answer)| Some(format!("{url}: {}", answer.as_ref().err()?)))
+    if let Some(why) = source
+        .endpoints
+        .iter()
+        .find_map(|(url, response)| Some(format!("{url}: {}", response.as_ref().err()?)))
     {
         return Some(source_problem(
             format!("an endpoint of the source cluster is not responding: {why}"),

@@ -21,7 +21,7 @@ use super::{
 };
 use crate::{
     value::{command::Command, object::ObjectKey},
-    world::observed::{EtcdState, Pod, Proposal, Pvc, SecretFacts},
+    world::observed::{DryRun, EtcdState, Pod, Pvc, SecretFacts},
 };
 
 /// Describes how a step stops a member, including what later steps do to that member.
@@ -43,7 +43,7 @@ pub struct Evidence<'a> {
     pub pod: Option<&'a Pod>,
     pub pvc: Option<&'a Pvc>,
     /// The result of dry-running the replacement pod.
-    pub admission: Option<&'a Proposal>,
+    pub admission: Option<&'a DryRun>,
     /// The Secrets that the replacement pod mounts. A missing Secret has `None`, and an unreadable one is left out.
     pub mounted: Vec<(ObjectKey, Option<&'a SecretFacts>)>,
     /// A certificate trust mismatch that would keep this tool from connecting to the replacement pod.

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     engine::guard::Ended,
-    plan::{Intent, settle},
+    plan::{Intent, adjust_to_live},
     value::repair::Repair,
 };
 
@@ -152,7 +152,7 @@ impl Case {
             if !world.is_sealed() {
                 return Err(format!("the bootstrap list is open after step {step}"));
             }
-            world.desired = settle(&world.desired, &world.observed(&Intent::default()).live);
+            world.desired = adjust_to_live(&world.desired, &world.observed(&Intent::default()).live);
             let person = Goal { data_loss: true, ends_blocked: Some("nothing"), ..goal(self.members) };
             person.reached_from(&world).map_err(|why| format!("a person after step {step}: {why}"))?;
             world.begin();

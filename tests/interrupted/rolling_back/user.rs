@@ -9,7 +9,7 @@ use etcdctl_stack::{
         observe::Planned,
         rollback,
     },
-    plan::{self, Intent, PlanInputs, Remedy, plan, settle},
+    plan::{self, Intent, PlanInputs, Remedy, adjust_to_live, plan},
     report::{
         Event, Outcome, Report,
         status::{self, ClusterStatus, Next, State},
@@ -91,7 +91,7 @@ impl User {
 
     pub fn plan(&self) -> Planned {
         let live = self.world.observed(&Intent::default()).live;
-        self.plan_for(&settle(&self.world.desired, &live))
+        self.plan_for(&adjust_to_live(&self.world.desired, &live))
     }
 
     /// Applies the stack file. Returns `None` if the plan is blocked or the run is killed.

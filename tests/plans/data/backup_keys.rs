@@ -1,7 +1,7 @@
 //! Plans that stop encrypting backups, or rely on backups which the private keys in the bucket's Secret cannot decrypt.
 
 use etcdctl_stack::{
-    plan::{Intent, Plan, needed, settle},
+    plan::{Intent, Plan, adjust_to_live, needed},
     value::{recipient::PrivateKeyFacts, safeguard::Safeguard},
     world::observed::{Lookup, ResolvedIntent},
 };
@@ -34,7 +34,7 @@ fn secret_with(public: &[&str]) -> Lookup<PrivateKeyFacts> {
 
 fn plan_to(mut world: World, keys: Lookup<PrivateKeyFacts>, file: &str) -> Plan {
     world.live.backup_keys = Some(keys);
-    world.desired = settle(&stack(file), &world.live);
+    world.desired = adjust_to_live(&stack(file), &world.live);
     world.applicable_plan()
 }
 
@@ -114,7 +114,7 @@ fn removing_the_public_key_needs_consent_even_if_no_object_changes() {
     let without_key = "[backup]\nbucket = 's3://backups'\n";
     let with_key = format!("{without_key}encrypt_to = ['{PUBLIC}']\n");
     let mut world = after_applying(&with_key);
-    world.desired = settle(&stack(without_key), &world.live);
+    world.desired = adjust_to_live(&stack(without_key), &world.live);
     // A recording does not have the last run's stack file.
     let plan = world.unchecked_plan();
     assert!(plan.changes.is_empty() && stops_encrypting(&plan));

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::Action,
-    world::observed::{Lookup, Members, Proposal},
+    world::observed::{DryRun, Lookup, Members},
 };
 
 use crate::harness::worlds::{World, stack};
@@ -66,7 +66,7 @@ fn stack_that_is_recreated_on_its_pvcs_keeps_its_directory_with_or_without_a_jou
 fn named_directory_is_predicted_if_no_dry_run_is_possible() {
     let mut world = new_stack("");
     let bootstrap = world.desired.names.bootstrap();
-    world.answers.insert(bootstrap.clone(), Proposal::NamespaceMissing);
+    world.dry_runs.insert(bootstrap.clone(), DryRun::NamespaceMissing);
     let plan = world.plan();
     let change = plan.changes.iter().find(|change| change.key == bootstrap).expect("it is created");
     assert_eq!(change.after["data"]["data-folder"], NAMED);

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Action, Plan, Restore},
     value::member::{Id, Role},
     world::observed::{
-        DormantCluster, Lookup, Members, Proposal, ResolvedIntent,
+        DormantCluster, DryRun, Lookup, Members, ResolvedIntent,
         journal::{BootstrapRecord, Restored, Source},
     },
 };
@@ -462,8 +462,8 @@ fn restore_pod_inherits_pod_labels_and_settings_that_disable_sidecar_injection()
 fn restore_is_blocked_if_admission_would_reject_its_pod() {
     let mut world = World::bootstrapped();
     world.intent.restore = snapshot();
-    let refused = Proposal::Rejected { message: "denied by a policy".into(), fields: Vec::new() };
-    world.answers.insert(restorer(&world.desired.names), refused);
+    let refused = DryRun::Rejected { message: "denied by a policy".into(), fields: Vec::new() };
+    world.dry_runs.insert(restorer(&world.desired.names), refused);
     assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
 }
 

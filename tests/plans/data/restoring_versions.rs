@@ -42,10 +42,10 @@ fn restore_after_losing(world: &mut World, ordinals: &[usize]) {
 
 #[test]
 fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
-    for answers in [true, false] {
+    for responds in [true, false] {
         let plan = |wanted: &str| {
             let mut world = adopted("3.4.35", wanted);
-            if !answers {
+            if !responds {
                 world.members = Members::Failed("connection refused".into());
                 world.pods().iter_mut().for_each(|pod| pod.ready = false);
             }

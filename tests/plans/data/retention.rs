@@ -6,8 +6,8 @@ use etcdctl_stack::{
         render::{self, About, Limit, Links, Style, Told},
     },
     plan::{
-        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Step, Which, action_hashes, needed,
-        settings_before, settle, unknown,
+        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Step, Which, action_hashes,
+        adjust_to_live, needed, settings_before, unknown,
     },
     value::{member::Id, object::Object},
     world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::Run},
@@ -32,7 +32,7 @@ pub fn file(settings: &str) -> String {
 }
 
 fn plan_to(mut world: World, file: &str) -> Plan {
-    world.desired = settle(&stack(file), &world.live);
+    world.desired = adjust_to_live(&stack(file), &world.live);
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);
     plan

@@ -34,7 +34,7 @@ fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) 
         observed.live.journal = Lookup::Absent;
     }
     observed.live = with_reconciled_journal(&desired(), observed.live);
-    observed.proposals = predict(&desired(), &observed.live, intent);
+    observed.dry_runs = predict(&desired(), &observed.live, intent);
     let against = Against { file: "orders.json".into(), applied_at: None };
     let plan =
         plan(PlanInputs { against: Some(&against), ..PlanInputs::new(&desired(), &observed, intent, NOW) });

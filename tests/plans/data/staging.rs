@@ -8,7 +8,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
     },
-    world::observed::{Event, Proposal},
+    world::observed::{DryRun, Event},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -40,8 +40,8 @@ fn disk(spec: &Value) -> u64 {
     amount.parse::<Quantity>().expect("an amount").bytes()
 }
 
-fn rejected(message: &str) -> Proposal {
-    Proposal::Rejected { message: message.into(), fields: Vec::new() }
+fn rejected(message: &str) -> DryRun {
+    DryRun::Rejected { message: message.into(), fields: Vec::new() }
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
 
     let pvc =
         ObjectKey { kind: Kind::PersistentVolumeClaim, name: "orders-incoming-incoming".into(), ..pod.key };
-    world.answers.insert(pvc, rejected("exceeded quota: team, requested: requests.storage=3Gi"));
+    world.dry_runs.insert(pvc, rejected("exceeded quota: team, requested: requests.storage=3Gi"));
     assert_eq!(codes(&world.plan()), ["plan::claim_refused"]);
 }
 
@@ -101,7 +101,7 @@ fn restore_suggests_the_stop_first_flag_if_the_staging_pod_is_rejected() {
     let too_large = "maximum ephemeral-storage usage per Container is 1Gi, but limit is 2196Mi";
     for (message, members_free_it) in [(full, true), (no_disk, false), (too_large, false)] {
         let mut world = restoring(World::bootstrapped(), GIB);
-        world.answers.insert(restorer(&world.desired.names), rejected(message));
+        world.dry_runs.insert(restorer(&world.desired.names), rejected(message));
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::pod_refused"]);
         assert!(
@@ -156,7 +156,7 @@ fn default_disk_limit_of_the_backup_job_is_enough_for_a_full_database() {
     assert_eq!(identity["metadata"]["labels"]["azure.workload.identity/use"], "true");
 
     let pod = ObjectKey { kind: Kind::Pod, ..world.desired.names.backup() };
-    world.answers.insert(pod, rejected("maximum ephemeral-storage usage per Container is 1Gi"));
+    world.dry_runs.insert(pod, rejected("maximum ephemeral-storage usage per Container is 1Gi"));
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::pod_refused"]);
     assert!(plan.blocked[0].help.as_ref().is_some_and(|help| help.text().contains("`backup.disk`")));

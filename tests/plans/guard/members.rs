@@ -77,9 +77,9 @@ fn guard_waits_five_minutes_before_replacing_a_member_whose_pvc_was_recreated() 
 
 #[test]
 fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
-    let answer = World::bootstrapped().etcd_state().statuses.clone();
+    let statuses = World::bootstrapped().etcd_state().statuses.clone();
     let cases: [(&str, Change); 8] = [
-        ("answers", &|world| world.etcd_state().statuses = answer.clone()),
+        ("answers", &|world| world.etcd_state().statuses = statuses.clone()),
         ("Ready", &|world| world.pods()[1].ready = true),
         ("terminating", &|world| world.pods()[1].terminating = true),
         ("killed", &|world| world.pods()[1].trouble.as_mut().unwrap().exit_code = Some(137)),

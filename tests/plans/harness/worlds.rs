@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::{harness::leaked::LeakedText as _, stored::recorded};
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, SecretRequest, desired},
-    plan::{Action, Intent, Plan, PlanInputs, Step, adoptions, plan, questions, settle},
+    plan::{Action, Intent, Plan, PlanInputs, Step, adjust_to_live, adoptions, objects_to_dry_run, plan},
     report::status::{self, ClusterStatus},
     stack::parse_and_check,
     value::{
@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        EtcdState, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Proposal,
-        Pvc, SecretFacts, StorageClass, Target, Traits,
+        DryRun, EtcdState, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod, Pvc,
+        SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, RecordedMember},
     },
 };
@@ -51,7 +51,7 @@ pub struct World {
     pub live: Live,
     pub members: Members,
     /// Answers to dry-runs that are not simply accepted.
-    pub answers: BTreeMap<ObjectKey, Proposal>,
+    pub dry_runs: BTreeMap<ObjectKey, DryRun>,
     /// The one-time operations that are requested.
     pub intent: Intent,
     /// What the members say in TLS handshakes.
@@ -72,7 +72,7 @@ impl World {
             live: empty(&desired).live,
             members: Members::Read(etcd_state(&desired, 3)),
             handshakes: handshakes(&desired, 3),
-            answers: BTreeMap::new(),
+            dry_runs: BTreeMap::new(),
             intent: Intent::default(),
             desired: desired.clone(),
         };
@@ -102,14 +102,14 @@ impl World {
         world.live.journal = Lookup::Found(journal(&world.desired, members));
         world.body(&names.stateful_set())["spec"]["replicas"] = json!(members);
         world.body(&names.budget())["spec"]["minAvailable"] = json!(members / 2 + 1);
-        world.desired = settle(&stack(rest), &world.live);
+        world.desired = adjust_to_live(&stack(rest), &world.live);
         world
     }
 
     /// The same, with a stack file that wants something else.
     pub fn wanting(rest: &str) -> World {
         let mut world = World::bootstrapped();
-        world.desired = settle(&stack(rest), &world.live);
+        world.desired = adjust_to_live(&stack(rest), &world.live);
         world
     }
 
@@ -120,7 +120,7 @@ impl World {
             live: empty(&desired).live,
             members: Members::NotRunning,
             handshakes: Handshakes::new(),
-            answers: BTreeMap::new(),
+            dry_runs: BTreeMap::new(),
             intent: Intent::default(),
             desired: desired.clone(),
         };
@@ -132,7 +132,7 @@ impl World {
         // Whoever gives way leaves nothing behind.
         let adopted = adoptions(&self.desired, &self.live, &self.intent);
         let stays = |object: &Object| adopted.iter().all(|one| one.key != object.key);
-        let accepted = |object: &Object| Proposal::Accepted {
+        let accepted = |object: &Object| DryRun::Accepted {
             object: match self.live.objects.get(&object.key).and_then(Lookup::found) {
                 Some(found) => {
                     let stored = as_stored(object, found.uid(), found.resource_version());
@@ -142,12 +142,12 @@ impl World {
             },
             warnings: Vec::new(),
         };
-        let asked = questions(&self.desired, &self.live);
-        let mut proposals: BTreeMap<ObjectKey, Proposal> =
+        let asked = objects_to_dry_run(&self.desired, &self.live);
+        let mut dry_runs: BTreeMap<ObjectKey, DryRun> =
             asked.iter().map(|object| (object.key.clone(), accepted(object))).collect();
-        proposals.extend(self.answers.clone());
+        dry_runs.extend(self.dry_runs.clone());
         let (live, members, handshakes) = (self.live.clone(), self.members.clone(), self.handshakes.clone());
-        Observed { live, proposals, members, handshakes }
+        Observed { live, dry_runs, members, handshakes }
     }
 
     /// The plan, without the further checks of [`World::plan`]. It suits a world that a recording cannot hold.
@@ -339,7 +339,7 @@ pub fn empty(desired: &Desired) -> Observed {
         journal: Lookup::Absent,
         ..Live::unread()
     };
-    Observed { live, proposals: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
+    Observed { live, dry_runs: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }
 
 pub fn node(number: usize) -> Node {

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, plan},
-    world::observed::{Journal, Lookup, Members, Proposal, Pvc, Unread, journal::BootstrapRecord},
+    world::observed::{DryRun, Journal, Lookup, Members, Pvc, Unread, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -167,8 +167,8 @@ fn bootstrap_is_blocked_if_a_dry_run_rejects_a_pod_or_pvc() {
         ),
     ] {
         let mut world = World::with_namespace();
-        let refused = Proposal::Rejected { message: "exceeded quota".into(), fields: Vec::new() };
-        world.answers.insert(key, refused);
+        let refused = DryRun::Rejected { message: "exceeded quota".into(), fields: Vec::new() };
+        world.dry_runs.insert(key, refused);
         assert_eq!(reasons(&world.plan()), [(code, reason)]);
     }
 }

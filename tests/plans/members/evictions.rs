@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     report::status::State,
-    world::observed::{Budget, Lookup, Proposal, Volume},
+    world::observed::{Budget, DryRun, Lookup, Volume},
 };
 use serde_json::{Value, json};
 
@@ -19,14 +19,14 @@ const NOTHING: [&str; 0] = [];
 const TEAM: &str = "[pod]\nlabels = { team = 'shop' }\n";
 const POOL: &str = "[placement]\nnode_selector = { pool = 'etcd' }\n";
 
-fn with_dry_run(response: Proposal) -> World {
+fn with_dry_run(response: DryRun) -> World {
     let mut world = World::bootstrapped();
-    world.answers.insert(world.desired.names.pod(0), response);
+    world.dry_runs.insert(world.desired.names.pod(0), response);
     world
 }
 
-fn rejected(message: &str) -> Proposal {
-    Proposal::Rejected { message: message.into(), fields: Vec::new() }
+fn rejected(message: &str) -> DryRun {
+    DryRun::Rejected { message: message.into(), fields: Vec::new() }
 }
 
 #[test]
@@ -44,14 +44,14 @@ fn status_warns_if_the_api_server_would_refuse_a_new_pod() {
 #[test]
 fn full_quota_is_no_obstacle_because_the_evicted_pod_frees_its_share() {
     let full = rejected("exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3");
-    for response in [full, Proposal::Exists] {
+    for response in [full, DryRun::Exists] {
         assert_eq!(with_dry_run(response).report().attention.texts(), NOTHING);
     }
 }
 
 #[test]
 fn missing_permissions_are_noted_but_need_no_attention() {
-    let mut world = with_dry_run(Proposal::Failed("cannot create pods".into()));
+    let mut world = with_dry_run(DryRun::Failed("cannot create pods".into()));
     world.live.budgets = Some(Lookup::Failed("not allowed to list PodDisruptionBudgets".into()));
     world.live.nodes = Lookup::Failed("not allowed to list nodes".into());
     let status = world.report();
@@ -130,7 +130,7 @@ fn unread_volume_is_not_assumed_to_reach_a_spare_node() {
 #[test]
 fn selector_that_is_not_applied_yet_is_no_obstacle_to_a_drain() {
     let mut world = World::wanting(POOL);
-    world.answers.insert(world.desired.names.pod(0), Proposal::Exists);
+    world.dry_runs.insert(world.desired.names.pod(0), DryRun::Exists);
     assert_eq!(world.report().attention.texts(), NOTHING);
 }
 

@@ -1,7 +1,7 @@
 //! Plans for members without PVCs, which lose their data when their pods are deleted.
 
 use etcdctl_stack::{
-    plan::{Precondition, Restore, Verb, remedy, settle},
+    plan::{Precondition, Restore, Verb, adjust_to_live, remedy},
     world::observed::{KnownSnapshot, Lookup, Members, Pvc},
 };
 
@@ -77,7 +77,7 @@ fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
 #[test]
 fn template_change_replaces_in_memory_members_in_turn_with_the_leader_last() {
     let mut world = bootstrapped();
-    world.desired = settle(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
     let plan = world.unblocked_plan();
     let removed = titles(&plan).into_iter().filter_map(|title| title.strip_prefix("remove "));
     let removed: Vec<&str> = removed.map(|rest| &rest[..8]).collect();
@@ -132,7 +132,7 @@ fn losing_most_in_memory_pods_is_reported_as_data_loss() {
 #[test]
 fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
     let mut world = bootstrapped();
-    world.desired = settle(&stack(&format!("{MEMORY}[cluster]\nmembers = 5\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{MEMORY}[cluster]\nmembers = 5\n")), &world.live);
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.voters.after, plan.restarts().len()), (Vec::new(), 5, 0));
     let mut world = World::of(5, MEMORY);
@@ -168,7 +168,7 @@ fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
 #[test]
 fn storage_kind_cannot_change_between_pvcs_and_memory() {
     let mut from_pods = bootstrapped();
-    from_pods.desired = settle(&stack(""), &from_pods.live);
+    from_pods.desired = adjust_to_live(&stack(""), &from_pods.live);
     for mut world in [from_pods, World::wanting(MEMORY)] {
         if world.desired.names.data_in_pods {
             use_pods_as_pvcs(&mut world);
@@ -182,7 +182,7 @@ fn storage_kind_cannot_change_between_pvcs_and_memory() {
 #[test]
 fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
     let mut world = bootstrapped();
-    world.desired = settle(&stack(""), &world.live);
+    world.desired = adjust_to_live(&stack(""), &world.live);
     world.pvcs().clear();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     world.intent.skip_snapshot = true;

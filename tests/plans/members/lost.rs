@@ -129,10 +129,10 @@ fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
 fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_crash() {
     let mut world = World::bootstrapped();
     (world.listed()[2].role, world.status("orders-2").role) = (Role::Learner, Role::Learner);
-    let answers = world.etcd_state().statuses.clone();
+    let statuses = world.etcd_state().statuses.clone();
     dies(&mut world, 2, EMPTY);
     assert_eq!(codes(&world.plan()), ["plan::member_lost"]);
-    world.etcd_state().statuses = answers;
+    world.etcd_state().statuses = statuses;
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
 }
 

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{Action, Tally},
     value::member::{Id, Member, Role},
-    world::observed::{Conflict, Lookup, Proposal},
+    world::observed::{Conflict, DryRun, Lookup},
 };
 use serde_json::json;
 
@@ -99,8 +99,8 @@ fn foreign_edit_of_initial_cluster_blocks_a_scale_up_without_the_take_flag() {
     assert_eq!(reasons(&world.plan()), [("plan::conflict", reason)]);
     // The dry run may meet the same field.
     let conflicts = vec![Conflict { field: "data.initial-cluster".into(), manager: "kubectl-patch".into() }];
-    let forced = Box::new(world.observed().proposals[&key].clone());
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    let forced = Box::new(world.observed().dry_runs[&key].clone());
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     assert_eq!(reasons(&world.plan()), [("plan::conflict", reason)]);
     let take = "ConfigMap/orders-bootstrap:data.initial-cluster@kubectl-patch";
     world.intent.take.insert(take.parse().expect("a field"));

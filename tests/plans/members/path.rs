@@ -9,7 +9,7 @@ use etcdctl_stack::{
         command::Target,
         member::Id,
     },
-    world::observed::{Conflict, Lookup, Members, Pod, Proposal, Rejection, journal::Run},
+    world::observed::{Conflict, DryRun, Lookup, Members, Pod, Rejection, journal::Run},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -353,8 +353,8 @@ fn status_suggests_the_take_flag_for_a_foreign_init_container_that_blocks_a_pod(
     let advice = format!("{:?}", world.report().remedy);
     assert!(advice.contains("initContainers") && advice.contains(".resources"), "{advice}");
 
-    let rejected = Proposal::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
-    world.answers.insert(key, rejected);
+    let rejected = DryRun::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
+    world.dry_runs.insert(key, rejected);
     says(&world, State::Healthy, &["would help, but is blocked", "revert that change with kubectl"]);
 }
 
@@ -470,8 +470,8 @@ fn status_suggests_the_take_flag_for_a_lowered_memory_limit_after_an_oom_kill() 
     edits_etcd(&mut world, fields, |etcd| etcd["resources"]["limits"]["memory"] = json!("192Mi"));
     let field = r#"spec.template.spec.containers[name="etcd"].resources.limits.memory"#.to_owned();
     let conflicts = vec![Conflict { field, manager: "kubectl-edit".into() }];
-    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     assert_eq!(world.report().remedy, None);
     world.pods()[1].killed_for_memory = Some(NOW);
     says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "too little memory"]);

@@ -515,7 +515,7 @@ fn version_reported_by_members_overrides_the_image_tag() {
         }
         assert_eq!(codes(&world.plan()), codes_of_it, "{live}");
         // If no member answers, only the tag is known.
-        let named = etcdctl_stack::plan::settle(&crate::harness::worlds::stack(""), &world.live)
+        let named = etcdctl_stack::plan::adjust_to_live(&crate::harness::worlds::stack(""), &world.live)
             .stack
             .version
             .to_string();

@@ -11,7 +11,7 @@ use etcdctl_stack::{
         metrics::MemberMetrics,
     },
     world::{
-        observed::{Eviction, Lookup, Members, Proposal, Pvc, Trouble},
+        observed::{DryRun, Eviction, Lookup, Members, Pvc, Trouble},
         recording::Recording,
     },
 };
@@ -130,22 +130,22 @@ fn lost_quorum_is_blamed_on_peer_connections_if_all_members_respond() {
 
 #[test]
 fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_template() {
-    let with = |answer: Proposal| {
+    let with = |dry_run: DryRun| {
         let mut world = World::bootstrapped();
         world.intent.restart = true;
-        world.answers.insert(world.desired.names.pod(0), answer);
+        world.dry_runs.insert(world.desired.names.pod(0), dry_run);
         planned(&world)
     };
-    let down = with(Proposal::Failed("failed calling webhook \"policy\"".into()));
+    let down = with(DryRun::Failed("failed calling webhook \"policy\"".into()));
     let reason = "orders-2 would not come back: the API server would refuse a new pod: failed calling webhook \"policy\"";
     assert_eq!(reasons(&down), [("plan::pod_refused", reason)]);
     assert_eq!(
-        codes(&with(Proposal::Rejected { message: "denied".into(), fields: Vec::new() })),
+        codes(&with(DryRun::Rejected { message: "denied".into(), fields: Vec::new() })),
         ["plan::pod_refused"]
     );
-    let forbidden = with(Proposal::Failed("not allowed".into()));
+    let forbidden = with(DryRun::Failed("not allowed".into()));
     assert_eq!(checked(&forbidden, "new pods"), (Outcome::Unchecked, "not allowed".to_owned()));
-    assert!(forbidden.is_applicable() && forbidden.digest == with(Proposal::Exists).digest);
+    assert!(forbidden.is_applicable() && forbidden.digest == with(DryRun::Exists).digest);
 }
 
 #[test]
@@ -153,8 +153,8 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
     let mut world = World::bootstrapped();
     world.pods().pop();
     world.etcd_state().statuses.remove("orders-2");
-    let refusal = Proposal::Rejected { message: "no webhook".into(), fields: Vec::new() };
-    world.answers.insert(world.desired.names.pod(2), refusal);
+    let refusal = DryRun::Rejected { message: "no webhook".into(), fields: Vec::new() };
+    world.dry_runs.insert(world.desired.names.pod(2), refusal);
     let cause = "the StatefulSet could not create its pod: no webhook";
     assert_eq!(status(&world).members[2].problem, Some(format!("is down: {cause}")));
     assert_eq!(planned(&world).warning_texts(), [format!("orders-2 has no pod: {cause}")]);
@@ -189,7 +189,7 @@ fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
     let mut world = replacing(World::bootstrapped(), "orders-1");
     silence(&mut world, 1, Some("crc mismatch"));
     world.pvcs()[1].finalizers = vec![HOLD.into()];
-    world.answers.insert(world.desired.names.pod(1), Proposal::Failed("failed calling webhook".into()));
+    world.dry_runs.insert(world.desired.names.pod(1), DryRun::Failed("failed calling webhook".into()));
     let plan = planned(&world);
     assert_eq!(reasons(&plan), []);
     assert_eq!(

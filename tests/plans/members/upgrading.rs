@@ -2,7 +2,7 @@
 //! restart, and what blocks the change.
 
 use etcdctl_stack::{
-    plan::{Ending, Precondition, action_hashes, settle},
+    plan::{Ending, Precondition, action_hashes, adjust_to_live},
     world::observed::{
         Members,
         journal::{Run, Snapshot},
@@ -36,7 +36,7 @@ pub fn run(world: &mut World, member: &str, version: &str) {
 }
 
 pub fn want(world: &mut World, version: &str) {
-    world.desired = settle(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
 }
 
 /// Records that a change of version began with this one, and has not been finished.
@@ -159,7 +159,7 @@ fn unfinished_downgrade_is_completed_or_cancelled() {
     assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
     assert!(titles(&plan).iter().any(|title| title.starts_with("promote orders-2")), "{:?}", titles(&plan));
     // Once it is cancelled, other members can join in the same plan.
-    world.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &world.live);
+    world.desired = adjust_to_live(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &world.live);
     let plan = world.plan();
     assert_eq!((plan.complete, plan.voters.after), (true, 5), "{:?}", titles(&plan));
 }
@@ -195,7 +195,7 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
     let own_image = |runs: &str, wanted: &str| {
         let mut world = world(runs, wanted);
         let file = format!("[cluster]\nversion = '{wanted}'\n[image]\ntag = 'v{wanted}-own'\n");
-        world.desired = settle(&stack(&file), &world.live);
+        world.desired = adjust_to_live(&stack(&file), &world.live);
         world
     };
     let two = "plan::upgrade the members run etcd 3.5.35, and 3.7.3 is more than one minor version away";
@@ -209,10 +209,10 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
     let what = "plan::upgrade etcd cannot change from 3.5.35 to 3.6.16 now: orders-1 ";
     assert!(code(&sick).starts_with(what), "{:?}", reasons(&sick.plan()));
     let mut grows = world("3.5.35", "3.6.16");
-    grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
+    grows.desired = adjust_to_live(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
     assert!(code(&grows).ends_with("this plan also adds or removes members"));
     let mut grows = world("3.7.3", "3.6.16");
-    grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
+    grows.desired = adjust_to_live(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
     assert!(code(&grows).ends_with("this plan also adds or removes members"));
 }
 
@@ -221,7 +221,7 @@ fn in_memory_cluster_cannot_be_downgraded() {
     let mut world = crate::members::in_pods::bootstrapped();
     let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
     ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
-    world.desired = settle(&stack(file), &world.live);
+    world.desired = adjust_to_live(&stack(file), &world.live);
     assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("without PVCs")));
 }
 
@@ -262,7 +262,7 @@ pub fn adopted(runs: &str, wanted: &str) -> World {
     for member in ["orders-0", "orders-1", "orders-2"] {
         run(&mut world, member, runs);
     }
-    world.desired = settle(&stack(&file(wanted)), &world.live);
+    world.desired = adjust_to_live(&stack(&file(wanted)), &world.live);
     world
 }
 
@@ -358,7 +358,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
 fn clients_cannot_be_moved_to_tls_before_3_5() {
     let file = INHERITED.replace("3.5.35", "3.4.35") + "[probes]\nliveness = false\n";
     let mut world = World::applied(&format!("{file}[tls.client]\naccept_plain = true\n"));
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     let help: String =
         world.plan().into_draft().blocked.into_iter().filter_map(|stop| Some(stop.help?.text())).collect();
     assert!(help.contains("first upgrade to etcd 3.5"), "{help}");
@@ -374,7 +374,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
     };
     let is_told = |world: &World| world.plan().warning_texts().iter().any(names_both);
     assert!(!is_told(&world));
-    world.desired = settle(&stack(""), &world.live);
+    world.desired = adjust_to_live(&stack(""), &world.live);
     assert!(is_told(&world));
     unfinished_from(&mut world, "3.7.3");
     assert!(!world.plan().warning_texts().concat().contains("is not set"));
@@ -385,7 +385,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
         run(&mut world, member, "3.6.16");
     }
     world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
-    world.desired = settle(&stack(""), &world.live);
+    world.desired = adjust_to_live(&stack(""), &world.live);
     assert!(is_told(&world), "{:?}", world.plan().warnings);
 }
 
@@ -440,7 +440,7 @@ fn version_of_stopped_members_cannot_change_even_with_an_unversioned_image_tag()
     world.journal().version = Some("3.5.35".to_owned());
     world.members = Members::NotRunning;
     world.pods().clear();
-    world.desired = settle(&stack(&file("3.7.3")), &world.live);
+    world.desired = adjust_to_live(&stack(&file("3.7.3")), &world.live);
     let reason = "etcd cannot change from 3.5.35 to 3.7.3 while no member is running";
     assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
 }
@@ -456,7 +456,7 @@ fn early_3_5_cluster_can_be_adopted_and_a_recent_patch_release_is_suggested() {
     let mut unpinned = World::bootstrapped();
     unpinned.delete(&unpinned.desired.names.stateful_set());
     unpinned.pods().iter_mut().for_each(|pod| pod.image = Some("etcd:v3.5.9".into()));
-    assert_eq!(settle(&stack(""), &unpinned.live).stack.version.to_string(), "3.5.35");
+    assert_eq!(adjust_to_live(&stack(""), &unpinned.live).stack.version.to_string(), "3.5.35");
 
     let mut world = early(adopted("3.5.35", "3.5.35"));
     world.desired.stack.version = "3.6.16".parse().expect("a version");

@@ -3,9 +3,9 @@
 
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
-    plan::settle,
+    plan::adjust_to_live,
     value::object::{Kind, ObjectKey},
-    world::observed::{Lookup, Permission, Proposal},
+    world::observed::{DryRun, Lookup, Permission},
 };
 use serde_json::{Value, json};
 
@@ -38,12 +38,12 @@ fn running_version_is_kept_when_the_stack_file_sets_none() {
     *image = json!("registry.k8s.io/etcd:v3.6.2");
     world.takes_template_up("orders-7d");
     assert_eq!(world.plan().restarts(), ["orders-2", "orders-1", "orders-0"]);
-    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    world.desired = etcdctl_stack::plan::adjust_to_live(&world.desired, &world.live);
     assert!(world.plan().is_empty(), "{:#?}", world.plan().changes);
 }
 
-fn rejected(message: &str, fields: &[&str]) -> Proposal {
-    Proposal::Rejected {
+fn rejected(message: &str, fields: &[&str]) -> DryRun {
+    DryRun::Rejected {
         message: message.into(),
         fields: fields.iter().map(|field| (*field).to_owned()).collect(),
     }
@@ -54,7 +54,7 @@ fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
     let mut world = World::bootstrapped();
     let (service, stateful_set) = (world.desired.names.client_service(), world.desired.names.stateful_set());
     world
-        .answers
+        .dry_runs
         .insert(service, rejected("provided port is already allocated", &["spec.ports[0].nodePort"]));
     stops(
         &world,
@@ -63,7 +63,7 @@ fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
          provided port is already allocated",
     );
     let mut world = World::bootstrapped();
-    world.answers.insert(stateful_set, rejected("denied by policy", &[]));
+    world.dry_runs.insert(stateful_set, rejected("denied by policy", &[]));
     stops(
         &world,
         "plan::refused",
@@ -127,10 +127,10 @@ fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
         ("`Namespace/etcd-orders` cannot be read", &|world| fail(world, &names.namespace_key())),
         ("`Secret/etcd-orders/orders-server` cannot be read", &|world| fail(world, &names.server_secret())),
         ("`Service/etcd-orders/orders` cannot be checked", &|world| {
-            world.answers.insert(names.client_service(), Proposal::Failed(failed.into()));
+            world.dry_runs.insert(names.client_service(), DryRun::Failed(failed.into()));
         }),
         ("`Pod/etcd-orders/orders-3` cannot be checked", &|world| {
-            world.answers.insert(pod.clone(), Proposal::Failed(failed.into()));
+            world.dry_runs.insert(pod.clone(), DryRun::Failed(failed.into()));
         }),
     ];
     for (words, change) in unread {
@@ -161,11 +161,11 @@ fn changing_the_client_service_type_takes_one_step() {
 fn pod_monitor_is_skipped_with_a_warning_when_its_crd_is_missing() {
     let monitoring = "[monitoring]\npod_monitor = true\n";
     let mut world = World::applied("");
-    world.desired = settle(&stack(monitoring), &world.live);
+    world.desired = adjust_to_live(&stack(monitoring), &world.live);
     let has_monitor = |world: &World| world.plan().changes.iter().any(|one| one.key.kind == Kind::PodMonitor);
     assert!(has_monitor(&world));
     world.live.unknown_kinds = [Kind::PodMonitor].into();
-    world.desired = settle(&stack(monitoring), &world.live);
+    world.desired = adjust_to_live(&stack(monitoring), &world.live);
     assert!(!has_monitor(&world));
     let warnings = world.plan().warning_texts();
     assert!(warnings[0].starts_with("Kubernetes does not know the kind PodMonitor"), "{warnings:?}");

@@ -6,7 +6,7 @@
 
 use etcdctl_stack::{
     engine::{observe::Planned, stack_file::StackFile},
-    plan::{Against, Caller, Plan, drift, settle},
+    plan::{Against, Caller, Plan, adjust_to_live, drift},
     report::status,
     world::observed::{Members, ResolvedIntent},
 };
@@ -41,7 +41,7 @@ fn earlier() -> World {
     etcd["env"].as_array_mut().expect("variables").retain(|variable| variable["name"] != "GOMEMLIMIT");
     world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
     world.keeps_template(TEMPLATE);
-    world.desired = settle(&stack(""), &world.live);
+    world.desired = adjust_to_live(&stack(""), &world.live);
     world
 }
 
@@ -284,7 +284,7 @@ fn larger_storage_size_is_not_taken_for_a_new_default() {
             _ => format!("[storage]\nsize = '{size}'\n"),
         };
         let world = World::applied(&storage(from));
-        assert_eq!(settle(&stack(&storage(to)), &world.live).waiting, [], "{kind} {from}");
+        assert_eq!(adjust_to_live(&stack(&storage(to)), &world.live).waiting, [], "{kind} {from}");
     }
 }
 

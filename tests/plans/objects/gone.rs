@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     value::{member::Id, object::ObjectKey},
-    world::observed::{Journal, Lookup, Members, Proposal},
+    world::observed::{DryRun, Journal, Lookup, Members},
 };
 
 use crate::{
@@ -31,7 +31,7 @@ pub fn destroyed() -> World {
 /// How a quota rejects one more object, even if one with that name exists.
 fn exceeded(world: &mut World, key: ObjectKey) {
     let message = format!("`{}` is forbidden: exceeded quota: team", key.name);
-    world.answers.insert(key, Proposal::Rejected { message, fields: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Rejected { message, fields: Vec::new() });
 }
 
 /// Someone deleted the journal as a leftover of `destroy`, which keeps claims.
@@ -47,12 +47,12 @@ fn data_directory_set_by_a_restore_is_not_reported_as_an_admission_change() {
     world.delete(&world.desired.names.bootstrap());
     world.journal().data_dir = Some("data-restored".into());
     let key = world.desired.names.bootstrap();
-    let mut answer = world.observed().proposals[&key].clone();
-    let Proposal::Accepted { object, .. } = &mut answer else { panic!("{answer:?}") };
+    let mut dry_run = world.observed().dry_runs[&key].clone();
+    let DryRun::Accepted { object, .. } = &mut dry_run else { panic!("{dry_run:?}") };
     object.body["metadata"]["managedFields"] = serde_json::json!([
         { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:data": { "f:data-folder": {} } } },
     ]);
-    world.answers.insert(key, answer);
+    world.dry_runs.insert(key, dry_run);
     let plan = world.plan();
     assert!(plan.changes.iter().all(|change| change.fields.is_empty()), "{:?}", plan.changes);
 }

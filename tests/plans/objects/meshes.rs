@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     desired::restore_pod,
-    world::observed::{Lookup, Proposal},
+    world::observed::{DryRun, Lookup},
 };
 use serde_json::json;
 
@@ -21,7 +21,7 @@ pub fn injected(file: &str, list: &str, name: &str) -> World {
     let mut object = world.desired.pod.clone();
     let all = &mut object.body["spec"][list];
     *all = all.as_array().into_iter().flatten().cloned().chain([json!({ "name": name })]).collect();
-    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(object.key.clone(), DryRun::Accepted { object, warnings: Vec::new() });
     world
 }
 

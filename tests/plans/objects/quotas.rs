@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{Outcome, Plan},
     value::object::Object,
-    world::observed::{Lookup, Proposal, Quota, Scope},
+    world::observed::{DryRun, Lookup, Quota, Scope},
 };
 use serde_json::json;
 
@@ -84,7 +84,7 @@ fn running_cluster_needs_quota_only_for_additional_resources() {
     let mut world = with(World::wanting("[etcd]\nquota = \"1Gi\"\n"), &full);
     let exceeded = "pods \"orders-3\" is forbidden: exceeded quota: team, requested: pods=1, used: pods=3";
     let pod = world.desired.names.pod(3);
-    world.answers.insert(pod, Proposal::Rejected { message: exceeded.into(), fields: Vec::new() });
+    world.dry_runs.insert(pod, DryRun::Rejected { message: exceeded.into(), fields: Vec::new() });
     assert!(world.plan().is_applicable(), "{:?}", reasons(&world.plan()));
 
     let world = with(World::wanting("[cluster]\nmembers = 5\n"), &full);
@@ -115,13 +115,13 @@ fn quota_check_includes_defaults_from_limit_ranges_and_reports_a_shortage_once()
     let mut world = with(World::with_namespace(), &[("limits.cpu", "2", "0")]);
     let mut pod: Object = world.desired.pod.clone();
     pod.body["spec"]["containers"][0]["resources"]["limits"]["cpu"] = json!("1");
-    world.answers.insert(pod.key.clone(), Proposal::Accepted { object: pod.clone(), warnings: Vec::new() });
+    world.dry_runs.insert(pod.key.clone(), DryRun::Accepted { object: pod.clone(), warnings: Vec::new() });
     let reason = "3 members need 3 of `limits.cpu`, but quota `team` has only 2 of 2 left";
     assert_eq!(reasons(&world.plan()), [("plan::quota", reason)]);
 
     let mut world = with(World::with_namespace(), &[("pods", "0", "0")]);
     let message = "pods \"orders-0\" is forbidden: exceeded quota: team, requested: pods=1, used: pods=0, limited: pods=0";
-    world.answers.insert(pod.key, Proposal::Rejected { message: message.into(), fields: Vec::new() });
+    world.dry_runs.insert(pod.key, DryRun::Rejected { message: message.into(), fields: Vec::new() });
     assert_eq!(codes(&world.plan()), ["plan::quota"]);
 }
 
@@ -169,8 +169,8 @@ fn help_for_a_rejected_pod_names_the_stack_file_setting_to_change() {
     ];
     for (message, words) in table {
         let mut world = World::with_namespace();
-        let answer = Proposal::Rejected { message: format!("forbidden: {message}"), fields: Vec::new() };
-        world.answers.insert(world.desired.pod.key.clone(), answer);
+        let dry_run = DryRun::Rejected { message: format!("forbidden: {message}"), fields: Vec::new() };
+        world.dry_runs.insert(world.desired.pod.key.clone(), dry_run);
         let plan = world.plan();
         assert_eq!(codes(&plan), ["plan::pod_refused"]);
         let help = plan.blocked[0].help.as_ref().expect("a help").text();
@@ -222,8 +222,8 @@ fn plan_suggests_a_lower_memory_limit_when_the_default_is_rejected() {
 
     let mut world = World::with_namespace();
     let message = "maximum memory usage per Container is 8Gi, but limit is 16Gi".to_owned();
-    let answer = etcdctl_stack::world::observed::Proposal::Rejected { message, fields: Vec::new() };
-    world.answers.insert(world.desired.pod.key.clone(), answer);
+    let dry_run = etcdctl_stack::world::observed::DryRun::Rejected { message, fields: Vec::new() };
+    world.dry_runs.insert(world.desired.pod.key.clone(), dry_run);
     warns_of(&world.plan(), line);
 }
 
@@ -232,7 +232,7 @@ fn rejected_pod_template_does_not_name_the_pod_of_the_dry_run() {
     let cause = "maximum cpu usage per Container is 1, but limit is 2";
     let mut world = World::wanting("[resources]\nlimits.cpu = '2'\n");
     let message = format!("pods \"orders-3\" is forbidden: {cause}");
-    world.answers.insert(world.desired.names.pod(3), Proposal::Rejected { message, fields: Vec::new() });
+    world.dry_runs.insert(world.desired.names.pod(3), DryRun::Rejected { message, fields: Vec::new() });
     let reason = format!("the API server would reject the members' new pods: {cause}");
     assert_eq!(reasons(&world.plan()), [("plan::pod_refused", reason.as_str())]);
 }

@@ -98,9 +98,8 @@ fn recreating_a_stateful_set_reports_the_foreign_fields_it_loses() {
     body["metadata"]["managedFields"] =
         json!([{ "manager": "kubectl-rollout", "operation": "Update", "fieldsV1": owned }]);
     let stored = etcdctl_stack::value::object::Object { key: key.clone(), body: world.body(&key).clone() };
-    let accepted =
-        etcdctl_stack::world::observed::Proposal::Accepted { object: stored, warnings: Vec::new() };
-    world.answers.insert(key, accepted);
+    let accepted = etcdctl_stack::world::observed::DryRun::Accepted { object: stored, warnings: Vec::new() };
+    world.dry_runs.insert(key, accepted);
     let plan = world.plan();
     let gone = "spec.template.metadata.annotations";
     assert!(
@@ -124,7 +123,7 @@ fn labelled(rest: &str) -> World {
     pvc["metadata"]["labels"]["team"] = json!("storage");
     pvc["metadata"]["annotations"]["backup"] = json!("daily");
     world.classes()[0].expandable = true;
-    world.desired = etcdctl_stack::plan::settle(&crate::harness::worlds::stack(rest), &world.live);
+    world.desired = etcdctl_stack::plan::adjust_to_live(&crate::harness::worlds::stack(rest), &world.live);
     world
 }
 
@@ -415,8 +414,9 @@ fn version_comes_from_pods_or_the_journal_when_the_stateful_set_is_deleted() {
     world.delete_stateful_set();
     world.journal().version = Some("3.6.2".into());
     world.pods().iter_mut().for_each(|pod| pod.image = None);
-    let version =
-        |world: &World| etcdctl_stack::plan::settle(&world.desired, &world.live).stack.version.to_string();
+    let version = |world: &World| {
+        etcdctl_stack::plan::adjust_to_live(&world.desired, &world.live).stack.version.to_string()
+    };
     assert_eq!(version(&world), "3.6.2");
     world.pods()[0].image = Some("registry.k8s.io/etcd:v3.6.4".into());
     assert_eq!(version(&world), "3.6.4");

@@ -2,9 +2,9 @@
 //! affect them.
 
 use etcdctl_stack::{
-    plan::{drift, settle},
+    plan::{adjust_to_live, drift},
     value::object::{Kind, ObjectKey},
-    world::observed::{Lookup, Proposal},
+    world::observed::{DryRun, Lookup},
 };
 use serde_json::json;
 
@@ -28,9 +28,9 @@ fn defragmentation_job_has_a_cpu_limit_only_if_the_members_have_one() {
 #[test]
 fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() {
     let warns = |mut world: World, file: &str| {
-        world.desired = settle(&stack(file), &world.live);
+        world.desired = adjust_to_live(&stack(file), &world.live);
         let pod = ObjectKey { kind: Kind::Pod, ..world.desired.schedules[0].key.clone() };
-        world.answers.insert(pod, Proposal::Rejected { message: "no".into(), fields: Vec::new() });
+        world.dry_runs.insert(pod, DryRun::Rejected { message: "no".into(), fields: Vec::new() });
         let plan = world.plan();
         assert_eq!(codes(&plan), [""; 0]);
         plan.warning_texts().iter().any(|warning| warning.contains("would reject the pods of `CronJob/"))
@@ -44,24 +44,24 @@ fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() 
 fn only_cron_jobs_raise_their_requests_to_the_minimum_of_a_limit_range() {
     let file = format!("{DEFRAGMENT}[guard]\nimage = 'tool'\n");
     let mut world = World::applied(&file);
-    let before = settle(&stack(&file), &world.live);
+    let before = adjust_to_live(&stack(&file), &world.live);
     world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
-    let fitted = settle(&stack(&file), &world.live);
+    let fitted = adjust_to_live(&stack(&file), &world.live);
     assert_eq!(fitted.schedules[0].body.pointer(&format!("{RESOURCES}/requests/cpu")), Some(&json!("300m")));
     assert_eq!((fitted.stateful_set, fitted.guard), (before.stateful_set, before.guard));
 
     world.store(fitted.schedules[0].clone());
     world.live.limit_ranges = Lookup::Failed("not allowed".into());
-    assert_eq!(settle(&stack(&file), &world.live).schedules, fitted.schedules);
+    assert_eq!(adjust_to_live(&stack(&file), &world.live).schedules, fitted.schedules);
     world.live.limit_ranges = Lookup::Found(Vec::new());
-    assert_eq!(settle(&stack(&file), &world.live).schedules, before.schedules);
+    assert_eq!(adjust_to_live(&stack(&file), &world.live).schedules, before.schedules);
 }
 
 #[test]
 fn new_limit_range_is_a_pending_change_but_not_drift() {
     let mut world = World::applied(DEFRAGMENT);
     world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
-    world.desired = settle(&stack(DEFRAGMENT), &world.live);
+    world.desired = adjust_to_live(&stack(DEFRAGMENT), &world.live);
     assert_eq!(world.unchecked_plan().changes.len(), 1);
     assert_eq!(drift(&world.desired, &world.observed(), NOW).fields, []);
 }

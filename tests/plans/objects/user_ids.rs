@@ -1,6 +1,6 @@
 //! The user and group IDs that the members and the tool's own pods run with.
 
-use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
+use etcdctl_stack::{desired::restore_pod, world::observed::DryRun};
 use serde_json::{Value, json};
 
 use crate::harness::{
@@ -50,7 +50,7 @@ fn admitted(file: &str, change: fn(&mut Value)) -> World {
     world.desired = stack(file);
     let mut object = world.desired.pod.clone();
     change(&mut object.body);
-    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(object.key.clone(), DryRun::Accepted { object, warnings: Vec::new() });
     world
 }
 

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         object::{Object, ObjectKey},
     },
     world::observed::{
-        Conflict, Lookup, Proposal, ResolvedIntent,
+        Conflict, DryRun, Lookup, ResolvedIntent,
         journal::{Adopted, Run},
     },
 };
@@ -290,9 +290,9 @@ fn conflict_with_the_backup_tool_does_not_block_adopting_a_restored_object() {
     world.body(&key)["metadata"]["managedFields"] = json!([
         { "manager": "velero-server", "operation": "Update", "fieldsV1": { "f:spec": { "f:type": {} } } },
     ]);
-    let forced = Box::new(world.observed().proposals[&key].clone());
+    let forced = Box::new(world.observed().dry_runs[&key].clone());
     let conflicts = vec![Conflict { field: "spec.type".into(), manager: "velero-server".into() }];
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     assert!(!world.unchecked_plan().is_applicable());
     world.intent.adopt_restored = true;
     assert_eq!(codes(&world.unchecked_plan()), [""; 0]);

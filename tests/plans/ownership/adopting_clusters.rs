@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     clients::etcd,
-    plan::{Action, Verb, settle},
+    plan::{Action, Verb, adjust_to_live},
     value::{
         access::Auth,
         member::{Alarm, Id, Role},
@@ -72,7 +72,7 @@ pub fn theirs() -> World {
     }
     world.handshakes.clear();
     world.intent.adopt = ["StatefulSet/orders".parse().expect("an object")].into();
-    world.desired = settle(&stack(INHERITED), &world.live);
+    world.desired = adjust_to_live(&stack(INHERITED), &world.live);
     world
 }
 
@@ -260,7 +260,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
 fn adoption_cannot_skip_a_minor_etcd_version() {
     for (wanted, code) in [("3.5.35", None), ("3.6.16", Some("plan::upgrade"))] {
         let mut world = theirs();
-        world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
         assert_eq!(codes(&world.plan()).first().copied(), code, "{wanted}");
     }
 }
@@ -277,8 +277,10 @@ fn adopting_a_cluster_again_repeats_the_snapshot_and_the_checks() {
 #[test]
 fn auth_error_during_adoption_says_that_no_password_was_sent() {
     let mut world = theirs();
-    world.desired =
-        settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);
+    world.desired = adjust_to_live(
+        &stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")),
+        &world.live,
+    );
     world.etcd_state().auth = Lookup::Failed("user name is empty".into());
     assert!(format!("{:?}", world.plan().blocked).contains("instead of a password"));
     world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
@@ -304,7 +306,8 @@ fn unmounted_pvc_is_not_mistaken_for_the_data_of_an_adopted_member() {
         world.pvcs()[ordinal].cluster_id = None;
         world.pods()[ordinal].mounts_no_pvc = true;
     }
-    world.desired = settle(&stack(&format!("{INHERITED}[pod.annotations]\nnew = \"yes\"\n")), &world.live);
+    world.desired =
+        adjust_to_live(&stack(&format!("{INHERITED}[pod.annotations]\nnew = \"yes\"\n")), &world.live);
     let steps = titles(&world.plan()).join("\n");
     assert!(steps.contains("recreate the pod of orders-1") && !steps.contains("record orders-1"), "{steps}");
     // Without a quorum, these pods may have the only copies.
@@ -435,7 +438,7 @@ fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
         for member in ["orders-0", "orders-1", "orders-2"] {
             crate::members::upgrading::run(&mut world, member, runs);
         }
-        world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        world.desired = adjust_to_live(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
         let plan = world.unblocked_plan();
         let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));

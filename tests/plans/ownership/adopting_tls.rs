@@ -2,7 +2,7 @@
 //! still be able to reach those that have not.
 
 use etcdctl_stack::{
-    plan::{WarningCode, settle},
+    plan::{WarningCode, adjust_to_live},
     value::certificate::Side,
 };
 use serde_json::json;
@@ -33,7 +33,8 @@ fn adoption_with_a_member_down_can_disable_peer_tls_only_if_it_uses_auto_tls() {
         for member in world.listed() {
             member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
         }
-        world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
+        world.desired =
+            adjust_to_live(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
         world.pods()[1].ready = false;
         world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
         world.intent.replace.insert("orders-1".into());
@@ -52,7 +53,7 @@ fn with_self_signed_peers(mut world: World) -> World {
     for member in world.listed() {
         member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
     }
-    world.desired = settle(&stack(INHERITED), &world.live);
+    world.desired = adjust_to_live(&stack(INHERITED), &world.live);
     world
 }
 
@@ -77,7 +78,7 @@ fn peer_tls_is_postponed_until_the_last_self_signed_member_has_restarted() {
     for (ordinal, has_peer_tls) in [(2, false), (1, false), (0, true)] {
         world.pods()[ordinal].has_self_signed_peers = false;
         world.pods()[ordinal].plain.insert(Side::Peer);
-        world.desired = settle(&stack(INHERITED), &world.live);
+        world.desired = adjust_to_live(&stack(INHERITED), &world.live);
         assert_eq!(world.desired.names.peer_tls, has_peer_tls, "after orders-{ordinal}");
         let notice = "the adoption is unfinished: traffic between members may be unencrypted until `apply` \
                       has restarted orders-0, orders-1, orders-2 with mutual TLS";
@@ -90,7 +91,7 @@ fn peer_tls_is_postponed_until_the_last_self_signed_member_has_restarted() {
 #[test]
 fn plaintext_is_no_stage_if_the_stack_file_turns_peer_tls_off() {
     let mut world = with_self_signed_peers(theirs());
-    world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
     let plan = world.unblocked_plan();
     assert!(
         plan.complete && plan.warnings.iter().all(|warning| warning.code != WarningCode::PlaintextPeerStage)
@@ -109,7 +110,7 @@ fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
             all.for_each(|said| said.accepts = Some(vec![name.to_owned()]));
         }
         etcd(&mut world)["args"] = json!(["--listen-client-urls=https://0.0.0.0:2379"]);
-        world.desired = settle(&stack(&format!("{INHERITED}{more}")), &world.live);
+        world.desired = adjust_to_live(&stack(&format!("{INHERITED}{more}")), &world.live);
         let plan = world.plan();
         format!("{:?} {:?}", plan.warnings, reasons(&plan))
     };

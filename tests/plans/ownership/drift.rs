@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{Drift, SetBy, drift},
     value::{member::Role, object::Object},
-    world::observed::{Conflict, Lookup, Members, Proposal},
+    world::observed::{Conflict, DryRun, Lookup, Members},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -47,8 +47,8 @@ fn drift_reports_both_values_of_a_field_and_its_manager() {
     ]);
     let conflicts = vec![Conflict { field: "spec.minAvailable".into(), manager: "kubectl-edit".into() }];
     let object = Object { key: key.clone(), body: wanted };
-    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     let told_of = |path: &str, applied: Value, now: Option<Value>, by: Option<&str>| {
         let path = format!("PodDisruptionBudget/etcd-orders/orders {path}");
         (path, Some(applied), now, by.map(str::to_owned))
@@ -77,7 +77,7 @@ fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
         json!([entry("2026-09-21T14:13:20Z", "f:new"), entry("2026-09-21T14:13:19Z", "f:old")]);
     // An apply leaves them, and so does a dry-run.
     let object = Object { key: key.clone(), body: body.clone() };
-    world.answers.insert(key, Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Accepted { object, warnings: Vec::new() });
     let path = "PodDisruptionBudget/etcd-orders/orders metadata.annotations.new".to_owned();
     assert_eq!(fields(&told(&world)), [(path, None, Some(json!("a")), Some("f:new".to_owned()))]);
 }

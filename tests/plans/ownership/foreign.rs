@@ -3,9 +3,9 @@
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,
-    plan::{Foreign, Plan, not_ours, settle},
+    plan::{Foreign, Plan, adjust_to_live, fields_set_by_others},
     value::object::ObjectKey,
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::{Value, json};
 
@@ -66,9 +66,9 @@ fn foreign_fields_added_or_changed_after_approval_are_detected() {
         sets(world, &key, "painter", json!({ "f:metadata": { "f:annotations": { field: {} } } }));
     };
     note(&mut world, "seen", "1");
-    let shown = not_ours(&world.plan());
+    let shown = fields_set_by_others(&world.plan());
     let since = |world: &World| -> Vec<String> {
-        let now = not_ours(&world.plan()).into_iter();
+        let now = fields_set_by_others(&world.plan()).into_iter();
         now.filter(|(hash, _)| !shown.contains_key(hash)).map(|(_, words)| words).collect()
     };
     assert_eq!((shown.len(), since(&world)), (1, Vec::new()));
@@ -208,7 +208,7 @@ fn dangerous_foreign_field_blocks_the_plan_until_it_is_tolerated() {
         let tolerate = format!(
             "[[ownership.tolerate]]\nobject = \"StatefulSet/orders\"\nfield = 'spec.template.spec.{field}'\nmanager = \"kubectl-edit\"\n"
         );
-        world.desired = settle(&stack(&format!("{WITHOUT}{tolerate}")), &world.live);
+        world.desired = adjust_to_live(&stack(&format!("{WITHOUT}{tolerate}")), &world.live);
         let plan = world.plan();
         assert!(plan.is_applicable() && plan.foreign[0].tolerated, "{field}: {:?}", plan.blocked);
     }
@@ -315,7 +315,7 @@ fn foreign_field_that_the_api_server_drops_is_not_listed_as_kept() {
     sets(&mut world, &key, "kubectl-patch", json!({ "f:spec": { "f:externalTrafficPolicy": {} } }));
     assert_eq!(world.unchecked_plan().foreign.len(), 1);
 
-    world.answers.insert(key, Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Accepted { object, warnings: Vec::new() });
     let plan = world.unchecked_plan();
     assert!(plan.changes[0].fields.iter().any(|field| field.path == "spec.externalTrafficPolicy"));
     assert_eq!(plan.foreign, []);

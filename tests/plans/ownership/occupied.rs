@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     desired::MANAGED_BY,
     plan::{Plan, Verb},
-    world::observed::{Lookup, Members, Proposal, Pvc, journal::Ending},
+    world::observed::{DryRun, Lookup, Members, Pvc, journal::Ending},
 };
 use serde_json::json;
 
@@ -83,7 +83,7 @@ fn foreign_pod_with_a_member_name_blocks_the_plan() {
     let mut world = chart();
     let names = world.desired.names.clone();
     world.delete(&names.stateful_set());
-    world.answers.insert(names.pod(0), Proposal::Exists);
+    world.dry_runs.insert(names.pod(0), DryRun::Exists);
     let reason = "`Pod/etcd-orders/orders-0` is a pod that does not belong to this stack, and its name \
                   conflicts with this stack's objects";
     assert_eq!(reasons(&world.plan()), [("plan::foreign_cluster", reason)]);

@@ -2,9 +2,9 @@
 //! until the user takes the field or tolerates it in the stack file.
 
 use etcdctl_stack::{
-    plan::{Action, Plan, Source, settle},
+    plan::{Action, Plan, Source, adjust_to_live},
     value::object::Object,
-    world::observed::{Conflict, Proposal},
+    world::observed::{Conflict, DryRun},
 };
 use serde_json::json;
 
@@ -28,8 +28,8 @@ pub fn edited(world: &mut World) {
     forced["spec"] = wanted.body["spec"].clone();
     let conflicts = vec![Conflict { field: "spec.minAvailable".into(), manager: "kubectl-edit".into() }];
     let object = Object { key: key.clone(), body: forced };
-    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
 }
 
 const FIELD: &str = "PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit";
@@ -98,17 +98,17 @@ fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
     let key = world.desired.names.budget();
-    let mut answer = |forced: Proposal| {
+    let mut plan_with = |forced: DryRun| {
         let conflicts = vec![Conflict { field: "spec.minAvailable".into(), manager: "kubectl-edit".into() }];
-        world.answers.insert(key.clone(), Proposal::Conflict { conflicts, forced: Box::new(forced) });
+        world.dry_runs.insert(key.clone(), DryRun::Conflict { conflicts, forced: Box::new(forced) });
         world.plan()
     };
     let message = "minAvailable and maxUnavailable cannot be both set".to_owned();
-    let plan = answer(Proposal::Rejected { message, fields: vec!["spec".into()] });
+    let plan = plan_with(DryRun::Rejected { message, fields: vec!["spec".into()] });
     let refused = "the API server rejects `PodDisruptionBudget/etcd-orders/orders` (spec): minAvailable and \
                    maxUnavailable cannot be both set";
     assert_eq!(reasons(&plan), [("plan::refused", refused)]);
-    let plan = answer(Proposal::Failed("the API server did not answer within 20 s".into()));
+    let plan = plan_with(DryRun::Failed("the API server did not answer within 20 s".into()));
     assert_eq!((plan.unread.len(), plan.digest.clone()), (1, None));
 }
 
@@ -124,12 +124,12 @@ fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
         json!({ "manager": manager, "operation": operation, "fieldsV1": fields })
     };
     body["metadata"]["managedFields"] = json!([owner("kubectl-set", "Update")]);
-    let wanted = settle(&stack(""), &world.live).stateful_set;
+    let wanted = adjust_to_live(&stack(""), &world.live).stateful_set;
     assert_eq!(wanted.body["spec"]["template"], runs.body["spec"]["template"]);
     // A version that we set is kept, even if the default has changed since.
     world.stateful_set()["metadata"]["managedFields"] =
         json!([owner("kubectl-set", "Update"), owner("etcdctl-stack", "Apply")]);
-    assert_eq!(settle(&stack(""), &world.live).stack.version.to_string(), "3.6.1");
+    assert_eq!(adjust_to_live(&stack(""), &world.live).stack.version.to_string(), "3.6.1");
 }
 
 #[test]
@@ -144,12 +144,12 @@ fn field_conflict_is_resolved_by_a_take_rule_or_a_tolerate_rule_in_the_stack_fil
     edited(&mut world);
     assert_eq!(taken(&world.plan()).len(), 1);
     // Fields that are left to others are neither in the dry-run nor in the apply.
-    let settled = settle(&stack(&table("tolerate")), &world.live);
-    assert_eq!(settled.budget.expect("a budget").body["spec"].get("minAvailable"), None);
+    let adjusted = adjust_to_live(&stack(&table("tolerate")), &world.live);
+    assert_eq!(adjusted.budget.expect("a budget").body["spec"].get("minAvailable"), None);
     // Once no other manager owns it, it is ours again.
     world.body(&world.desired.names.budget())["metadata"]["managedFields"] = json!([]);
-    let settled = settle(&stack(&table("tolerate")), &world.live);
-    assert_eq!(settled.budget.expect("a budget").body["spec"]["minAvailable"], 2);
+    let adjusted = adjust_to_live(&stack(&table("tolerate")), &world.live);
+    assert_eq!(adjusted.budget.expect("a budget").body["spec"]["minAvailable"], 2);
 }
 
 #[test]
@@ -160,12 +160,12 @@ fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
     resources["limits"]["memory"] = json!("5368709120");
     resources["requests"]["cpu"] = json!("300m");
     live["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] = json!("8589934592");
-    let settled = settle(&stack(""), &world.live).stateful_set.body;
-    let resources = &settled["spec"]["template"]["spec"]["containers"][0]["resources"];
+    let adjusted = adjust_to_live(&stack(""), &world.live).stateful_set.body;
+    let resources = &adjusted["spec"]["template"]["spec"]["containers"][0]["resources"];
     assert_eq!(resources["limits"]["memory"], "5368709120");
     // Another amount is what the stack wants.
     assert_eq!(resources["requests"], json!({ "cpu": "250m", "memory": "512Mi" }));
-    let pvc = &settled["spec"]["volumeClaimTemplates"][0]["spec"];
+    let pvc = &adjusted["spec"]["volumeClaimTemplates"][0]["spec"];
     assert_eq!(pvc["resources"]["requests"]["storage"], "8589934592");
 }
 
@@ -187,8 +187,8 @@ fn taking_the_container_args_removes_a_flag_added_by_another_manager() {
     let field = "spec.template.spec.containers[name=\"etcd\"].args";
     let conflicts = vec![Conflict { field: field.into(), manager: "helm".into() }];
     let object = Object { key: key.clone(), body: forced };
-    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
-    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     world.intent.take.insert(format!("StatefulSet/orders:{field}@helm").parse().expect("a field"));
     let plan = world.unblocked_plan();
     assert_eq!(plan.changes[0].fields[0].source, Source::Other);

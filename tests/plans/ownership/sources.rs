@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    plan::{Change, Confidence, Source, not_ours},
+    plan::{Change, Confidence, Source, fields_set_by_others},
     value::object::{Kind, Object, ObjectKey},
-    world::observed::Proposal,
+    world::observed::DryRun,
 };
 use serde_json::{Value, json};
 
@@ -22,13 +22,13 @@ fn ours(fields: Value) -> Value {
 }
 
 /// The API server takes the wanted object, with this change and these owners.
-fn answers(world: &mut World, key: &ObjectKey, owners: Value, change: impl Fn(&mut Value)) {
+fn set_dry_run(world: &mut World, key: &ObjectKey, owners: Value, change: impl Fn(&mut Value)) {
     let objects = world.desired.objects();
     let mut object: Object = (*objects.iter().find(|object| object.key == *key).expect("one")).clone();
     object.body["metadata"]["uid"] = json!(format!("uid of {key}"));
     object.body["metadata"]["managedFields"] = owners;
     change(&mut object.body);
-    world.answers.insert(key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(key.clone(), DryRun::Accepted { object, warnings: Vec::new() });
 }
 
 /// What differs of the one object that does, with whose doing it is.
@@ -50,7 +50,7 @@ fn each_changed_field_is_attributed_to_its_source() {
         ours(json!({ "f:metadata": { "f:annotations": { "f:note": {} } }, "f:spec": { "f:type": {} } })),
         managed("painter", "Update", json!({ "f:metadata": { "f:labels": { "f:colour": {} } } })),
     ]);
-    answers(&mut world, &key, owners, |body| {
+    set_dry_run(&mut world, &key, owners, |body| {
         body["metadata"]["labels"]["colour"] = json!("green");
         body["metadata"]["labels"]["team"] = json!("db");
         body["spec"]["externalTrafficPolicy"] = json!("Cluster");
@@ -76,13 +76,13 @@ fn stack_field_rewritten_by_a_webhook_is_attributed_to_admission() {
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["annotations"]["note"] = json!("old");
     let owners = json!([ours(json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }))]);
-    answers(&mut world, &key, owners.clone(), |_| {});
+    set_dry_run(&mut world, &key, owners.clone(), |_| {});
     assert_eq!(sources(&world), told(&[("metadata.annotations.note", Source::Stack)]));
-    assert_eq!(not_ours(&world.plan()), BTreeMap::new());
-    answers(&mut world, &key, owners, |body| body["metadata"]["annotations"]["note"] = json!("theirs"));
+    assert_eq!(fields_set_by_others(&world.plan()), BTreeMap::new());
+    set_dry_run(&mut world, &key, owners, |body| body["metadata"]["annotations"]["note"] = json!("theirs"));
     assert_eq!(sources(&world), told(&[("metadata.annotations.note", Source::Admission)]));
     // An approval that did not show it is not resumed.
-    let new: Vec<String> = not_ours(&world.plan()).into_values().collect();
+    let new: Vec<String> = fields_set_by_others(&world.plan()).into_values().collect();
     assert_eq!(new, ["Service/orders metadata.annotations.note, by admission"]);
 }
 
@@ -98,7 +98,7 @@ fn removed_field_is_attributed_to_its_previous_owner() {
         "f:metadata": { "f:labels": { "f:mine": {} } }, "f:spec": { "f:revisionHistoryLimit": {} },
     }))]);
     // What is not sent any more goes back to its default, for the same reason.
-    answers(&mut world, &key, json!([ours(json!({ "f:spec": { "f:type": {} } }))]), |body| {
+    set_dry_run(&mut world, &key, json!([ours(json!({ "f:spec": { "f:type": {} } }))]), |body| {
         body["spec"]["revisionHistoryLimit"] = json!(10);
     });
     let expected = told(&[
@@ -116,7 +116,7 @@ fn container_argument_is_attributed_to_the_manager_of_the_args_list() {
     let container = json!({ "k:{\"name\":\"etcd\"}": { ".": {}, "f:args": {}, "f:name": {} } });
     let owners =
         json!([ours(json!({ "f:spec": { "f:template": { "f:spec": { "f:containers": container } } } }))]);
-    answers(&mut world, &key, owners, |body| {
+    set_dry_run(&mut world, &key, owners, |body| {
         let pod = &mut body["spec"]["template"]["spec"];
         pod["containers"]
             .as_array_mut()
@@ -135,7 +135,7 @@ fn new_object_lists_only_the_fields_added_by_admission() {
     let key = world.desired.names.client_service();
     world.delete(&key);
     let owners = json!([ours(json!({ "f:spec": { "f:type": {} } }))]);
-    answers(&mut world, &key, owners, |body| {
+    set_dry_run(&mut world, &key, owners, |body| {
         body["metadata"]["labels"]["team"] = json!("db");
         body["spec"]["clusterIP"] = json!("10.96.0.7");
         body["spec"]["sessionAffinity"] = json!("None");

@@ -1,7 +1,7 @@
 //! What happens to fields under `[[ownership.tolerate]]` when their object has to be recreated.
 
 use etcdctl_stack::{
-    plan::{Action, settle},
+    plan::{Action, adjust_to_live},
     value::object::etcd_container,
 };
 use serde_json::json;
@@ -24,7 +24,7 @@ pub fn updated(rest: &str) -> World {
     });
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["managedFields"][0]["manager"] = json!("image-updater");
-    world.desired = settle(&stack(&format!("{rest}{IMAGE}")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{rest}{IMAGE}")), &world.live);
     world
 }
 
@@ -41,7 +41,7 @@ fn deleted_stateful_set_gets_the_stack_file_value_for_a_tolerated_field() {
     let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
-    world.desired = settle(&stack(IMAGE), &world.live);
+    world.desired = adjust_to_live(&stack(IMAGE), &world.live);
     let plan = world.plan();
     let Some(Action::Apply { object, .. }) = plan.steps[0].actions.first() else {
         panic!("{:?}", plan.steps)

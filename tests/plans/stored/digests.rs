@@ -7,7 +7,7 @@ use etcdctl_stack::{
         member::{Id, Role},
         object::Kind,
     },
-    world::observed::{Lookup, Proposal},
+    world::observed::{DryRun, Lookup},
 };
 use serde_json::json;
 
@@ -133,7 +133,7 @@ fn each_reviewable_change_alters_the_matching_parts_of_the_plan_digest() {
 
 fn accept(world: &mut World, object: etcdctl_stack::value::object::Object, warnings: &[&str]) {
     let warnings = warnings.iter().map(|warning| (*warning).to_owned()).collect();
-    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings });
+    world.dry_runs.insert(object.key.clone(), DryRun::Accepted { object, warnings });
 }
 
 #[test]
@@ -157,7 +157,7 @@ fn admission_warnings_for_the_first_pod_and_pvc_change_the_digest() {
         let mut world = World::with_namespace();
         accept(&mut world, object, &["would violate PodSecurity"]);
         let warned = digest(&world);
-        world.answers.clear();
+        world.dry_runs.clear();
         assert_eq!((warned == before, digest(&world) == before), (false, true));
     }
 }
@@ -165,15 +165,15 @@ fn admission_warnings_for_the_first_pod_and_pvc_change_the_digest() {
 #[test]
 fn plan_digest_is_the_same_whether_or_not_the_caller_can_dry_run_a_new_role_binding() {
     let mut world = World::wanting("[guard]\nimage = \"tool:1\"\nrepairs = [\"certificates\"]\n");
-    let (key, mut proposal) =
-        world.observed().proposals.into_iter().find(|(key, _)| key.kind == Kind::RoleBinding).unwrap();
+    let (key, mut dry_run) =
+        world.observed().dry_runs.into_iter().find(|(key, _)| key.kind == Kind::RoleBinding).unwrap();
     world.live.objects.insert(key.clone(), Lookup::Absent);
     let as_administrator = digest(&world);
-    world.answers.insert(key.clone(), Proposal::NamespaceMissing);
+    world.dry_runs.insert(key.clone(), DryRun::NamespaceMissing);
     assert_eq!(digest(&world), as_administrator);
 
-    let Proposal::Accepted { object, .. } = &mut proposal else { panic!("the dry run succeeds") };
+    let DryRun::Accepted { object, .. } = &mut dry_run else { panic!("the dry run succeeds") };
     object.body["subjects"][0]["name"] = json!("changed-by-a-webhook");
-    world.answers.insert(key, proposal);
+    world.dry_runs.insert(key, dry_run);
     assert_ne!(digest(&world), as_administrator);
 }

@@ -70,7 +70,7 @@ fn fields(name: &str, value: &Value) -> Value {
 
 fn against(world: &World, recording: &Recording) -> Plan {
     let mut observed = recording.observed();
-    observed.proposals = predict(&world.desired, &observed.live, &world.intent);
+    observed.dry_runs = predict(&world.desired, &observed.live, &world.intent);
     let against = Against { file: "state/orders.json".into(), applied_at: recording.applied_at() };
     plan(PlanInputs {
         against: Some(&against),
@@ -121,8 +121,8 @@ fn needs_more_than_is_recorded(world: &World) -> bool {
     let Members::Read(etcd_state) = &world.members else { return false };
     let etcd = &world.desired.stack.etcd;
     let is_full = |status: &Status| status.db_size.cast_unsigned() + etcd.max_request >= etcd.quota;
-    let mut answers = etcd_state.statuses.values().flatten();
-    answers.any(|status| etcd_state.membership.lags(status, etcd_state.due) || is_full(status))
+    let mut statuses = etcd_state.statuses.values().flatten();
+    statuses.any(|status| etcd_state.membership.lags(status, etcd_state.due) || is_full(status))
 }
 
 /// A world's plan, after checking that its recording gives the same one, unless it
@@ -133,7 +133,7 @@ pub fn agreed(world: &World, plan: Plan) -> Plan {
     // What else lives in a namespace is not recorded.
     let alone = world.live.neighbours.owned.is_empty()
         && world.intent.delete.iter().all(|one| one.kind != Kind::Namespace);
-    if !(world.answers.is_empty() && allowed && alone) || needs_more_than_is_recorded(world) {
+    if !(world.dry_runs.is_empty() && allowed && alone) || needs_more_than_is_recorded(world) {
         return plan;
     }
     let Ok(recording) = recorded(world) else {

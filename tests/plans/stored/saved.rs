@@ -153,7 +153,7 @@ fn finished_run_changes_the_digest_of_a_restart_plan() {
 fn digest_ignores_the_formatting_of_the_stack_file() {
     let digest = |text: &str| {
         let mut world = World::bootstrapped();
-        world.desired = etcdctl_stack::plan::settle(&stack(text), &world.live);
+        world.desired = etcdctl_stack::plan::adjust_to_live(&stack(text), &world.live);
         world.plan().into_draft().digest
     };
     let one = "[cluster]\nmembers = 5\n[pod]\nlabels = { a = \"1\", b = \"2\" }\n[storage]\nsize = \"8Gi\"\n";

@@ -147,7 +147,7 @@ fn existing_peer_ca_gets_an_allowed_hostname_flag_or_the_plan_warns_that_it_is_m
 
     let mut world = running();
     without_allowed_peers(&mut world);
-    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    world.desired = etcdctl_stack::plan::adjust_to_live(&world.desired, &world.live);
     let plan = world.plan();
     assert!(
         plan.is_empty()
@@ -167,7 +167,7 @@ fn auth_with_existing_certificates_requires_the_common_name_root() {
     assert!(world.plan().is_applicable());
     assert!(!world.plan().warning_texts().concat().contains("pose as"));
     without_allowed_peers(&mut world);
-    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    world.desired = etcdctl_stack::plan::adjust_to_live(&world.desired, &world.live);
     warns_of(&world.plan(), "a client can pose as a member");
 
     // Auth has to be disabled with it.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    plan::{Action, Plan, settle},
+    plan::{Action, Plan, adjust_to_live},
     value::certificate::Side,
 };
 
@@ -139,7 +139,7 @@ fn peer_tls_switch_is_blocked_during_scale_up_or_without_quorum() {
 fn peer_tls_switch_is_blocked_while_a_member_is_down() {
     let mut world = World::applied(PLAIN);
     world.pods().iter_mut().for_each(|pod| pod.plain = [Side::Peer].into());
-    world.desired = settle(&stack(""), &world.live);
+    world.desired = adjust_to_live(&stack(""), &world.live);
     assert_eq!(reasons(&world.plan()), []);
     world.pods()[1].ready = false;
     world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
@@ -152,9 +152,9 @@ fn plan_warns_only_when_a_network_policy_starts_restricting_clients() {
     let warned =
         |world: &World| world.plan().warning_texts().iter().any(|one| one.contains("network.allow_clients"));
     let mut world = World::applied("");
-    world.desired = settle(&stack(limited), &world.live);
+    world.desired = adjust_to_live(&stack(limited), &world.live);
     assert!(warned(&world), "{:?}", world.plan().warnings);
-    world.desired = settle(&stack("[network]\npolicy = true\n"), &world.live);
+    world.desired = adjust_to_live(&stack("[network]\npolicy = true\n"), &world.live);
     assert!(!warned(&world), "everyone can still connect");
     assert!(!warned(&World::applied(limited)), "nothing changes");
 }

@@ -1,7 +1,7 @@
 //! Plans that remove a NetworkPolicy's restrictions, on ports where the members do or do not authenticate.
 
 use etcdctl_stack::{
-    plan::{Ending, needed, settings_before, settle},
+    plan::{Ending, adjust_to_live, needed, settings_before},
     world::observed::journal::Run,
 };
 
@@ -18,7 +18,7 @@ const FLAG: &str = "--allow-delete Safeguard/network-policy";
 
 fn changed(tls: &str, before: &str, after: &str) -> World {
     let mut world = World::applied(&format!("{tls}{before}"));
-    world.desired = settle(&stack(&format!("{tls}{after}")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{tls}{after}")), &world.live);
     world
 }
 

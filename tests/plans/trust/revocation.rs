@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     desired::revocation::serials_in,
-    plan::{Action, Plan, settle},
+    plan::{Action, Plan, adjust_to_live},
     value::{
         certificate::Serial,
         object::{Kind, ObjectKey},
@@ -58,7 +58,7 @@ fn set_record(world: &mut World, record: Result<ClientRecord, String>) {
 }
 
 fn wanting(mut world: World, rest: &str) -> World {
-    world.desired = settle(&stack(rest), &world.live);
+    world.desired = adjust_to_live(&stack(rest), &world.live);
     world
 }
 
@@ -112,7 +112,7 @@ fn stack_that_keeps_its_clients_gets_neither_list_nor_flag() {
     let moved = format!("{API}secret = \"elsewhere\"\n{WEB}");
     for rest in [format!("{API}{WEB}"), format!("{API}{WEB}[[tls.users]]\nname = \"new\"\n"), moved] {
         let world = wanting(recorded(""), &rest);
-        assert_eq!(world.desired, settle(&stack(&rest), &World::bootstrapped().live), "{rest}");
+        assert_eq!(world.desired, adjust_to_live(&stack(&rest), &World::bootstrapped().live), "{rest}");
         assert_eq!(revoked_by(&world.plan()), [], "{rest}");
     }
 }

@@ -1,7 +1,7 @@
 //! Plans that take read access away, and restart the members to close the watches that are already open.
 
 use etcdctl_stack::{
-    plan::{Plan, settle},
+    plan::{Plan, adjust_to_live},
     value::access::{Access, Keys, User},
     world::observed::Lookup,
 };
@@ -92,7 +92,7 @@ fn members_restart_when_a_password_stops_working_but_not_for_a_first_password() 
 fn restart_for_a_new_pod_template_also_closes_the_watches() {
     let mut world = after(ORDERS);
     let file = format!("{}[pod]\nannotations = {{ a = 'b' }}\n", without_role());
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     let plan = world.applicable_plan();
     assert_eq!(verbs(&plan), ["apply", "revoke", "restart", "restart", "restart"]);
 }
@@ -125,7 +125,7 @@ fn access_is_revoked_although_a_terminating_pvc_blocks_the_restarts() {
 fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
     const GUARD: &str = "[guard]\nimage = 'etcdctl-stack'\nrepairs = ['certificates']\n";
     let mut world = after(&format!("{ORDERS}{GUARD}"));
-    world.desired = settle(&stack(&format!("{}{GUARD}", without_role())), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{}{GUARD}", without_role())), &world.live);
     world.pvcs()[1].terminating = true;
     let plan = world.applicable_plan();
     assert_eq!((verbs(&plan), plan.complete), (vec!["apply", "revoke"], false));
@@ -135,7 +135,7 @@ fn blocked_restarts_are_postponed_although_the_guards_mandate_changes() {
 fn blocked_restarts_are_not_postponed_if_the_plan_changes_anything_else() {
     let mut world = after(ORDERS);
     let file = format!("{}[pod]\nannotations = {{ a = 'b' }}\n", without_role());
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     world.pvcs()[1].terminating = true;
     assert_eq!(codes(&world.plan()), ["plan::claim_lost"]);
 }

@@ -51,12 +51,12 @@ fn start(shop: &Place) {
 
 /// Whether this server says that `a.example.org` is this address.
 fn resolves(server: &str, address: [u8; 4]) -> bool {
-    let (socket, mut answer) = (UdpSocket::bind("0.0.0.0:0").expect("a socket"), [0; 512]);
+    let (socket, mut response) = (UdpSocket::bind("0.0.0.0:0").expect("a socket"), [0; 512]);
     socket.set_read_timeout(Some(Duration::from_secs(2))).expect("a timeout");
     socket
         .send_to(b"\0\x01\0\0\0\x01\0\0\0\0\0\0\x01a\x07example\x03org\0\0\x01\0\x01", (server, 1053))
         .expect("a route");
-    socket.recv(&mut answer).is_ok_and(|length| answer[..length].ends_with(&address))
+    socket.recv(&mut response).is_ok_and(|length| response[..length].ends_with(&address))
 }
 
 /// Each of them sees what is written now. Their pods never restart by themselves.

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     engine::{
         apply::{Refused, Settings, Supervisor},
         execute::Stop,
-        handle::{Handle, NotReady, Proposal, Ready},
+        handle::{Handle, NotReady, PendingApply, Ready},
         stack_file::StackFile,
     },
     plan::{Allowances, Approval, Caller, Intent, Plan},
@@ -42,7 +42,7 @@ impl Supervisor for StepLog<'_> {
         pending().await
     }
 
-    fn approve_changed_plan<'a>(&self, _: Proposal<'a>) -> Result<Ready<'a>, Self::Abort> {
+    fn approve_changed_plan<'a>(&self, _: PendingApply<'a>) -> Result<Ready<'a>, Self::Abort> {
         Err("the plan changed")
     }
 
@@ -68,13 +68,14 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
     let plan = handle.plan(&file, &intent, &caller).await.expect("a plan").plan;
 
     let other = Approval { digest: "0".repeat(16), saved: None };
-    let proposal = handle.propose(&file, intent.clone(), caller.clone(), Some(&other)).await.expect("a plan");
-    assert!(matches!(proposal.ready(), Err(NotReady::NotApproved(_))));
+    let pending =
+        handle.plan_to_apply(&file, intent.clone(), caller.clone(), Some(&other)).await.expect("a plan");
+    assert!(matches!(pending.ready(), Err(NotReady::NotApproved(_))));
 
     let approval = Approval { digest: plan.into_draft().digest.expect("a digest").0, saved: None };
-    let proposal =
-        handle.propose(&file, intent.clone(), caller.clone(), Some(&approval)).await.expect("a plan");
-    let ready = proposal.ready().expect("an approved plan").expect("something to do");
+    let pending =
+        handle.plan_to_apply(&file, intent.clone(), caller.clone(), Some(&approval)).await.expect("a plan");
+    let ready = pending.ready().expect("an approved plan").expect("something to do");
     let settings = Settings {
         allowances: Allowances::default(),
         step_timeout: Duration::from_secs(300),

@@ -15,8 +15,8 @@ use crate::harness::{
 impl Place {
     /// Returns the revision.
     pub fn put(&self, arguments: &[&str]) -> i64 {
-        let answer = self.etcdctl(&[&["put", "-w", "json"], arguments].concat()).expect(0).json();
-        answer["header"]["revision"].as_i64().expect("a revision")
+        let response = self.etcdctl(&[&["put", "-w", "json"], arguments].concat()).expect(0).json();
+        response["header"]["revision"].as_i64().expect("a revision")
     }
 
     /// Types the command that follows these words.

@@ -37,7 +37,7 @@ impl Shared {
         }
     }
 
-    fn answers(&self, mut from: TcpStream, mut to: TcpStream) {
+    fn forward_responses(&self, mut from: TcpStream, mut to: TcpStream) {
         let mut buffer = [0; 4096];
         while let Ok(read @ 1..) = from.read(&mut buffer) {
             let left =
@@ -79,7 +79,7 @@ impl Passage {
                     drop(to_server.shutdown(Shutdown::Both));
                 });
                 let shared = Arc::clone(&shared);
-                thread::spawn(move || shared.answers(upstream, client));
+                thread::spawn(move || shared.forward_responses(upstream, client));
             }
         });
         passage

@@ -62,8 +62,8 @@ impl Prometheus {
     /// The values of a query; `None` if it fails.
     pub fn values(&self, query: &str) -> Option<Vec<String>> {
         let url = format!("http://{}", self.address);
-        let answer = run(program("promtool").args(["query", "instant", "-o", "json", &url, query]));
-        let all: Vec<Value> = serde_json::from_str(&answer.stdout).ok()?;
+        let response = run(program("promtool").args(["query", "instant", "-o", "json", &url, query]));
+        let all: Vec<Value> = serde_json::from_str(&response.stdout).ok()?;
         all.iter().map(|one| one["value"][1].as_str().map(str::to_owned)).collect()
     }
 }

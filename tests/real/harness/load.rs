@@ -291,11 +291,11 @@ async fn put(shared: &Shared, caller: &mut Caller, writer: usize, number: u64, i
     let key = if is_hot { shared.hot_key(writer) } else { format!("{}/{writer}/{number:08}", shared.prefix) };
     let value = number.to_string();
     let known = shared.record().revision;
-    let answer =
+    let response =
         tokio::time::timeout(shared.members.with_logins(DEADLINE), client.put(key.as_str(), value.as_str()))
             .await;
     let mut record = shared.record();
-    match answer {
+    match response {
         Ok(Ok(revision)) => {
             record.acknowledged(known, Written { key, value, revision }, is_hot.then_some((writer, number)));
             return true;

@@ -48,8 +48,8 @@ fn curl_logs_in_with_a_password_over_tls_and_writes_a_key() {
     assert_eq!(place.pods(), pods);
 
     says(&log_in(&place, "wrong"), &["authentication failed"]);
-    let answer = log_in(&place, "sesame").json();
-    let token = format!("Authorization: {}", answer["token"].as_str().expect("a token"));
+    let response = log_in(&place, "sesame").json();
+    let token = format!("Authorization: {}", response["token"].as_str().expect("a token"));
     // `routes/1` and `other`, in Base64.
     let [allowed, other] =
         ["cm91dGVzLzE=", "b3RoZXI="].map(|key| format!(r#"{{"key":"{key}","value":"dXA="}}"#));

@@ -21,7 +21,7 @@ use crate::{
     engine::{
         apply::{Refused, Supervisor},
         execute::Stop,
-        handle::{Handle, Proposal, Ready},
+        handle::{Handle, PendingApply, Ready},
         stack_file::StackFile,
     },
     output::render::{self, About, View},
@@ -145,7 +145,7 @@ impl Supervisor for Applying<'_> {
 
     /// Reports how the plan has changed. Fails without `--auto-approve`, or if the new plan destroys different data.
     /// Otherwise the new plan goes through the same checks as the first plan.
-    fn approve_changed_plan<'r>(&self, changed: Proposal<'r>) -> Result<Ready<'r>, Exit> {
+    fn approve_changed_plan<'r>(&self, changed: PendingApply<'r>) -> Result<Ready<'r>, Exit> {
         let Applying { loaded, approving, global, output, .. } = *self;
         self.progress.erase();
         let events = Events::of(approving.arguments, output);

@@ -48,7 +48,7 @@ pub async fn delete(
     let selection = Selection { typed: &arguments.delete, store: &store, loaded, global, output };
     let mut snapshots = selection.list_and_check().await?;
     let rows = Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow::new(snapshot, None, None)));
-    let list = format_snapshots(&rows, &store.place().to_string(), output.now(), output.answer);
+    let list = format_snapshots(&rows, &store.place().to_string(), output.now(), output.stdout_style);
     output.print_partial_result(&format!("To delete: {list}"))?;
     if !arguments.auto_approve {
         let question = format!(

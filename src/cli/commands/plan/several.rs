@@ -51,7 +51,7 @@ pub async fn plan_many(
     }
     let printed = match options.format {
         Format::Json => print_json(&planned, options, output),
-        Format::Text => output.print_partial_result(&format_plans(&planned, options, output.answer)),
+        Format::Text => output.print_partial_result(&format_plans(&planned, options, output.stdout_style)),
         Format::Markdown | Format::Html => {
             let plans: Vec<Saved> = planned
                 .into_iter()
@@ -148,7 +148,7 @@ pub async fn plan_together<'e>(
         // Stdout is reserved for JSON, and each child process emits its own plan there.
         output.say_rendered(&format_plans(&planned, &options, output.progress));
     } else {
-        output.print_partial_result(&format_plans(&planned, &options, output.answer))?;
+        output.print_partial_result(&format_plans(&planned, &options, output.stdout_style))?;
     }
     Ok(planned.into_iter().map(|(_, planned)| planned).collect())
 }

@@ -122,7 +122,7 @@ pub async fn probe_from_namespace(
     let node = node.map(|node| format!(", on {node}")).unwrap_or_default();
     let secret = sender.secret(desired).map(|key| format!(", with Secret {}", key.name)).unwrap_or_default();
     let from = format!("From a new pod in {namespace}{node}{secret}:");
-    output.print_partial_result(&render::probe(&probed, &from, &target, output.answer))?;
+    output.print_partial_result(&render::probe(&probed, &from, &target, output.stdout_style))?;
     Ok(match (probed.has_failed(), probed.has_passed()) {
         (true, _) => Exit::Changes,
         (false, true) => Exit::Success,

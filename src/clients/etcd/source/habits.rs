@@ -63,8 +63,8 @@ async fn accepts_larger_transactions(client: &Client, limit: usize) -> Option<bo
 
 /// Returns whether etcd accepted a probe, or `None` if the probe failed for an unrelated reason. `refusal` is a
 /// substring of etcd's error for exceeding the limit.
-fn was_accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
-    match answer {
+fn was_accepted<T>(response: Result<T, Error>, refusal: &str) -> Option<bool> {
+    match response {
         Ok(_) => Some(true),
         Err(Error::Other { message, .. }) if message.contains(refusal) => Some(false),
         Err(_) => None,

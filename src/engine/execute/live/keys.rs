@@ -38,7 +38,7 @@ impl LiveWorld {
             .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
         match compared.await? {
             Ok((_, writes)) => Ok(writes),
-            Err(NotCompared::NoAnswer(why)) => {
+            Err(NotCompared::NoResponse(why)) => {
                 self.members.lock().await.remove(&via);
                 Err(Failure::NotNow(why))
             }
@@ -62,7 +62,7 @@ impl LiveWorld {
         {
             NotCompared::Failed(why, Some(help)) => refused(message!("{why}; {help}", why, help)),
             NotCompared::Failed(why, None) => refused(why),
-            NotCompared::NoAnswer(why) => refused(why),
+            NotCompared::NoResponse(why) => refused(why),
             _ => history_compacted_failure(),
         })
     }

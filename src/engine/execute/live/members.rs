@@ -40,9 +40,9 @@ impl LiveWorld {
     pub(super) async fn send_member_request<T>(
         &self,
         ordinal: usize,
-        question: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
+        request: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
     ) -> Result<RequestOutcome<T>, Failure> {
-        match question(self.client(ordinal).await?).await {
+        match request(self.client(ordinal).await?).await {
             Ok(response) => Ok(RequestOutcome::Succeeded(response)),
             Err(error) => {
                 self.drop_client_on_connection_error(ordinal, &error).await;
@@ -59,11 +59,11 @@ impl LiveWorld {
         read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,
     ) -> Result<T, Failure> {
         self.while_renewing_lock(async {
-            let answer = read(self.client(ordinal).await?).await;
-            if let Err(snapshot::Error::Member(error)) = &answer {
+            let response = read(self.client(ordinal).await?).await;
+            if let Err(snapshot::Error::Member(error)) = &response {
                 self.drop_client_on_connection_error(ordinal, error).await;
             }
-            Ok(answer?)
+            Ok(response?)
         })
         .await
     }

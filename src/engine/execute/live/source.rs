@@ -168,14 +168,14 @@ impl LiveWorld {
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         };
-        let answer = tokio::select! {
-            answer = person(question) => answer,
+        let response = tokio::select! {
+            response = person(question) => response,
             never = watch => never,
         };
         *self.source_stopped_at.lock().await = (question == Question::StopSource).then(Instant::now);
         // If the source has changed, report that even if the stop command failed. The command might still have stopped
         // the source, and a later run could then no longer detect the change.
-        if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
+        if has_changed(&seen) { Ok(seen) } else { response.map(|()| seen).map_err(refused) }
     }
 }
 

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::*;
 use crate::{
-    plan::{Plan, PlanInputs, plan, predict, reads, settle},
+    plan::{Plan, PlanInputs, adjust_to_live, plan, predict, reads},
     quickstart,
     world::observed::{Observed, Traits},
 };
@@ -24,8 +24,8 @@ fn stack_with(more: &str) -> (Desired, Observed) {
         Node { name: pool.to_owned(), zone: None, ready: true, schedulable: true, traits }
     };
     observed.live.nodes = Lookup::Found(vec![node("old"), node("new")]);
-    let desired = settle(&quickstart::desired(more), &observed.live);
-    observed.proposals = predict(&desired, &observed.live, &Intent::default());
+    let desired = adjust_to_live(&quickstart::desired(more), &observed.live);
+    observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
     (desired, observed)
 }
 

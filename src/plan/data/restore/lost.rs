@@ -86,7 +86,7 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         && is_only_volume
         && !Pvc::is_listed_with_volume(pvcs, uid)
         && !is_recreated
-        && !roster.members().any(|member| member.answer().is_some_and(|status| status.role == Role::Voter))
+        && !roster.members().any(|member| member.response().is_some_and(|status| status.role == Role::Voter))
 }
 
 /// Returns true if enough voters still have their data to elect a leader as soon as the fault clears. Such a cluster

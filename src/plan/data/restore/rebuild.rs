@@ -105,7 +105,7 @@ pub fn volumes_to_copy(context: PlanContext<'_>) -> BTreeSet<usize> {
     let recorded = voters(context.desired, &context.observed.live, context.roster);
     context.ordinals_where(|member| {
         let is_voter = member.is_voter() || recorded.iter().any(|voter| voter.ordinal == member.ordinal);
-        is_voter && (member.answer().is_some() || member.may_hold_data() && !member.cannot_start_again())
+        is_voter && (member.response().is_some() || member.may_hold_data() && !member.cannot_start_again())
     })
 }
 

@@ -81,11 +81,11 @@ fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
-    let answers =
-        |member: &MemberFacts<'_>| member.answer().is_some() && !lost_ca::locks_us_out(resolved_intent);
+    let responds =
+        |member: &MemberFacts<'_>| member.response().is_some() && !lost_ca::locks_us_out(resolved_intent);
     let answering: Vec<&MemberFacts<'_>> =
-        all_voters.iter().copied().filter(|member| answers(member)).collect();
-    let to_read = all_voters.iter().copied().filter(|member| stops_first || !answers(member));
+        all_voters.iter().copied().filter(|member| responds(member)).collect();
+    let to_read = all_voters.iter().copied().filter(|member| stops_first || !responds(member));
     let may_have_data = |member: &&MemberFacts<'_>| {
         // A new pod cannot mount a PVC that is being deleted.
         member.may_hold_data()
@@ -114,7 +114,7 @@ fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<
     if volumes.iter().any(|member| !resolved_intent.read.contains_key(&member.name)) {
         return Ok(remains);
     }
-    let answered_revisions = answering.iter().filter_map(|member| Some(member.answer()?.revision));
+    let answered_revisions = answering.iter().filter_map(|member| Some(member.response()?.revision));
     let best = answered_revisions
         .chain(resolved_intent.read.values().flatten().copied())
         .chain(saved_snapshot_revision(context))
@@ -161,7 +161,7 @@ fn check_recovery_is_needed(
     }
     if all_voters.len() < quorum(roster.voters()) {
         let member =
-            roster.members().find(|member| member.answer().is_some()).map_or("NAME", |member| &member.name);
+            roster.members().find(|member| member.response().is_some()).map_or("NAME", |member| &member.name);
         let help = message!(
             "save a snapshot from a member that still answers: run {save}, then use {restore}",
             save = Command::save_member_snapshot(member),
@@ -308,7 +308,7 @@ pub(super) fn describe_recoverable_data(context: PlanContext<'_>) -> String {
     let PlanContext { desired, observed: Observed { live, .. }, roster, resolved_intent, .. } = context;
     let revision = |member: &MemberFacts<'_>| {
         let revision = member
-            .answer()
+            .response()
             .map(|status| status.revision)
             .or(*resolved_intent.read.get(&member.name).unwrap_or(&None))?;
         (Some(revision) != FOREIGN_DATA_REVISION)
@@ -338,7 +338,7 @@ pub fn describe_writes_only_in_wal(roster: &Roster<'_>) -> Option<String> {
     let database = databases.into_iter().max()?;
     let log = logs.into_iter().max()?;
     let has_others = roster.members().any(|member| member.may_hold_data() && behind(member).is_none());
-    (!roster.has_answers()).then(|| {
+    (!roster.has_responses()).then(|| {
         format!(
             "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} \
              or more. The recovery does not replay these logs, so the writes in at least {} entries are \

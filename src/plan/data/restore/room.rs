@@ -30,7 +30,7 @@ const PREALLOCATED_WAL_BYTES: u64 = NEW_LOG / 2;
 pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.pvc?.capacity?;
-    let database_bytes = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
+    let database_bytes = first.response().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
     (Quantity::from_bytes(database_bytes.saturating_add(bytes)) > capacity).then(|| {
         Blocked::because(
             Code::NoRoom,

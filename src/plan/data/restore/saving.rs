@@ -39,7 +39,7 @@ pub fn data_to_rescue(context: PlanContext<'_>, source: &Source, is_owed: bool) 
     let PlanContext { roster, resolved_intent, .. } = context;
     // A learner refuses to send a snapshot.
     let can_send =
-        |member: &&MemberFacts<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
+        |member: &&MemberFacts<'_>| member.response().is_some_and(|status| status.role == Role::Voter);
     match source {
         Source::Survivors => unsaved_recovery_data(context),
         // A rebuild reads the volumes in the step that restores their data.
@@ -100,7 +100,7 @@ fn unsaved_recovery_data(context: PlanContext<'_>) -> Result<Remains, Blocked> {
         result => result?,
     };
     if is_stopped
-        || roster.members().filter_map(MemberFacts::answer).all(|status| status.revision <= saved.revision)
+        || roster.members().filter_map(MemberFacts::response).all(|status| status.revision <= saved.revision)
     {
         answering.clear();
     }

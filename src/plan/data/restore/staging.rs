@@ -24,7 +24,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{Live, Observed, Proposal, Pvc, journal::Source},
+        observed::{DryRun, Live, Observed, Pvc, journal::Source},
         roster::{MemberFacts, Roster},
     },
 };
@@ -76,7 +76,7 @@ impl Delivery {
     /// then only be detected once the cluster is down.
     pub fn unverified_download_warning(&self, context: PlanContext<'_>) -> Option<Warning> {
         let Source::Snapshot { path, .. } = &context.restore?.source else { return None };
-        (self.staged.is_none() && path.contains("://") && context.roster.has_answers()).then(|| {
+        (self.staged.is_none() && path.contains("://") && context.roster.has_responses()).then(|| {
             WarningCode::SnapshotVerifiedLate.warning(message!(
                 "the snapshot will not be downloaded and verified until the members have stopped. To \
                  verify it before any downtime, run {drill}",
@@ -89,8 +89,8 @@ impl Delivery {
     /// after the members stop. That pod is allowed to exceed a ResourceQuota if stopping the members frees the
     /// resource.
     pub fn block_if_dry_run_rejected(&self, context: PlanContext<'_>) -> Option<Blocked> {
-        let rejection = |key: &ObjectKey| match context.observed.proposals.get(key)? {
-            Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
+        let rejection = |key: &ObjectKey| match context.observed.dry_runs.get(key)? {
+            DryRun::Rejected { message, .. } => Some((key.clone(), message.as_str())),
             _ => None,
         };
         let staged = self.staged.clone().map(|pod| with_disk(pod, self.bytes));
@@ -185,7 +185,7 @@ pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -
 
 /// Returns the largest database size that any member reports, in bytes.
 pub fn largest_database_bytes(roster: &Roster<'_>) -> Option<u64> {
-    u64::try_from(roster.members().filter_map(MemberFacts::answer).map(|status| status.db_size).max()?).ok()
+    u64::try_from(roster.members().filter_map(MemberFacts::response).map(|status| status.db_size).max()?).ok()
 }
 
 /// The size of the snapshot to restore; 0 if it is not known.

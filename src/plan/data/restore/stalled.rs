@@ -54,7 +54,7 @@ pub fn explain_premature_recovery(PlanContext { roster, .. }: PlanContext<'_>) -
                 true => "its pod is Ready",
                 false => "this tool can reach neither its node nor its log to confirm that it has stopped",
             };
-            let help = match member.answer() {
+            let help = match member.response() {
                 Some(_) => {
                     "if the member has no quorum, its readiness probe will soon fail: run `status` again in a \
                  minute"

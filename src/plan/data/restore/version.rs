@@ -50,14 +50,14 @@ pub(super) fn version_for_data(
 fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
     matches!(source, Source::Snapshot { .. })
         && is_mostly_lost(desired, live, roster)
-        && !roster.has_answers()
+        && !roster.has_responses()
 }
 
 /// Returns the earlier version if the stack file reverts an unfinished upgrade or downgrade while no member responds.
 /// Until the members start, we cannot tell whether the earlier version can still read the data.
 fn untested_rollback_version(context: PlanContext<'_>) -> Option<Version> {
     context.observed.live.version_before().filter(|version| {
-        !context.roster.has_answers() && version.minor == context.desired.stack.version.minor
+        !context.roster.has_responses() && version.minor == context.desired.stack.version.minor
     })
 }
 

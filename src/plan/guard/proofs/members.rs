@@ -84,7 +84,7 @@ pub fn unhealthy_without_proof<'a>(
             let live = &context.observed.live;
             let what = match (member.listed, member.trouble()) {
                 (None, _) => member.record.map(|_| "is not in etcd's member list".to_owned())?,
-                (_, Some(trouble)) if member.answer().is_none() => {
+                (_, Some(trouble)) if member.response().is_none() => {
                     format!("does not run ({})", trouble.describe())
                 }
                 _ => match unreached(context, member) {

@@ -345,7 +345,7 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
     let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
     let lost = all.filter(should_run).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
-        let member = roster.at(*ordinal).filter(|member| member.answer().is_none())?;
+        let member = roster.at(*ordinal).filter(|member| member.response().is_none())?;
         let why = format!("{} is lost: {}", member.name, member.describe_logged_data_loss()?);
         Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &member.name)))
     });
@@ -528,11 +528,11 @@ pub fn no_quorum_reason(
     etcd_state: &EtcdState,
 ) -> Blocked {
     let voters = etcd_state.membership.members.iter().filter(|member| member.role == Role::Voter);
-    let mut answer = Vec::new();
+    let mut responsive = Vec::new();
     let mut silent = Vec::new();
     for member in voters {
         match roster.with_id(member.id) {
-            Some(member) if member.answer().is_some() => answer.push(member.name.as_str()),
+            Some(member) if member.response().is_some() => responsive.push(member.name.as_str()),
             Some(member) => {
                 let why =
                     member.describe_why_down().or_else(|| member.pod.is_none().then(|| "no pod".to_owned()));
@@ -541,7 +541,7 @@ pub fn no_quorum_reason(
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
     }
-    let voters = answer.len() + silent.len();
+    let voters = responsive.len() + silent.len();
     if roster.seems_healthy_but_unreachable() {
         return Blocked::because(
             Code::NoQuorum,
@@ -555,18 +555,23 @@ pub fn no_quorum_reason(
         "Until then, do not delete any {holder} whose data may still be usable, and do not restart \
          {members}: a member that restarts without a quorum stops answering. Save a snapshot with {save}",
         holder,
-        members = answer.join(" or "),
-        save =
-            answer.first().map(|name| Message::from(Command::save_member_snapshot(name))).unwrap_or_default()
+        members = responsive.join(" or "),
+        save = responsive
+            .first()
+            .map(|name| Message::from(Command::save_member_snapshot(name)))
+            .unwrap_or_default()
     );
-    if answer.len() >= quorum(voters) {
+    if responsive.len() >= quorum(voters) {
         let cuts: Vec<String> =
             links::confirmed_failures(etcd_state).iter().map(ToString::to_string).collect();
         let unproven = "they cannot reach each other, or their disks are too slow for an election".to_owned();
         let why = if cuts.is_empty() { unproven } else { cuts.join("; ") };
         return Blocked::because(
             Code::NoQuorum,
-            format!("the cluster has no quorum, although {} of {voters} members answer: {why}", answer.len()),
+            format!(
+                "the cluster has no quorum, although {} of {voters} members answer: {why}",
+                responsive.len()
+            ),
             message!(
                 "the cluster recovers by itself once the members can reach each other. {meanwhile}",
                 meanwhile
@@ -584,8 +589,8 @@ pub fn no_quorum_reason(
         Code::NoQuorum,
         format!(
             "the cluster has no quorum: {} of {voters} members {}, {} are needed; not answering: {}",
-            answer.len(),
-            if answer.len() == 1 { "answers" } else { "answer" },
+            responsive.len(),
+            if responsive.len() == 1 { "answers" } else { "answer" },
             quorum(voters),
             silent.join(", ")
         ),

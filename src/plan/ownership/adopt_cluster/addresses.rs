@@ -34,7 +34,7 @@ fn misaddressed_members<'a>(
     let in_pod = |member: &'a Member| {
         let reports_member_id = |facts: &&MemberFacts<'_>| {
             facts
-                .answer()
+                .response()
                 .is_some_and(|status| status.member_id == member.id && Some(status.cluster_id) == cluster)
         };
         let facts = roster.members().filter(|facts| facts.listed.is_none()).find(reports_member_id)?;

@@ -341,7 +341,8 @@ fn move_to_pvcs_refusal(
         ));
     }
     // Adding a learner to etcd 3.3 silently adds a voter.
-    let mut versions = roster.members().filter_map(|member| member.answer()?.version.parse::<Version>().ok());
+    let mut versions =
+        roster.members().filter_map(|member| member.response()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some(refusal(
             format!(

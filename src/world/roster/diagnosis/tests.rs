@@ -13,7 +13,7 @@ use crate::{
     value::member::{Alarm, Id, Role},
     world::{
         observed::{
-            EtcdState, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Pvc, Traits, Trouble,
+            DryRun, EtcdState, Journal, Lookup, Members, Node, Observed, Pod, Pvc, Traits, Trouble,
             journal::RecordedMember,
         },
         recording::Recording,
@@ -230,10 +230,10 @@ impl Case {
         live.pvcs = if self.in_pod { of_pods } else { self.pvcs };
         live.pods = Lookup::Found(self.pod.into_iter().collect());
         (live.journal, live.nodes) = (Lookup::Found(self.journal), Lookup::Found(self.nodes));
-        let refusal = (names.pod(0), Proposal::Rejected { message: "denied".into(), fields: Vec::new() });
+        let refusal = (names.pod(0), DryRun::Rejected { message: "denied".into(), fields: Vec::new() });
         Observed {
             live,
-            proposals: self.is_refused.then_some(refusal).into_iter().collect(),
+            dry_runs: self.is_refused.then_some(refusal).into_iter().collect(),
             members: self.etcd_state.map_or(Members::Failed("nobody listens".into()), Members::Read),
             handshakes: [].into(),
         }

@@ -1,7 +1,7 @@
 //! Members that keep their data in an `emptyDir` on the node's disk. A low ephemeral storage limit
 //! could get all of them evicted, which would lose the data.
 
-use etcdctl_stack::{plan::settle, world::observed::Proposal};
+use etcdctl_stack::{plan::adjust_to_live, world::observed::DryRun};
 use serde_json::{Value, json};
 
 use super::bootstrapped_with;
@@ -20,7 +20,7 @@ fn admitted(rest: &str, change: impl Fn(&mut Value)) -> World {
     world.desired = stack(&format!("{NODE}{rest}"));
     let mut object = world.desired.pod.clone();
     change(&mut object.body["spec"]);
-    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world.dry_runs.insert(object.key.clone(), DryRun::Accepted { object, warnings: Vec::new() });
     world
 }
 
@@ -66,7 +66,7 @@ fn plan_is_blocked_if_admission_adds_a_size_limit_to_the_empty_dir() {
 fn low_ephemeral_storage_limit_blocks_a_rollout_but_not_a_repair() {
     let file = format!("{NODE}[resources]\nlimits.{DISK} = \"2Gi\"\n");
     let mut world = bootstrapped_with(NODE);
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
 
     let mut world = bootstrapped_with(&file);

@@ -2,7 +2,7 @@
 //! the chart's NetworkPolicy, and rolling back an unfinished adoption.
 
 use etcdctl_stack::{
-    plan::{Action, Intent, Plan, settle},
+    plan::{Action, Intent, Plan, adjust_to_live},
     value::{access::Auth, options::Started},
     world::observed::{
         ForeignPod, Former, GitOps, HelmRelease, Lookup, Needs, PartOfRelease, journal::Ending,
@@ -67,7 +67,7 @@ fn later_minor_version_of_a_known_chart_gets_the_values_and_the_advice_to_compar
 #[test]
 fn suggested_apisix_values_reference_the_root_password_secret() {
     let mut world = helm_release_of("apisix-2.14.0");
-    world.desired = settle(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
     world.etcd_state().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
     let plan = world.plan();
     let login = r#""user":"root","existingSecret":"login","secretPasswordKey":"key""#;
@@ -129,7 +129,7 @@ fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
         pvcs_without_fs_group: host_path_pvcs.iter().map(|&name| name.to_owned()).collect(),
         ..Former::default()
     });
-    world.desired = settle(&stack(&format!("{INHERITED}[pod]\n{pod}\n")), &world.live);
+    world.desired = adjust_to_live(&stack(&format!("{INHERITED}[pod]\n{pod}\n")), &world.live);
     world.plan()
 }
 

@@ -74,7 +74,7 @@ fn user_must_remove_a_gitops_label_only_if_its_controller_cannot_be_queried() {
         ("kustomize.toolkit.fluxcd.io/name", "prune=disabled", "kustomize.toolkit.fluxcd.io/name-"),
         ("helm.toolkit.fluxcd.io/name", "resource-policy=keep", "helm.toolkit.fluxcd.io/name-"),
     ] {
-        let with = |answer: GitOps| owned_by(Some(label), Some(answer), Some(parent(true)));
+        let with = |response: GitOps| owned_by(Some(label), Some(response), Some(parent(true)));
         let applied = told(&with(GitOps::Applies("git/shop".into())));
         assert!(applied.contains("statefulset/orders service/orders") && applied.contains(keep), "{applied}");
         assert!(!applied.contains(unmark), "{applied}");

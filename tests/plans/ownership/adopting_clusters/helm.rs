@@ -2,7 +2,7 @@
 //! delete them.
 
 use etcdctl_stack::{
-    plan::{Plan, Verb, settle},
+    plan::{Plan, Verb, adjust_to_live},
     value::object::ObjectKey,
 };
 use serde_json::{Value, json};
@@ -23,7 +23,7 @@ fn policy<'a>(plan: &'a Plan, key: &ObjectKey) -> &'a Value {
 fn objects_of_an_adopted_cluster_get_the_helm_keep_policy() {
     let mut world = theirs();
     let annotated = format!("{INHERITED}[service.annotations]\nteam = \"shop\"\n");
-    world.desired = settle(&stack(&annotated), &world.live);
+    world.desired = adjust_to_live(&stack(&annotated), &world.live);
     let (plan, names) = (world.plan(), &world.desired.names);
     for key in [names.stateful_set(), names.peer_service(), names.client_service(), names.budget()] {
         assert_eq!(policy(&plan, &key), "keep", "{key}");
@@ -36,7 +36,7 @@ fn stateful_set_recreated_by_a_resumed_adoption_gets_the_helm_keep_policy() {
     world.intent.adopt.clear();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
-    world.desired = settle(&stack(INHERITED), &world.live);
+    world.desired = adjust_to_live(&stack(INHERITED), &world.live);
     assert_eq!(policy(&world.plan(), &key), "keep");
 }
 
@@ -63,7 +63,7 @@ fn individually_adopted_object_retains_its_helm_keep_policy() {
     world.body(&key)["metadata"]["managedFields"] =
         json!([{ "manager": "helm", "operation": "Update", "fieldsV1": fields }]);
     world.intent.adopt = ["Service/orders".parse().expect("an object")].into();
-    world.desired = settle(&world.desired, &world.live);
+    world.desired = adjust_to_live(&world.desired, &world.live);
     let plan = world.plan();
     assert_eq!((plan.changes[0].verb, policy(&plan, &key)), (Verb::Adopt, &json!("keep")));
 }

@@ -2,7 +2,7 @@
 //! them all, because options can also come from a ConfigMap, a Secret or a config file.
 
 use etcdctl_stack::{
-    plan::settle,
+    plan::adjust_to_live,
     value::options::{Started, Unseen},
     world::{
         observed::{Former, Lookup},
@@ -25,9 +25,9 @@ fn started(options: &[(&str, &str)]) -> Result<Started, Unseen> {
 }
 
 /// A cluster with options in a ConfigMap, whose members have answered this.
-fn asked(mut world: World, answers: [Result<Started, Unseen>; 3]) -> World {
+fn asked(mut world: World, responses: [Result<Started, Unseen>; 3]) -> World {
     etcd(&mut world)["envFrom"] = json!([{ "configMapRef": { "name": "tuning" } }]);
-    let starts = (0..).map(|ordinal| format!("orders-{ordinal}")).zip(answers).collect();
+    let starts = (0..).map(|ordinal| format!("orders-{ordinal}")).zip(responses).collect();
     world.live.former = Lookup::Found(Former { starts, ..Former::default() });
     world
 }
@@ -77,7 +77,7 @@ fn inherited_wal_directory_cannot_change_and_is_dropped_by_a_restore() {
     let mut world = all_with(&[("wal-dir", "/var/run/etcd/log")]);
     assert!(refusal(&world).contains("set `inherited.wal_dir` to \"log\""));
     let file = format!("{INHERITED}wal_dir = \"log\"\n");
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     let steps = |world: &World| {
         assert_eq!(reasons(&world.plan()), []);
         serde_json::to_string(&world.plan().steps).expect("JSON")
@@ -91,7 +91,7 @@ fn inherited_wal_directory_cannot_change_and_is_dropped_by_a_restore() {
     adopted.intent.restore = crate::harness::records::snapshot();
     assert!(!steps(&adopted).contains("/var/lib/etcd/log"));
     (adopted.intent.restore, adopted.journal().place) = (None, None);
-    adopted.desired = settle(&stack(INHERITED), &adopted.live);
+    adopted.desired = adjust_to_live(&stack(INHERITED), &adopted.live);
     assert!(
         reasons(&adopted.plan())[0].1.starts_with("the write-ahead log would move from `/var/lib/etcd/log`")
     );
@@ -150,7 +150,7 @@ fn adoption_is_blocked_until_the_stack_file_says_what_becomes_of_a_revocation_li
     assert!(said.contains("`--client-crl-file`") && said.contains("`[etcd.extra_args]`"), "{said}");
     for value in ["/crl/revoked.pem", ""] {
         let file = format!("{INHERITED}[etcd.extra_args]\nclient-crl-file = '{value}'\n");
-        world.desired = settle(&stack(&file), &world.live);
+        world.desired = adjust_to_live(&stack(&file), &world.live);
         assert_eq!(reasons(&world.plan()), [], "{value}");
     }
 }
@@ -159,7 +159,7 @@ fn adoption_is_blocked_until_the_stack_file_says_what_becomes_of_a_revocation_li
 fn adoption_is_blocked_by_a_dropped_peer_restriction_if_the_peer_ca_stays() {
     let mut world = all_with(&[("peer-cert-allowed-cn", "member")]);
     let file = format!("{INHERITED}[tls.existing]\npeer_secret = 'peers'\n");
-    world.desired = settle(&stack(&file), &world.live);
+    world.desired = adjust_to_live(&stack(&file), &world.live);
     assert!(refusal(&world).contains("`--peer-cert-allowed-cn`"));
 }
 

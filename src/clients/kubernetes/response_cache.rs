@@ -16,9 +16,9 @@ use super::{Reader, request::Http};
 /// Entries never expire, so create a new cache for each pass over the stacks or each observation. The steps of a run
 /// must never use a cache.
 #[derive(Clone, Default)]
-pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
+pub struct ResponseCache(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 
-impl Answers {
+impl ResponseCache {
     pub(super) async fn get_or_fetch<T: Clone + Send + Sync + 'static>(
         &self,
         key: String,
@@ -38,7 +38,7 @@ impl Reader {
     /// needed for its own facts, for its dry run, and for the comparison with its copy.
     pub(crate) fn with_secret_cache(&self) -> Self {
         let mut reader = self.clone();
-        reader.http.secrets = Some(Answers::default());
+        reader.http.secrets = Some(ResponseCache::default());
         reader
     }
 }
@@ -54,8 +54,8 @@ impl Http {
         let key = key.into();
         let request = Box::pin(request);
         async move {
-            match &self.answers {
-                Some(answers) => answers.get_or_fetch(key, request).await,
+            match &self.response_cache {
+                Some(cache) => cache.get_or_fetch(key, request).await,
                 None => request.await,
             }
         }
@@ -70,10 +70,10 @@ mod tests {
 
     #[tokio::test]
     async fn concurrent_and_later_callers_share_one_request() {
-        let answers = Answers::default();
+        let cache = ResponseCache::default();
         let request_count = Cell::new(0);
         let request = |key: &str| {
-            answers.get_or_fetch(key.to_owned(), async {
+            cache.get_or_fetch(key.to_owned(), async {
                 tokio::task::yield_now().await;
                 request_count.replace(request_count.get() + 1)
             })

@@ -11,7 +11,7 @@ use crate::{
         ownership::{adopt, field_owner},
     },
     value::object::Object,
-    world::observed::{Conflict, Proposal, Unread},
+    world::observed::{Conflict, DryRun, Unread},
 };
 
 impl Comparison {
@@ -39,14 +39,14 @@ impl Comparison {
                     .iter()
                     .any(|predecessor| predecessor.sets(&conflict.field, &conflict.manager))
         };
-        let mut response = observed.proposals.get(key);
-        while let Some(Proposal::Conflict { conflicts, forced }) = response
+        let mut response = observed.dry_runs.get(key);
+        while let Some(DryRun::Conflict { conflicts, forced }) = response
             && !conflicts.iter().any(|conflict| is_unresolved(&conflict))
         {
             response = Some(forced);
         }
         match response {
-            Some(Proposal::Accepted { object, warnings }) => {
+            Some(DryRun::Accepted { object, warnings }) => {
                 self.warnings.extend(
                     warnings
                         .iter()
@@ -54,20 +54,18 @@ impl Comparison {
                 );
                 return Some((Confidence::Verified, object.body.clone()));
             }
-            None | Some(Proposal::NamespaceMissing) => {
+            None | Some(DryRun::NamespaceMissing) => {
                 return Some((Confidence::Predicted, object.body.clone()));
             }
-            Some(Proposal::Conflict { conflicts, .. }) => {
+            Some(DryRun::Conflict { conflicts, .. }) => {
                 let unresolved = conflicts.iter().filter(is_unresolved);
                 let live = observed.live.object(key);
                 self.blocked
                     .extend(unresolved.map(|conflict| field_owner::conflict_reason(object, live, conflict)));
             }
-            Some(Proposal::Exists) => {}
-            Some(Proposal::Rejected { message, fields }) => {
-                self.block_rejected_object(object, message, fields)
-            }
-            Some(Proposal::Failed(reason)) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
+            Some(DryRun::Exists) => {}
+            Some(DryRun::Rejected { message, fields }) => self.block_rejected_object(object, message, fields),
+            Some(DryRun::Failed(reason)) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
         }
         None
     }

@@ -30,7 +30,7 @@ use crate::{
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
-pub fn settle(desired: &Desired, live: &Live) -> Desired {
+pub fn adjust_to_live(desired: &Desired, live: &Live) -> Desired {
     let wanted = with_live_settings(desired, live);
     let onward = wanted.onward.clone();
     let postpones_peer_tls = wanted.postpones_peer_tls;
@@ -41,15 +41,15 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(Desired { onward, postpones_peer_tls, ..kept }, live)
 }
 
-/// Predicts what [`settle`] will return when an upgrade reaches the later `version`. Assumes that the members run the
-/// pod template in `settled` by then.
-pub fn settle_for_later_version(settled: &Desired, version: Version, live: &Live) -> Desired {
-    let template = &settled.stateful_set.body["spec"]["template"];
-    with_live_fields(with_defaults_of(with_version(settled, version), template), live)
+/// Predicts what [`adjust_to_live`] will return when an upgrade reaches the later `version`. Assumes that the members run the
+/// pod template in `adjusted` by then.
+pub fn adjust_for_later_version(adjusted: &Desired, version: Version, live: &Live) -> Desired {
+    let template = &adjusted.stateful_set.body["spec"]["template"];
+    with_live_fields(with_defaults_of(with_version(adjusted, version), template), live)
 }
 
-/// Like `settle`, but uses this release's defaults. This is for plans that restart every member anyway.
-pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
+/// Like `adjust_to_live`, but uses this release's defaults. This is for plans that restart every member anyway.
+pub fn adjust_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(with_live_settings(desired, live), live)
 }
 
@@ -77,19 +77,19 @@ fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> 
     template["metadata"]["labels"].get(STACK_LABEL).map(|_| template)
 }
 
-fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
-    revocation::add_list(&mut settled, live);
-    settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
-    for rule in &mut settled.monitoring {
+fn with_live_fields(mut adjusted: Desired, live: &Live) -> Desired {
+    revocation::add_list(&mut adjusted, live);
+    adjusted.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
+    for rule in &mut adjusted.monitoring {
         let date = desired::expiry::covered_secrets(rule)
             .iter()
             .filter_map(|key| Some(certificate_in(live, key)?.not_after))
             .min();
         desired::expiry::set_expiry_date(rule, date);
     }
-    let tolerate = settled.stack.ownership.tolerate.clone();
-    let client_service = live.object(&settled.names.client_service());
-    for object in settled.objects_mut() {
+    let tolerate = adjusted.stack.ownership.tolerate.clone();
+    let client_service = live.object(&adjusted.names.client_service());
+    for object in adjusted.objects_mut() {
         limit_ranges::fit_to_limit_ranges(object, live);
         install::set_id(&mut object.body, install_id_for(&object.key, live));
         install::set_service_ip(&mut object.body, client_service);
@@ -101,11 +101,11 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
         }
     }
     // If another manager sets the memory limit, a `GOMEMLIMIT` derived from our limit would be wrong.
-    let etcd = settled.stateful_set.body.pointer_mut("/spec/template/spec/containers/0");
+    let etcd = adjusted.stateful_set.body.pointer_mut("/spec/template/spec/containers/0");
     if let Some(etcd) = etcd.filter(|etcd| etcd.pointer("/resources/limits/memory").is_none()) {
-        remove_go_memory_limit(&settled.stack, etcd);
+        remove_go_memory_limit(&adjusted.stack, etcd);
     }
-    settled
+    adjusted
 }
 
 /// Returns the install's ID for the object `key`, or `None` if the run has yet to create the journal. A recording has

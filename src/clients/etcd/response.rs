@@ -6,36 +6,36 @@ use crate::value::{
     url::without_login,
 };
 
-pub(super) fn parse_status(answer: proto::StatusResponse) -> Result<Status, Error> {
-    let header = require_header(answer.header)?;
+pub(super) fn parse_status(response: proto::StatusResponse) -> Result<Status, Error> {
+    let header = require_header(response.header)?;
     Ok(Status {
         cluster_id: Id(header.cluster_id),
         member_id: Id(header.member_id),
-        leader: Id(answer.leader),
-        role: role(answer.is_learner),
-        version: answer.version,
-        storage_version: answer.storage_version,
-        downgrade: answer.downgrade_info.filter(|info| info.enabled).map(|info| info.target_version),
-        db_size: answer.db_size,
-        db_size_in_use: answer.db_size_in_use,
-        db_size_quota: answer.db_size_quota,
-        raft_index: answer.raft_index,
+        leader: Id(response.leader),
+        role: role(response.is_learner),
+        version: response.version,
+        storage_version: response.storage_version,
+        downgrade: response.downgrade_info.filter(|info| info.enabled).map(|info| info.target_version),
+        db_size: response.db_size,
+        db_size_in_use: response.db_size_in_use,
+        db_size_quota: response.db_size_quota,
+        raft_index: response.raft_index,
         // Members older than 3.4 do not report the applied index.
-        raft_applied_index: if answer.raft_applied_index == 0 {
-            answer.raft_index
+        raft_applied_index: if response.raft_applied_index == 0 {
+            response.raft_index
         } else {
-            answer.raft_applied_index
+            response.raft_applied_index
         },
-        raft_term: answer.raft_term,
+        raft_term: response.raft_term,
         revision: header.revision,
-        errors: answer.errors,
+        errors: response.errors,
     })
 }
 
-pub(super) fn parse_membership(answer: proto::MemberListResponse) -> Result<Membership, Error> {
-    let mut members: Vec<Member> = answer.members.into_iter().map(parse_member).collect();
+pub(super) fn parse_membership(response: proto::MemberListResponse) -> Result<Membership, Error> {
+    let mut members: Vec<Member> = response.members.into_iter().map(parse_member).collect();
     members.sort_by(|a, b| a.peer_urls.cmp(&b.peer_urls));
-    Ok(Membership { cluster_id: Id(require_header(answer.header)?.cluster_id), members })
+    Ok(Membership { cluster_id: Id(require_header(response.header)?.cluster_id), members })
 }
 
 fn parse_member(member: proto::Member) -> Member {
@@ -46,8 +46,8 @@ fn parse_member(member: proto::Member) -> Member {
     Member { id: Id(id), name, peer_urls, client_urls, role: role(is_learner) }
 }
 
-pub(super) fn parse_alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
-    let mut alarms: Vec<Alarm> = answer.alarms.into_iter().map(parse_alarm).collect();
+pub(super) fn parse_alarms(response: proto::AlarmResponse) -> Vec<Alarm> {
+    let mut alarms: Vec<Alarm> = response.alarms.into_iter().map(parse_alarm).collect();
     alarms.sort();
     alarms
 }
@@ -73,15 +73,15 @@ pub(super) fn alarm_number(name: &str) -> Result<i32, Error> {
     known.or_else(|| name.parse().ok()).ok_or_else(unknown)
 }
 
-pub(super) fn added_member_id(answer: proto::MemberAddResponse) -> Result<Id, Error> {
-    answer
+pub(super) fn added_member_id(response: proto::MemberAddResponse) -> Result<Id, Error> {
+    response
         .member
         .map(|member| Id(member.id))
         .ok_or_else(|| Error::Ambiguous("etcd's response does not include the added member".to_owned()))
 }
 
-pub(super) fn first_entry(answer: proto::RangeResponse) -> Option<Entry> {
-    let proto::KeyValue { mod_revision, value, .. } = answer.kvs.into_iter().next()?;
+pub(super) fn first_entry(response: proto::RangeResponse) -> Option<Entry> {
+    let proto::KeyValue { mod_revision, value, .. } = response.kvs.into_iter().next()?;
     Some(Entry { value, mod_revision })
 }
 
@@ -124,8 +124,8 @@ mod tests {
     #[test]
     fn an_unknown_alarm_keeps_its_number() {
         let raised = |alarm| proto::AlarmMember { member_id: 5, alarm };
-        let answer = proto::AlarmResponse { header: None, alarms: vec![raised(9), raised(2), raised(1)] };
-        let names: Vec<String> = parse_alarms(answer).into_iter().map(|alarm| alarm.name).collect();
+        let response = proto::AlarmResponse { header: None, alarms: vec![raised(9), raised(2), raised(1)] };
+        let names: Vec<String> = parse_alarms(response).into_iter().map(|alarm| alarm.name).collect();
         assert_eq!(names, ["9", "CORRUPT", "NOSPACE"]);
         let numbers: Vec<i32> = names.iter().map(|name| alarm_number(name).unwrap()).collect();
         assert_eq!(numbers, [9, 2, 1]);
