@@ -45,10 +45,10 @@ use crate::{
     desired::Desired,
     value::{
         field::takeover::Predecessor,
+        key_restore::KeyChanges,
         member::{Alarm, Id, Member},
         message::Message,
         object::ObjectKey,
-        put_back::KeyChanges,
     },
     world::observed::{
         Inventory, Observed, ResolvedIntent, Target, Unread,
@@ -102,7 +102,9 @@ pub use data::data_dirs::with_reconciled_journal;
 pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
 pub(crate) use data::restore::{rebuild, recovering_pod, snapshot_objects_to_dry_run};
-pub(crate) use data::{backup_test, data_dirs, missing_keys, move_in, reconcile, served, vanished, way_back};
+pub(crate) use data::{
+    backup_choice, backup_test, data_dirs, missing_keys, move_in, reconcile, served, vanished,
+};
 pub use ending::destroy::takes_pvcs_along;
 pub use ending::end_of_stack::deletes;
 pub use finish::{Caller, PlanInputs, PlannedFile, plan};

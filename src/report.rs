@@ -97,14 +97,15 @@ pub enum Event {
     /// The run stopped early and left the cluster unavailable.
     ClusterDown {
         /// How to roll back instead of resuming, if that is possible.
-        way_back: Option<WayBack>,
+        #[serde(rename = "way_back")]
+        recovery_hint: Option<RecoveryHint>,
     },
 }
 
 /// How to roll back a run that left the cluster unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum WayBack {
+pub enum RecoveryHint {
     /// Cancel the restore with `--abandon`. The members have not been switched to the restored data yet.
     Abandon,
     /// Return to the old data with `--restore previous`.

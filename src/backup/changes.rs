@@ -10,7 +10,7 @@ use super::log::{self, Log, notes::Note, recipe, timeline};
 use crate::{
     clients::etcd::{Client, Ended, Written},
     value::{key::Key, member::Id, point::Point},
-    world::{observed::ancestry::Origin, rules::way_back::Judge},
+    world::{observed::ancestry::Origin, rules::backup_choice::Judge},
 };
 
 /// How far back from its end the change log is read by default.

@@ -24,7 +24,7 @@ use crate::{
     value::{
         canonical::hex, install::Install, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark,
     },
-    world::{observed::ancestry::Choice, rules::way_back::Judge},
+    world::{observed::ancestry::Choice, rules::backup_choice::Judge},
 };
 
 /// How long the restored etcd may take to start and read its data.

@@ -17,11 +17,11 @@ use crate::{
     stack::Stack,
     value::{
         key::Key,
+        key_restore::{Fate, KeyChanges, KeyRestore, NotCompared, Origin},
         limit,
         member::Id,
         message::{Message, message},
         point::Point,
-        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack},
     },
 };
 
@@ -71,11 +71,11 @@ impl From<snapshot::Error> for NotCompared {
 /// Compares the old keys with the cluster's keys at revision `planned_at`. Returns the differences and, only for
 /// `Purpose::Run`, the writes that restore the old keys.
 pub async fn compare(
-    asked: &PutBack,
+    asked: &KeyRestore,
     sources: Sources<'_>,
     purpose: Purpose,
 ) -> Result<(KeyChanges, Vec<KeyWrite>), NotCompared> {
-    let PutBack { prefix, overwrite, planned_at, cluster_id, .. } = asked;
+    let KeyRestore { prefix, overwrite, planned_at, cluster_id, .. } = asked;
     if let Some(member) = sources.member {
         let (found, _) = member.cluster_id_and_revision().await?;
         if let Some(planned) = cluster_id.filter(|planned| *planned != found) {
@@ -197,7 +197,7 @@ impl OldKeys {
 
 /// Reads the old keys from etcd's history, the change log or a snapshot. Also returns a description of the source.
 async fn read_old_keys(
-    asked: &PutBack,
+    asked: &KeyRestore,
     sources: Sources<'_>,
     purpose: Purpose,
 ) -> Result<(OldKeys, Message), NotCompared> {

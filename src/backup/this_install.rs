@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::Reader,
     desired::{Desired, Names, bootstrap_data_dir, restore_pod_uid, token},
     value::{install::Install, member::Id},
-    world::{observed::Lookup, rules::way_back::OwnClusters},
+    world::{observed::Lookup, rules::backup_choice::OwnClusters},
 };
 
 /// The settings from which etcd may have derived the cluster's ID.

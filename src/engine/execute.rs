@@ -31,8 +31,8 @@ use std::{
 use crate::{
     desired::Names,
     plan::{
-        Action, Plan, Precondition, Step, stops::stops_of_first_step,
-        vanished::first_step_after_data_is_destroyed, way_back::steps_until_restored_data_is_served,
+        Action, Plan, Precondition, Step, backup_choice::steps_until_restored_data_is_served,
+        stops::stops_of_first_step, vanished::first_step_after_data_is_destroyed,
     },
     report::{Event, Outcome, Report, describe},
     value::message::Message,
@@ -64,6 +64,7 @@ mod fake;
 mod grow;
 mod health;
 mod held;
+mod key_restore;
 mod leadership;
 mod live;
 mod maintain;
@@ -75,7 +76,6 @@ mod outage;
 mod precondition;
 mod progress;
 mod protect;
-mod put_back;
 mod read_volumes;
 mod record_bootstrap;
 mod record_certificates;
@@ -83,6 +83,7 @@ mod record_missing_keys;
 mod record_objects;
 mod record_run;
 mod record_served;
+mod recoverability;
 mod recreate;
 mod remove_field;
 mod remove_member;
@@ -99,7 +100,6 @@ mod template_change;
 mod unanswered;
 mod until;
 mod wait;
-mod way_back;
 mod world;
 
 pub use failure::Failure;

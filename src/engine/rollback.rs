@@ -15,7 +15,7 @@ use crate::{
         helm::{helm_revision, revision_before},
         rollback::{self, FailedRun, RollbackPlan},
     },
-    report::{Event, Outcome, ROLLED_BACK, Report, WayBack},
+    report::{Event, Outcome, ROLLED_BACK, RecoveryHint, Report},
     value::{
         command::Command,
         message::{Message, message},
@@ -53,7 +53,7 @@ pub async fn execute<W: World>(
     // A rollback may end an outage, so the outage is only reported afterwards.
     let mut outage = None;
     let mut hold_outage = |event| match event {
-        Event::ClusterDown { way_back } => outage = Some(way_back),
+        Event::ClusterDown { recovery_hint } => outage = Some(recovery_hint),
         event => events(event),
     };
     let run = execute_template_change(plan, names, world, options, stop, change, &mut hold_outage);
@@ -95,8 +95,8 @@ pub async fn execute<W: World>(
             Aftermath::LockLost(reason) => return Report { outcome: Outcome::LockLost(reason), ..report },
         }
     }
-    if let Some(way_back) = outage {
-        events(Event::ClusterDown { way_back });
+    if let Some(recovery_hint) = outage {
+        events(Event::ClusterDown { recovery_hint });
     }
     report
 }
@@ -151,7 +151,7 @@ async fn roll_back<W: World>(
 }
 
 /// Adds the advice for members that stay down because of the new pod template.
-fn advise_reverting(now: &Planned, details: &mut Vec<Message>, outage: &mut Option<Option<WayBack>>) {
+fn advise_reverting(now: &Planned, details: &mut Vec<Message>, outage: &mut Option<Option<RecoveryHint>>) {
     let roster = Roster::of(&now.desired.names, &now.observed);
     let Some(failed) = FailedStart::find(&now.desired, &now.observed.live, &roster) else { return };
     if failed.is_file_reverted() {
@@ -159,10 +159,10 @@ fn advise_reverting(now: &Planned, details: &mut Vec<Message>, outage: &mut Opti
     }
     details.push(failed.describe().into());
     details.push(message!("help: {fix}", fix = failed.describe_fix()));
-    if let Some(way_back @ None) = outage
+    if let Some(recovery_hint @ None) = outage
         && failed.has_errors()
     {
-        *way_back = Some(WayBack::Revert);
+        *recovery_hint = Some(RecoveryHint::Revert);
     }
 }
 

@@ -122,7 +122,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::Orphan { .. }
         | Action::Promote { .. }
         | Action::ProtectPvc { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }
@@ -178,7 +178,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::Orphan { .. }
         | Action::Promote { .. }
         | Action::ProtectPvc { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }

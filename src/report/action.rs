@@ -62,7 +62,7 @@ pub fn describe(action: &Action) -> String {
             format!("set the peer URLs of {name} to {}", peer_urls.join(" and "))
         }
         Action::ChangeAuth { change, .. } => change.to_string(),
-        Action::PutKeysBack { keys, .. } => format!("put back the keys{}", keys.prefix.under_prefix_phrase()),
+        Action::RestoreKeys { keys, .. } => format!("put back the keys{}", keys.prefix.under_prefix_phrase()),
         Action::Bind { binding, binds } => binding.describe(*binds),
         Action::Compact => "delete the old values of all keys".to_owned(),
         Action::Defragment { name, .. } => format!("defragment {name}"),

@@ -51,7 +51,7 @@ impl Version {
 
     /// Older releases that are only allowed while upgrading an adopted cluster to 3.5. They are needed because etcd
     /// must be upgraded one minor version at a time.
-    pub const ON_THE_WAY: [Self; 2] = [Self::new(3, 3, 27), Self::new(3, 4, 35)];
+    pub const INTERMEDIATE: [Self; 2] = [Self::new(3, 3, 27), Self::new(3, 4, 35)];
 
     /// Creates a version from its three numbers.
     pub const fn new(major: u16, minor: u16, patch: u16) -> Self {
@@ -92,8 +92,8 @@ impl Version {
     }
 
     /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.
-    pub fn is_on_the_way(self) -> bool {
-        Self::ON_THE_WAY.iter().any(|old| (old.major, old.minor) == (self.major, self.minor))
+    pub fn is_intermediate(self) -> bool {
+        Self::INTERMEDIATE.iter().any(|old| (old.major, old.minor) == (self.major, self.minor))
     }
 
     /// Returns true for 3.4 and older, which do not support some of the requests that this tool sends.
@@ -160,7 +160,7 @@ pub enum FlagSupport {
 /// Looks up whether `version` supports the flag `name`, given without leading dashes.
 pub fn flag_support(version: Version, name: &str) -> FlagSupport {
     // The table does not cover 3.3 and 3.4, but nearly all of their flags also exist in 3.5.
-    let version = if version.is_on_the_way() { Version::new(3, 5, 0) } else { version };
+    let version = if version.is_intermediate() { Version::new(3, 5, 0) } else { version };
     let minors = minors_with_flag(name);
     if minors.contains(&version.minor) {
         return FlagSupport::Yes;
@@ -266,7 +266,7 @@ pub fn gate_of_flag(flag: &str) -> Option<&'static str> {
 /// It also ignores all but the last `--feature-gates`. So from 3.6 on we pass a single `--feature-gates`, which also
 /// includes `extra_gates` (`Name=true,Other=false`).
 pub fn features(version: Version, on: &BTreeSet<Feature>, extra_gates: Option<&str>) -> Vec<String> {
-    if version.is_on_the_way() {
+    if version.is_intermediate() {
         return Vec::new();
     }
     if !version.has_feature_gates() {

@@ -4,6 +4,7 @@
 //! These modules work only on data that has already been read, and perform no I/O.
 
 pub(crate) mod admission;
+pub(crate) mod backup_choice;
 pub(crate) mod causes;
 pub(crate) mod certificates;
 pub(crate) mod finalizers;
@@ -25,4 +26,3 @@ pub(crate) mod space;
 pub(crate) mod starting;
 pub(crate) mod stop_hooks;
 pub(crate) mod stopping;
-pub(crate) mod way_back;

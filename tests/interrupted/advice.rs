@@ -187,7 +187,7 @@ impl OnCall {
             _ if says("no other cluster") => state.source.is_none(),
             // Where another fault blocks the way without the volume, they get the volume back.
             Remedy::ByHand { what } if says("right volume") => {
-                ["` rebuilds", "` recovers", "delete pvc/"].iter().any(|way| what.text().contains(way))
+                ["` rebuilds", "` recovers", "delete pvc/"].iter().any(|phrase| what.text().contains(phrase))
             }
             _ => return Err(format!("an unknown condition: {condition:?}")),
         })

@@ -61,8 +61,10 @@ impl State {
         if !self.clients.are_watched || !self.names.data_in_pods {
             return;
         }
-        let keys =
-            self.journal.as_ref().and_then(|journal| journal.unfinished()?.resolved_intent.put_back.as_ref());
+        let keys = self
+            .journal
+            .as_ref()
+            .and_then(|journal| journal.unfinished()?.resolved_intent.key_restore.as_ref());
         self.clients.expects_snapshot |= keys.is_some_and(|keys| keys.prefix.0.is_empty());
         self.clients.last_served.clear();
         self.acknowledged.clear();

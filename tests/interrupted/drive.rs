@@ -127,12 +127,12 @@ impl Goal {
                 || journal.and_then(|journal| journal.run).is_some_and(|run| {
                     // That has progressed since.
                     let maintained = plan.resolved_intent.maintained.clone();
-                    let ResolvedIntent { read, keys_are_back, .. } = plan.resolved_intent.clone();
+                    let ResolvedIntent { read, keys_restored, .. } = plan.resolved_intent.clone();
                     // A cluster that is forgotten leaves only the keys of its restore.
                     let forgotten =
-                        run.resolved_intent.put_back.as_ref().and(plan.resolved_intent.restore.clone());
+                        run.resolved_intent.key_restore.as_ref().and(plan.resolved_intent.restore.clone());
                     let restore = run.resolved_intent.restore.clone().or(forgotten);
-                    ResolvedIntent { maintained, read, keys_are_back, restore, ..run.resolved_intent }
+                    ResolvedIntent { maintained, read, keys_restored, restore, ..run.resolved_intent }
                         == plan.resolved_intent
                 });
         }

@@ -199,7 +199,7 @@ fn stale_bootstrap_config_map_does_not_start_old_data_without_an_allowance() {
     for restorer in [Caller::Person, Caller::EarlierRelease] {
         for also in [&[][..], &[Act::Apply], &[Act::DeleteJournal]] {
             let mut person = after_a_restore(3, restorer);
-            let acts = [&[Act::Hibernate, Act::PutBackConfigMap], also, &[Act::Hibernate]].concat();
+            let acts = [&[Act::Hibernate, Act::RestoreConfigMap], also, &[Act::Hibernate]].concat();
             does_all(&mut person, Caller::ChartJob, &acts);
             assert_eq!(person.world.leader(), None);
             assert_eq!(person.require_route_back(), Ok(()), "{}", person.diary.join("\n"));
@@ -223,7 +223,7 @@ fn wrong_data_directory_in_the_bootstrap_config_map_blocks_the_plan_and_suggests
 #[test]
 fn keeping_old_data_that_was_started_manually_requires_the_rollback_allowance() {
     let mut person = after_a_restore(1, Caller::Person);
-    does_all(&mut person, Caller::Person, &[Act::StopByHand, Act::PutBackConfigMap]);
+    does_all(&mut person, Caller::Person, &[Act::StopByHand, Act::RestoreConfigMap]);
     person.world.scale(1);
     person.world.let_time_pass(10);
     assert!(person.world.leader().is_some());
@@ -236,7 +236,7 @@ fn pvc_annotation_overrides_a_stale_journal_and_bootstrap_config_map() {
     let mut person = Person::with(3, false);
     does_all(&mut person, Caller::Person, &[Act::Apply]);
     let old_journal = person.world.read().journal.clone();
-    does_all(&mut person, Caller::Person, &[Act::Restore, Act::StopByHand, Act::PutBackConfigMap]);
+    does_all(&mut person, Caller::Person, &[Act::Restore, Act::StopByHand, Act::RestoreConfigMap]);
     person.world.by_hand(|state| state.journal = old_journal);
     assert!(person.world.plan().needs().rollback);
     assert_eq!(person.require_route_back(), Ok(()));
@@ -292,5 +292,5 @@ fn advice_has_no_dead_end_if_the_first_member_loses_its_pvc_during_a_restore_or_
 #[test]
 fn partly_restored_in_memory_cluster_does_not_serve_clients_without_approval() {
     killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::DeleteJournal, Act::Apply]);
-    killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::PutBack]);
+    killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::KeyRestore]);
 }

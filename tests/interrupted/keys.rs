@@ -10,7 +10,7 @@ use etcdctl_stack::{
     plan::{Intent, Restore},
     value::{
         key::Key,
-        put_back::{Fate, KeyChanges, PutBack},
+        key_restore::{Fate, KeyChanges, KeyRestore},
     },
 };
 
@@ -68,7 +68,7 @@ impl History {
         self.changes.iter().filter(|one| one.revision <= revision).map(|one| (&one.key, one)).collect()
     }
 
-    pub fn to_write(&self, asked: &PutBack) -> Vec<KeyWrite> {
+    pub fn to_write(&self, asked: &KeyRestore) -> Vec<KeyWrite> {
         let then = self.at(asked.planned_at);
         let keys: BTreeSet<&Key> = self.old.keys().chain(then.keys().copied()).collect();
         let write = |key: &Key| {
@@ -80,7 +80,7 @@ impl History {
         keys.into_iter().filter(|key| key.0.starts_with(&asked.prefix.0)).filter_map(write).collect()
     }
 
-    pub fn compare(&self, asked: &PutBack) -> KeyChanges {
+    pub fn compare(&self, asked: &KeyRestore) -> KeyChanges {
         let mut found = KeyChanges::default();
         for KeyWrite { key, value, seen } in self.to_write(asked) {
             let fate = value.map_or(Fate::Delete, |_| if seen == 0 { Fate::Create } else { Fate::Reset });
@@ -139,7 +139,7 @@ impl State {
     /// A client deletes the last key that has come back, and writes one that may not have.
     pub fn meddle(&mut self) {
         let run = self.journal.as_ref().and_then(|journal| journal.unfinished());
-        let Some(asked) = run.and_then(|run| run.resolved_intent.put_back.as_ref()) else { return };
+        let Some(asked) = run.and_then(|run| run.resolved_intent.key_restore.as_ref()) else { return };
         self.history.planned_at.get_or_insert(asked.planned_at);
         if self.found_by_clients && self.leader.is_some() {
             let back =

@@ -147,11 +147,11 @@ enum Is {
 #[test]
 fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
     let worlds = worlds();
-    let ways = [Is::Healthy, Is::Wiped, Is::WithoutPvc];
+    let states = [Is::Healthy, Is::Wiped, Is::WithoutPvc];
     let members = (2..=5).flat_map(|members| (0..members).map(move |ordinal| (members, ordinal)));
     let cases = members.flat_map(|(members, ordinal)| {
         let leaders = if ordinal == 0 { vec![0, 1] } else { vec![0, ordinal] };
-        leaders.into_iter().flat_map(move |leader| ways.map(|is| (members, ordinal, leader, is)))
+        leaders.into_iter().flat_map(move |leader| states.map(|is| (members, ordinal, leader, is)))
     });
     // Two members have no quorum if one has lost its data.
     let cases = cases.filter(|(members, _, _, is)| *members > 2 || matches!(is, Is::Healthy));

@@ -17,10 +17,10 @@ use etcdctl_stack::{
         certificate::{Handshake, Request, Side, Writes},
         field::revert::with_old_template,
         key::Key,
+        key_restore::KeyRestore,
         member::{Alarm, DataHash, Id, Membership, Status},
         metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
-        put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceState},
@@ -184,11 +184,11 @@ impl World for Simulator {
         self.read().secrets.get(key).cloned().map_or(Lookup::Absent, Lookup::Found)
     }
 
-    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+    async fn keys_to_write(&self, via: usize, keys: &KeyRestore) -> Result<Vec<KeyWrite>, Failure> {
         self.call("list keys", |state| state.served_by(via).map(|_| state.history.to_write(keys))).await
     }
 
-    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+    async fn changed_keys(&self, via: usize, keys: &KeyRestore) -> Result<BTreeSet<Key>, Failure> {
         let since = keys.planned_at;
         self.call("watch keys", |state| state.served_by(via).map(|_| state.history.changed(since))).await
     }

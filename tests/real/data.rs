@@ -2,6 +2,7 @@
 
 pub mod continuous;
 pub mod disagreeing;
+pub mod disaster_recovery;
 pub mod encrypted;
 pub mod ending;
 pub mod giving_up;
@@ -18,4 +19,3 @@ pub mod transfers;
 pub mod undoing;
 pub mod unseen;
 pub mod vanished;
-pub mod way_back;

@@ -7,7 +7,7 @@ pub mod in_pods;
 pub mod maintenance;
 pub mod membership;
 pub mod memory;
-pub mod put_back;
+pub mod reverted_template;
 pub mod reverting;
 pub mod rolling_back;
 pub mod upgrading;

@@ -37,8 +37,8 @@ fn combined_plan_only_roles_match_the_apply_role_except_for_listing_events() {
 #[test]
 fn base_plan_only_role_cannot_read_secrets_or_port_forward() {
     let first = permissions("deploy/plan-only.yaml");
-    let ways = ["get", "list", "watch", "patch", "update"].map(|verb| format!("{verb} secrets."));
-    assert!(!ways.iter().any(|way| first.contains(way)), "{first:?}");
+    let permissions = ["get", "list", "watch", "patch", "update"].map(|verb| format!("{verb} secrets."));
+    assert!(!permissions.iter().any(|permission| first.contains(permission)), "{first:?}");
     assert!(!first.iter().any(|one| one.contains("portforward")), "{first:?}");
 }
 

@@ -24,7 +24,7 @@ fn documented_network_policy_covers_the_pods_and_ports_of_a_stack() {
 
     let selector = &policy["spec"]["podSelector"]["matchExpressions"][0];
     let label = selector["key"].as_str().expect("a label");
-    let rules = ["ingress", "egress"].map(|way| policy["spec"][way].to_string()).concat();
+    let rules = ["ingress", "egress"].map(|direction| policy["spec"][direction].to_string()).concat();
     for pod in pods {
         assert!(
             selector["values"].as_array().expect("values").contains(&pod["metadata"]["labels"][label]),

@@ -105,7 +105,7 @@ fn missing_default_etcd_image_blocks_publishing_a_release() {
     let repository = parse_and_check("a.toml", file).expect("a good file").stack.image.repository;
     let newest = Version::MINORS.map(|minor| Version::newest(&format!("3.{minor}")).expect("a release"));
     let current = newest.map(|version| format!("{repository}:v{version}"));
-    let older = Version::ON_THE_WAY.map(|version| format!("gcr.io/etcd-development/etcd:v{version}"));
+    let older = Version::INTERMEDIATE.map(|version| format!("gcr.io/etcd-development/etcd:v{version}"));
     for image in current.iter().chain(&older) {
         let output = check(image);
         let said = String::from_utf8_lossy(&output.stderr);

@@ -34,7 +34,7 @@ use crate::{
     },
     world::{
         observed::{KnownSnapshot, Snapshots},
-        rules::way_back::{Judge, OwnClusters},
+        rules::backup_choice::{Judge, OwnClusters},
     },
 };
 

@@ -20,7 +20,7 @@ use crate::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
             ancestry::{Choice, KnownTimeline, Moment},
         },
-        rules::way_back::{Judge, Lineage, OwnClusters, snapshot_base_name},
+        rules::backup_choice::{Judge, Lineage, OwnClusters, snapshot_base_name},
     },
 };
 

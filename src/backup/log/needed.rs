@@ -6,7 +6,7 @@ use super::{
     catalog::{Catalog, name},
     retention::{newest_proven, oldest_needed_snapshot},
 };
-use crate::{backup::snapshot::Kept, value::install::Install, world::rules::way_back::Judge};
+use crate::{backup::snapshot::Kept, value::install::Install, world::rules::backup_choice::Judge};
 
 /// Why a snapshot must not be deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

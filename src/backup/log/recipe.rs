@@ -28,7 +28,7 @@ use crate::{
         message::{Message, message},
         point::{Point, format_utc_seconds},
     },
-    world::rules::way_back::Judge,
+    world::rules::backup_choice::Judge,
 };
 
 /// How many segments are read ahead.

@@ -20,7 +20,7 @@ use super::catalog::{Catalog, name};
 use crate::{
     backup::snapshot::{self, Kept},
     value::{install::Install, member::Id, retention::Policy},
-    world::rules::way_back::{Lineage, snapshot_base_name},
+    world::rules::backup_choice::{Lineage, snapshot_base_name},
 };
 
 /// The clock skew that we allow for between nodes.

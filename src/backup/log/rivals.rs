@@ -6,7 +6,7 @@
 use super::{Error, catalog::Catalog, timeline::Timeline};
 use crate::{
     value::{member::Id, point::Point},
-    world::rules::way_back::Judge,
+    world::rules::backup_choice::Judge,
 };
 
 impl Catalog {

@@ -18,7 +18,7 @@ use crate::{
     backup::{bucket, snapshot::Kept},
     stack::Address,
     value::{install::Install, member::DataHash},
-    world::rules::way_back::Lineage,
+    world::rules::backup_choice::Lineage,
 };
 
 /// How many times to check, a second apart, whether the log has caught up with a new snapshot.

@@ -12,7 +12,7 @@ use crate::{
         snapshot::{self, Confirmed, Place, marks},
     },
     value::member::Id,
-    world::rules::way_back::snapshot_base_name,
+    world::rules::backup_choice::snapshot_base_name,
 };
 
 /// The maximum number of snapshots per `RATE_LIMIT_WINDOW`. Repeated gaps could otherwise keep starting new timelines,

@@ -39,7 +39,7 @@ use crate::{
             Lookup,
             ancestry::{KnownTimeline, Origin},
         },
-        rules::way_back::{Judge, OwnClusters},
+        rules::backup_choice::{Judge, OwnClusters},
     },
 };
 

@@ -25,7 +25,7 @@ use crate::{
     value::point::Point,
     world::{
         observed::{Lookup, Snapshots},
-        rules::way_back::OwnClusters,
+        rules::backup_choice::OwnClusters,
     },
 };
 

@@ -15,7 +15,7 @@ use crate::{
     output::render::{self, live},
     plan::Plan,
     report::{
-        Event, Outcome, ROLLED_BACK, Report, WayBack,
+        Event, Outcome, ROLLED_BACK, RecoveryHint, Report,
         status::{self, MemberStatus},
     },
     value::{
@@ -45,7 +45,7 @@ pub struct Progress {
 #[derive(Clone, Copy)]
 struct Outage {
     /// How to roll back instead of resuming the run, if that is possible.
-    way_back: Option<WayBack>,
+    recovery_hint: Option<RecoveryHint>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -137,7 +137,9 @@ impl Progress {
             (Event::StepTransfer { transfer, .. }, Some(step)) => {
                 step.transfer = Some(transfer.clone()).filter(|transfer| !transfer.is_done());
             }
-            (Event::ClusterDown { way_back }, _) => self.outage.set(Some(Outage { way_back: *way_back })),
+            (Event::ClusterDown { recovery_hint }, _) => {
+                self.outage.set(Some(Outage { recovery_hint: *recovery_hint }))
+            }
             (Event::StepComplete { .. }, _) => *step = None,
             _ => {}
         }
@@ -237,10 +239,10 @@ impl Progress {
             if let Some(warning) = self.rolled_back.take().and_then(|event| render::event(&event, style)) {
                 self.say_rendered(&warning);
             }
-            if let Some(Outage { way_back }) = self.outage.get()
+            if let Some(Outage { recovery_hint }) = self.outage.get()
                 && !matches!(report.outcome, Outcome::LockLost(_))
             {
-                self.say_rendered(&render::cluster_down(way_back, self.end, target, flags, style));
+                self.say_rendered(&render::cluster_down(recovery_hint, self.end, target, flags, style));
             }
         }
     }

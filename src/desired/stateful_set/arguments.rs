@@ -48,7 +48,7 @@ fn listen_arguments(stack: &Stack, names: &Names) -> Vec<String> {
     let urls = |scheme: &str| format!("{scheme}://0.0.0.0:{}", ports.client);
     let listen_urls = match stack.tls.accept_plain {
         // On a shared port, etcd 3.4 sometimes routes plaintext connections to its TLS server.
-        true if stack.version.is_on_the_way() => urls("http"),
+        true if stack.version.is_intermediate() => urls("http"),
         true => format!("{},{}", urls("http"), urls(clients)),
         false => urls(clients),
     };

@@ -22,7 +22,7 @@ pub const GO_MEMORY_LIMIT: &str = "GOMEMLIMIT";
 pub fn etcd(stack: &Stack, names: &Names) -> Value {
     let ports = stack.ports;
     // etcd 3.3 and 3.4 only have `/health`, which fails without a quorum, so they get no liveness probe.
-    let is_old = stack.version.is_on_the_way();
+    let is_old = stack.version.is_intermediate();
     let (live, ready) = if is_old { ("/health", "/health") } else { ("/livez", "/readyz") };
     let mut requests = stack.resources.requests.clone();
     requests.extend(stack.resources.disk_for_data.map(|size| (DISK.to_owned(), size)));

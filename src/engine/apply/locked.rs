@@ -16,9 +16,9 @@ use crate::{
     plan::{
         Action, Caller, Intent, Plan, WarningCode,
         after_restore::{client_restart_warning, only_sets_users},
+        backup_choice::steps_until_restored_data_is_served,
         backup_test::{self, Verdict},
         settings_before,
-        way_back::steps_until_restored_data_is_served,
     },
     report::{Event, Outcome, Report, reasons, unfinished},
     value::message::{Message, message},
@@ -141,7 +141,7 @@ impl<'a> Locked<'a> {
         let options = Options { approved: digest.to_owned(), ..self.options.clone() };
 
         self.report_steps_before_lock(events);
-        if plan.resolved_intent.restore.is_none() && plan.resolved_intent.put_back.is_none() {
+        if plan.resolved_intent.restore.is_none() && plan.resolved_intent.key_restore.is_none() {
             // The pod that has listed the backups must not keep their PVC, or a member's place in a quota.
             self.world.end_relay_pod().await;
         }

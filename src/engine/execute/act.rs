@@ -84,7 +84,7 @@ impl<W: World> Run<'_, W> {
             Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
             Action::StageSnapshot { snapshot, pod } => self.stage_snapshot(snapshot, pod).await,
             Action::Restore { snapshot, pvc, pod } => self.restore(snapshot.as_ref(), pvc, pod).await,
-            Action::PutKeysBack { keys, max_request } => {
+            Action::RestoreKeys { keys, max_request } => {
                 Box::pin(self.restore_keys(keys, *max_request)).await
             }
             Action::EndPods { ordinals } => self.delete_orphaned_pods(ordinals).await,

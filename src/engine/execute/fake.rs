@@ -22,10 +22,10 @@ use crate::{
         binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
+        key_restore::KeyRestore,
         member::{Alarm, DataHash, Id, Member, Membership, Role, Status},
         metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
-        put_back::PutBack,
         quantity::Quantity,
         source::{Fence, Position, Question, SourceState},
         transfer::Transfer,
@@ -258,8 +258,8 @@ impl World for Fake {
         fn bind(&Binding, Binds) -> ();
         fn issue(&Object, &Request, Option<&ObjectKey>, Option<&str>, Writes, &[Conflict]) -> ();
         fn free_bytes(usize) -> u64;
-        fn keys_to_write(usize, &PutBack) -> Vec<KeyWrite>;
-        fn changed_keys(usize, &PutBack) -> BTreeSet<Key>;
+        fn keys_to_write(usize, &KeyRestore) -> Vec<KeyWrite>;
+        fn changed_keys(usize, &KeyRestore) -> BTreeSet<Key>;
         fn write_keys(usize, &[KeyWrite]) -> Vec<bool>;
         fn read_volume(&Object, Id, i64) -> OnVolume;
         fn send_snapshot(&ObjectKey, &SnapshotFile) -> ();

@@ -32,10 +32,10 @@ use crate::{
         binding::{Binding, Binds},
         certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
         key::Key,
+        key_restore::KeyRestore,
         member::{Alarm, DataHash, Id, Membership, Status},
         metrics::MemberMetrics,
         object::{Kind, Object, ObjectKey},
-        put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceState},
@@ -566,11 +566,11 @@ impl World for LiveWorld {
         self.send_member_request(via, ask).await?.or_fail(Failure::from)
     }
 
-    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+    async fn keys_to_write(&self, via: usize, keys: &KeyRestore) -> Result<Vec<KeyWrite>, Failure> {
         self.compute_key_writes(via, keys).await
     }
 
-    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+    async fn changed_keys(&self, via: usize, keys: &KeyRestore) -> Result<BTreeSet<Key>, Failure> {
         self.keys_changed_since_plan(via, keys).await
     }
 

@@ -11,7 +11,7 @@ use super::{Run, World};
 use crate::{
     desired::ORDINALS,
     plan::{Action, Plan, Step},
-    report::{Event, WayBack},
+    report::{Event, RecoveryHint},
     world::{
         observed::{Lookup, Pod, Trouble},
         rules::outage::{ExistingData, Outage, infer_outage},
@@ -50,16 +50,16 @@ impl<W: World> Run<'_, W> {
         let active = self.active_data_dir();
         let has_left_served_data = self.volumes.record.served.directories_other_than(active).next().is_some();
         let has_switched = self.journal.data_dir.is_some() && instead_of != Some(active);
-        let way_back = match instead_of {
-            None => lacks_image.then_some(WayBack::Revert),
+        let recovery_hint = match instead_of {
+            None => lacks_image.then_some(RecoveryHint::Revert),
             // `--restore previous` would resume this run.
             Some(_) if has_switched && plan.resolved_intent.is_rebuild() => None,
             Some(_) if has_switched || has_left_served_data => {
-                self.journal.previous().map(|_| WayBack::Previous)
+                self.journal.previous().map(|_| RecoveryHint::Previous)
             }
-            Some(_) => Some(WayBack::Abandon),
+            Some(_) => Some(RecoveryHint::Abandon),
         };
-        (self.events)(Event::ClusterDown { way_back });
+        (self.events)(Event::ClusterDown { recovery_hint });
     }
 
     /// Returns a note for each member that `step` has taken out of service and that will recover by itself.

@@ -18,10 +18,10 @@ use crate::{
         binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
+        key_restore::KeyRestore,
         member::{Alarm, DataHash, Id, Membership, Status},
         metrics::MemberMetrics,
         object::{Object, ObjectKey},
-        put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceState},
@@ -188,9 +188,9 @@ pub trait World {
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure>;
     /// Computes the writes needed to restore these keys, based on the cluster's state at the plan's revision.
-    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure>;
+    async fn keys_to_write(&self, via: usize, keys: &KeyRestore) -> Result<Vec<KeyWrite>, Failure>;
     /// The keys under the prefix that have been written or deleted since the revision of the plan.
-    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure>;
+    async fn changed_keys(&self, via: usize, keys: &KeyRestore) -> Result<BTreeSet<Key>, Failure>;
     /// Sends writes in one request through one voter. Returns `true` for each write that happened, and `false` for
     /// each write that was skipped because its key had changed.
     async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure>;

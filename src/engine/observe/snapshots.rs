@@ -9,7 +9,7 @@ use crate::{
     },
     plan::Intent,
     stack::Stack,
-    value::put_back::{KeyChanges, NotCompared, PutBack},
+    value::key_restore::{KeyChanges, KeyRestore, NotCompared},
     world::observed::{
         Live, Lookup, Snapshots,
         journal::{Ending, Run},
@@ -39,7 +39,7 @@ impl Backups<'_> {
 
 /// Compares the live keys with those that a partial or full restore would write.
 pub async fn compare_restored_keys(
-    (asked, is_whole): (PutBack, bool),
+    (asked, is_whole): (KeyRestore, bool),
     sources: Sources<'_>,
 ) -> Result<KeyChanges, NotCompared> {
     if asked.cluster_id.is_some() && sources.member.is_none() {

@@ -120,7 +120,7 @@ pub fn summarize_impact(plan: &Plan) -> String {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
         0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)
-            && plan.resolved_intent.put_back.is_some()
+            && plan.resolved_intent.key_restore.is_some()
             && plan.needs().rollback =>
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))

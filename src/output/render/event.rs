@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     plan::Ending,
-    report::{Event, Outcome, Report, WayBack},
+    report::{Event, Outcome, RecoveryHint, Report},
     value::{
         command::{Command, Target},
         message::Message,
@@ -135,14 +135,14 @@ pub fn report(
 /// Renders the warning that a run has left the cluster down. The suggested commands are never wrapped. `end` selects
 /// the subcommand that resumes the run, and `resume` holds its flags.
 pub fn cluster_down(
-    way_back: Option<WayBack>,
+    recovery_hint: Option<RecoveryHint>,
     end: Option<Ending>,
     target: &Target,
     resume: &[String],
     style: Style,
 ) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
-    for (purpose, command) in recovery_options(way_back, end, resume) {
+    for (purpose, command) in recovery_options(recovery_hint, end, resume) {
         let _infallible = writeln!(text, "  {purpose}:\n    {}", plain(&command.with_target(target).line()));
     }
     text
@@ -151,22 +151,22 @@ pub fn cluster_down(
 /// Returns a description and a command for each way to end the outage. `resume` holds the flags that resume
 /// the run.
 pub(super) fn recovery_options(
-    way_back: Option<WayBack>,
+    recovery_hint: Option<RecoveryHint>,
     end: Option<Ending>,
     resume: &[String],
 ) -> Vec<(&'static str, Command)> {
     let (verb, _) = run_wording(end).resume;
     let resume = Command::tool(verb).quoted_args(resume.to_vec());
-    let back = match way_back {
+    let back = match recovery_hint {
         None => None,
-        Some(WayBack::Abandon) => {
+        Some(RecoveryHint::Abandon) => {
             Some(("To start the members with their previous data", Command::tool(verb).arg("--abandon")))
         }
-        Some(WayBack::Previous) => Some((
+        Some(RecoveryHint::Previous) => Some((
             "To return to the previous data and discard all writes made since the restore",
             Command::tool(verb).syntax("--restore previous --allow-downtime --allow-rollback"),
         )),
-        Some(WayBack::Revert) => {
+        Some(RecoveryHint::Revert) => {
             return vec![("Correct or revert the edit in the stack file, and then run", resume)];
         }
     };

@@ -12,7 +12,7 @@ use crate::{
     plan::Plan,
     value::{
         key::Key,
-        put_back::{Fate, KeyChanges},
+        key_restore::{Fate, KeyChanges},
     },
 };
 

@@ -380,14 +380,14 @@ pub fn event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Ti
             );
         }
         Event::Warning { code, text } => return diagnostic_line(Diagnostic::warning(&code, text), now),
-        Event::ClusterDown { way_back } => {
-            let ways = recovery_options(way_back, end, &["ALLOWANCES".to_owned()])
+        Event::ClusterDown { recovery_hint } => {
+            let options = recovery_options(recovery_hint, end, &["ALLOWANCES".to_owned()])
                 .into_iter()
                 .map(|(purpose, command)| message!("{purpose}: {command}", purpose, command));
             return stopped_json(
                 "apply::cluster_down",
                 "the cluster is down",
-                Some(Message::join(ways, ". ")),
+                Some(Message::join(options, ". ")),
                 now,
             );
         }

@@ -183,7 +183,7 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         | Action::Orphan { .. }
         | Action::Promote { .. }
         | Action::ProtectPvc { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }

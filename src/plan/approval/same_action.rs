@@ -10,9 +10,9 @@ use crate::{
     value::{
         canonical::sha256,
         certificate::Writes,
+        key_restore::{KeyRestore, Origin},
         member::Id,
         object::{Kind, ObjectKey},
-        put_back::{Origin, PutBack},
     },
     world::observed::{Journal, Live, ResolvedIntent, journal::Run},
 };
@@ -74,13 +74,14 @@ pub fn hashes_for_digest(plan: &Draft, live: &Live) -> Vec<String> {
     hashes
 }
 
-/// Clears the checksum from each `PutKeysBack` action that reads the snapshot saved by `run`. The checksum was
+/// Clears the checksum from each `RestoreKeys` action that reads the snapshot saved by `run`. The checksum was
 /// not yet known when the plan was approved.
 fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
     let mut steps = steps.to_vec();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
-        if let Action::PutKeysBack { keys: PutBack { origin: Origin::Snapshot { sha256, .. }, .. }, .. } =
-            action
+        if let Action::RestoreKeys {
+            keys: KeyRestore { origin: Origin::Snapshot { sha256, .. }, .. }, ..
+        } = action
             && run.snapshot.as_ref().is_some_and(|saved| saved.sha256 == *sha256)
         {
             sha256.clear();
@@ -241,7 +242,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::DeletePvc { .. }
         | Action::Delete { .. }
         | Action::Restore { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::Release { .. }
         | Action::DeleteRecords
         | Action::DeleteNamespace { .. }

@@ -68,8 +68,11 @@ impl Comparison {
         }
         if before.is_disjoint(&after) {
             // etcd 3.4 and older cannot reliably serve TLS and plaintext on one port.
-            let upgrade =
-                if context.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
+            let upgrade = if context.desired.stack.version.is_intermediate() {
+                "upgrade to etcd 3.5. Then "
+            } else {
+                ""
+            };
             return self.blocked.push(
                 Blocked::because(
                     Code::ClientsCutOff,

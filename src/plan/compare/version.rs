@@ -66,7 +66,7 @@ impl Comparison {
             let between = if runs < wanted { runs.minor + 1 } else { runs.minor - 1 };
             let next = Version::newest(&format!("3.{between}"));
             let next =
-                next.or_else(|| Version::ON_THE_WAY.into_iter().find(|version| version.minor == between));
+                next.or_else(|| Version::INTERMEDIATE.into_iter().find(|version| version.minor == between));
             self.block(
                 Code::Upgrade,
                 format!(

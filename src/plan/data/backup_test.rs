@@ -57,7 +57,7 @@ pub fn must_pass(desired: &Desired, live: &Live, resolved_intent: &ResolvedInten
     backup.schedule.is_some()
         && !has_wrong_key
         && resolved_intent.restore.is_none()
-        && resolved_intent.put_back.is_none()
+        && resolved_intent.key_restore.is_none()
 }
 
 /// Returns the last backup test's failure, unless the CronJob has since saved a backup or the streamer has since

@@ -93,7 +93,7 @@ pub fn depends_on_private_keys(plan: &Draft, desired: &Desired, live: &Live, int
 fn step_that_relies_on_keys(plan: &Draft, desired: &Desired, live: &Live, intent: &Intent) -> Option<usize> {
     let restores = intent.restore.is_some()
         || plan.resolved_intent.restore.is_some()
-        || plan.resolved_intent.put_back.is_some();
+        || plan.resolved_intent.key_restore.is_some();
     if restores || intent.scope.is_some() || plan.steps.is_empty() {
         return None;
     }

@@ -9,7 +9,7 @@
 //! `--restore @100 --prefix /app/` creates `/app/a` again, and leaves `/app/b` alone. With `--overwrite`, it also
 //! resets `/app/b`, and needs `--allow-rollback`.
 
-use super::way_back;
+use super::backup_choice;
 use crate::{
     desired::{Desired, Names},
     plan::{
@@ -21,11 +21,13 @@ use crate::{
     },
     value::{
         key::Key,
+        key_restore::{
+            Fate, KeyChanges, KeyRestore, NotCompared, Origin, REQUEST, estimate_transaction_bytes,
+        },
         limit,
         message::{Message, message},
         options::option,
         point::WATCHES_FROM,
-        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, estimate_transaction_bytes},
         quantity::{Quantity, count},
     },
     world::{
@@ -48,37 +50,38 @@ pub fn is_key_restore_requested(desired: &Desired, intent: &Intent) -> bool {
         && is_key_restore(&desired.names, intent.prefix.as_ref())
 }
 
-struct KeyRestore {
-    request: Option<PutBack>,
+struct RequestedKeyRestore {
+    request: Option<KeyRestore>,
     /// Whether an unfinished run has already written the keys.
     is_done: bool,
 }
 
 /// Returns the key restore that the command line or an unfinished run requests. If the user repeats that run's
 /// command, the run's `planned_at` is kept.
-fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> KeyRestore {
+fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> RequestedKeyRestore {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.resolved_intent);
-    let unfinished = run.and_then(|run| run.put_back.clone());
-    let is_done = run.is_some_and(|run| run.keys_are_back);
+    let unfinished = run.and_then(|run| run.key_restore.clone());
+    let is_done = run.is_some_and(|run| run.keys_restored);
     let from_flags = if is_key_restore_requested(desired, intent) {
         request_from_flags(desired, observed, intent)
     } else {
         None
     };
     let Some(request) = from_flags else {
-        return KeyRestore { request: unfinished, is_done };
+        return RequestedKeyRestore { request: unfinished, is_done };
     };
     // Repeating the command must not restore keys that clients have deleted since the first attempt.
-    let is_same = |unfinished: &PutBack| {
+    let is_same = |unfinished: &KeyRestore| {
         (&unfinished.prefix, unfinished.overwrite, unfinished.origin.argument_and_identity().1)
             == (&request.prefix, request.overwrite, request.origin.argument_and_identity().1)
             && intent.planned_at.is_none_or(|typed| typed == unfinished.planned_at)
     };
     match unfinished.filter(is_same) {
-        Some(unfinished) => {
-            KeyRestore { request: Some(PutBack { origin: request.origin, ..unfinished }), is_done }
-        }
-        None => KeyRestore { request: Some(request), is_done: false },
+        Some(unfinished) => RequestedKeyRestore {
+            request: Some(KeyRestore { origin: request.origin, ..unfinished }),
+            is_done,
+        },
+        None => RequestedKeyRestore { request: Some(request), is_done: false },
     }
 }
 
@@ -86,7 +89,7 @@ fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent
 ///
 /// `--planned-at` defaults to the highest revision that a member reports. Without `--prefix`, all keys are
 /// overwritten.
-fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
+fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<KeyRestore> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
     let current_revision = match &observed.members {
         Members::Read(etcd_state) if cluster_id.is_some() => {
@@ -94,7 +97,7 @@ fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -
         }
         _ => None,
     };
-    Some(PutBack {
+    Some(KeyRestore {
         prefix: intent.prefix.clone().unwrap_or_default(),
         overwrite: intent.overwrite || intent.prefix.is_none(),
         origin: intent.restore.as_ref()?.key_restore_origin()?,
@@ -107,14 +110,14 @@ fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -
 /// quorum.
 ///
 /// The boolean is true if the comparison only previews the effect of a full restore, so no keys will be written.
-pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
+pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(KeyRestore, bool)> {
     let (request, is_preview) = match requested_key_restore(desired, observed, intent) {
         _ if intent.end.is_some() => return None,
         _ if intent.show_keys && !is_key_restore_requested(desired, intent) => {
             (request_from_flags(desired, observed, intent)?, true)
         }
-        KeyRestore { is_done: true, .. } => return None,
-        KeyRestore { request, .. } => (request?, false),
+        RequestedKeyRestore { is_done: true, .. } => return None,
+        RequestedKeyRestore { request, .. } => (request?, false),
     };
     let has_quorum = matches!(&observed.members, Members::Read(etcd_state) if etcd_state.linearizable);
     (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
@@ -127,9 +130,9 @@ pub fn resolve(
     intent: &Intent,
     resolved_intent: &mut ResolvedIntent,
 ) -> Option<Blocked> {
-    let KeyRestore { request, is_done } = requested_key_restore(desired, observed, intent);
-    resolved_intent.put_back = request;
-    resolved_intent.keys_are_back = is_done;
+    let RequestedKeyRestore { request, is_done } = requested_key_restore(desired, observed, intent);
+    resolved_intent.key_restore = request;
+    resolved_intent.keys_restored = is_done;
     let (reason, help) = match &intent.restore {
         _ if is_key_restore_requested(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
@@ -162,10 +165,10 @@ pub struct Planned {
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
 pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
     let PlanContext { observed, resolved_intent, .. } = context;
-    if resolved_intent.keys_are_back {
+    if resolved_intent.keys_restored {
         return Planned::default();
     }
-    let Some(request) = resolved_intent.put_back.as_ref() else {
+    let Some(request) = resolved_intent.key_restore.as_ref() else {
         return Planned::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
@@ -179,9 +182,10 @@ pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
-    let is_rollback = resets || request.cluster_id.is_none() && way_back::leaves_out_later_writes(context);
+    let is_rollback =
+        resets || request.cluster_id.is_none() && backup_choice::leaves_out_later_writes(context);
     let action =
-        Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(context).max_request };
+        Action::RestoreKeys { keys: request.clone(), max_request: effective_limits(context).max_request };
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(is_rollback.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
@@ -211,7 +215,7 @@ pub fn hide_names_unless_requested(plan: &mut Draft, intent: &Intent) {
 }
 
 /// Builds the step's title. If the keys were not compared, `changes` is `None` and the title has no key counts.
-fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
+fn step_title(request: &KeyRestore, changes: Option<&KeyChanges>) -> String {
     let back = changes.map_or("the keys".to_owned(), |changes| count(changes.create + changes.reset, "key"));
     let deleted = changes.map_or(0, |changes| changes.delete);
     let deleted =
@@ -274,7 +278,7 @@ fn cannot_restore(reason: impl Into<Message>, help: impl Into<Help>) -> Blocked 
 
 /// Checks the preconditions for restoring keys, such as a quorum and a recent enough etcd, and returns the first that
 /// fails. `check_size_limits` checks the size limits.
-fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Blocked> {
+fn check_preconditions(context: PlanContext<'_>, request: &KeyRestore) -> Option<Blocked> {
     let PlanContext { desired, observed, roster, .. } = context;
     let oldest = roster
         .etcd_state
@@ -283,7 +287,7 @@ fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Bl
     let is_stopped = context.bootstrapped && observed.members == Members::NotRunning;
     if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
-        let help = if run.is_some_and(|run| run.resolved_intent.put_back.is_some()) {
+        let help = if run.is_some_and(|run| run.resolved_intent.key_restore.is_some()) {
             message!(
                 "run {abandon} to discard the unfinished run. Once the cluster has a quorum, restore the \
                  keys again",
@@ -352,10 +356,10 @@ fn check_preconditions(context: PlanContext<'_>, request: &PutBack) -> Option<Bl
 
 /// Explains why the keys could not be compared. If etcd has compacted a required revision, the help gives a new
 /// `plan` command, which uses the unfinished run's snapshot where possible.
-fn comparison_error(context: PlanContext<'_>, request: &PutBack, why: &NotCompared) -> Blocked {
-    let PutBack { prefix, overwrite, origin, planned_at, .. } = request;
+fn comparison_error(context: PlanContext<'_>, request: &KeyRestore, why: &NotCompared) -> Blocked {
+    let KeyRestore { prefix, overwrite, origin, planned_at, .. } = request;
     let run = context.observed.live.journal.found().and_then(|journal| journal.unfinished());
-    let run = run.filter(|run| run.resolved_intent.put_back.as_ref() == Some(request));
+    let run = run.filter(|run| run.resolved_intent.key_restore.as_ref() == Some(request));
     let plan_again = |from: &str| {
         let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
         Command::plan(Intent {

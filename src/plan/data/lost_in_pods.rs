@@ -11,7 +11,7 @@
 use crate::{
     plan::{
         Blocked, Code, Command, Ending, Help, Intent, Warning, WarningCode,
-        data::way_back,
+        data::backup_choice,
         model::{context::PlanContext, facts::recorded_cluster},
     },
     value::{
@@ -97,7 +97,7 @@ pub fn total_outage_advice(context @ PlanContext { desired, observed, .. }: Plan
     if let Some(help) = check_unsaved_data(context).and_then(|reason| reason.help) {
         return help;
     }
-    let advice = way_back::help(desired, &observed.live).unwrap_or_else(|| {
+    let advice = backup_choice::help(desired, &observed.live).unwrap_or_else(|| {
         let destroy = Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() };
         message!(
             "{no_snapshot}. If you have a snapshot elsewhere, use {restore}. For an empty cluster, start \
@@ -135,7 +135,7 @@ pub fn check_quorum_recoverable(context: PlanContext<'_>) -> Option<Blocked> {
     let help = match roster.most_up_to_date_voter() {
         Some(member)
             if let Some(newer_backup) =
-                way_back::block_if_backup_is_newer(context, member.response()?.revision) =>
+                backup_choice::block_if_backup_is_newer(context, member.response()?.revision) =>
         {
             newer_backup.help?
         }

@@ -7,7 +7,7 @@
 use crate::{
     desired::{Desired, MISSING_KEYS},
     plan::{Command, Warning, WarningCode},
-    value::{message::message, put_back::PutBack},
+    value::{key_restore::KeyRestore, message::message},
     world::observed::{Journal, Live, ResolvedIntent},
 };
 
@@ -26,7 +26,7 @@ fn snapshot_from_annotation<'a>(desired: &Desired, live: &'a Live) -> Option<&'a
     live.object(&desired.names.peer_service())?.annotation(MISSING_KEYS)
 }
 
-fn unfinished_key_restore(live: &Live) -> Option<&PutBack> {
+fn unfinished_key_restore(live: &Live) -> Option<&KeyRestore> {
     live.journal.found().and_then(Journal::keys_to_restore_into_new_cluster)
 }
 
@@ -36,7 +36,7 @@ pub fn command(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent)
     // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.
     let unfinished = unfinished_key_restore(live)
         .filter(|keys| keys.prefix.0.is_empty() || snapshot_from_annotation(desired, live).is_none());
-    let restores_missing_keys = |keys: &PutBack| match unfinished {
+    let restores_missing_keys = |keys: &KeyRestore| match unfinished {
         Some(unfinished) => {
             keys.origin.argument_and_identity().1 == unfinished.origin.argument_and_identity().1
                 && unfinished.prefix.0.starts_with(&keys.prefix.0)
@@ -44,7 +44,7 @@ pub fn command(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent)
         None => keys.origin.argument_and_identity().0 == origin && keys.prefix.0.is_empty(),
     };
     if resolved_intent.restore.is_some()
-        || resolved_intent.put_back.as_ref().is_some_and(restores_missing_keys)
+        || resolved_intent.key_restore.as_ref().is_some_and(restores_missing_keys)
     {
         return None;
     }

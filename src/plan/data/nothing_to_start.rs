@@ -5,9 +5,8 @@
 //! never suggests deleting the journal, which may be the only record of that data.
 
 use super::{
-    move_in,
+    backup_choice, move_in,
     restore::{has_lost_restored_volume, previous},
-    way_back,
 };
 use crate::{
     plan::{
@@ -60,7 +59,7 @@ fn recovery_help(PlanContext { desired, observed, .. }: PlanContext<'_>, journal
     if journal.unfinished().is_some_and(|run| run.resolved_intent.move_source_id().is_some()) {
         return move_in::lost_copy_advice(move_in::CopyWrites::Possible);
     }
-    way_back::help(desired, &observed.live).unwrap_or_else(|| {
+    backup_choice::help(desired, &observed.live).unwrap_or_else(|| {
         message!("restore a snapshot with {restore}", restore = Command::restore_with_placeholder())
     })
 }

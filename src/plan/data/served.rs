@@ -33,20 +33,20 @@ pub struct Gap {
     /// A phrase naming the data that the members would serve, and the data that may be newer.
     pub what: String,
     /// The flags that switch back to the newer data, or `None` if that is not possible.
-    pub way_back: Option<Intent>,
+    pub switch_back: Option<Intent>,
 }
 
 impl Gap {
     /// Describes the missing data and how to return to it. `start` begins the sentence, as in "this plan starts".
     pub fn of(&self, start: &str) -> Message {
-        let way = match &self.way_back {
+        let advice = match &self.switch_back {
             Some(intent) => switch_back_advice(intent.clone()),
             None => message!(
                 "{backups} lists the snapshots, which may have those writes",
                 backups = Command::tool("backups"),
             ),
         };
-        message!("{start} {what}. {way}", start, what = self.what, way)
+        message!("{start} {what}. {advice}", start, what = self.what, advice)
     }
 }
 
@@ -87,14 +87,14 @@ fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<G
                 "the data in the directory `{data_dir}`, which may be older than the data that clients last \
                  used: {why}"
             );
-            return Some(Gap { what, way_back: None });
+            return Some(Gap { what, switch_back: None });
         }
     };
     let journal = live.journal.found()?;
     let left_out = describe_omitted_data(journal, &record, &data_dir)?;
     Some(Gap {
         what: format!("{}, and not {left_out}", describe_data_dir_contents(journal, &record, &data_dir)),
-        way_back: previous::switch_back_intent(desired, live),
+        switch_back: previous::switch_back_intent(desired, live),
     })
 }
 
@@ -122,8 +122,8 @@ pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<
         ));
     }
     gap.or_else(|| {
-        let way_back = switch_back_advice(previous::switch_back_intent(desired, live)?);
-        Some(message!("a restore is unfinished. {way_back}", way_back))
+        let advice = switch_back_advice(previous::switch_back_intent(desired, live)?);
+        Some(message!("a restore is unfinished. {advice}", advice))
     })
 }
 
@@ -148,7 +148,7 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
     }
     let writes = match (
         plan.resolved_intent.restore.as_ref().map(|restore| &restore.source),
-        &plan.resolved_intent.put_back,
+        &plan.resolved_intent.key_restore,
     ) {
         (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
         (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
@@ -290,7 +290,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::Orphan { .. }
         | Action::Promote { .. }
         | Action::ProtectPvc { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }

@@ -10,13 +10,13 @@
 use crate::{
     desired::Desired,
     plan::{
-        Action, Cost, Draft, Ending, Step, Warning, WarningCode, data::way_back,
+        Action, Cost, Draft, Ending, Step, Warning, WarningCode, data::backup_choice,
         model::facts::recorded_cluster,
     },
     value::message::message,
     world::{
         observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
-        rules::way_back::Judge,
+        rules::backup_choice::Judge,
     },
 };
 
@@ -26,7 +26,7 @@ pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     if !is_stack_absent(desired, live) {
         return None;
     }
-    let choices = way_back::judge(desired, live).choices;
+    let choices = backup_choice::judge(desired, live).choices;
     choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
@@ -45,13 +45,13 @@ fn has_bootstrap_begun(live: &Live) -> bool {
 
 /// Returns true if the plan begins the bootstrap of a cluster, and restores no data into it.
 pub fn creates_empty_cluster(plan: &Draft, live: &Live) -> bool {
-    let restores = plan.resolved_intent.restore.is_some() || plan.resolved_intent.put_back.is_some();
+    let restores = plan.resolved_intent.restore.is_some() || plan.resolved_intent.key_restore.is_some();
     plan.steps.iter().any(Step::begins_bootstrap) && !restores && !has_bootstrap_begun(live)
 }
 
 /// Returns the newest backup that has data which this stack may have lost.
 pub fn newest_backup_of_lost_data(live: &Live) -> Option<KnownSnapshot> {
-    way_back::backups_of_lost_data(live)
+    backup_choice::backups_of_lost_data(live)
         .found
         .into_iter()
         .max_by_key(|backup| (backup.saved_at, backup.revision))
@@ -87,8 +87,8 @@ impl Draft {
 }
 
 fn lost_data_warning(live: &Live) -> Option<Warning> {
-    let lost = way_back::backups_of_lost_data(live);
-    let message = match way_back::help_for_choices(&Judge::of(&lost)) {
+    let lost = backup_choice::backups_of_lost_data(live);
+    let message = match backup_choice::help_for_choices(&Judge::of(&lost)) {
         Some(help) => message!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
              that data back, {help}",
@@ -118,7 +118,7 @@ fn other_backups_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     Some(WarningCode::EmptyClusterAfterDestroy.warning(message!(
         "this plan creates an empty cluster. There are snapshots of a stack with this name that was \
          destroyed, or is in another Kubernetes cluster. To start with that data instead, {help}",
-        help = way_back::help(desired, live)?,
+        help = backup_choice::help(desired, live)?,
     )))
 }
 

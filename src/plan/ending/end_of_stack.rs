@@ -140,7 +140,7 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::MoveIn { .. }
         | Action::Promote { .. }
         | Action::ProtectPvc { .. }
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::ReadVolumes { .. }
         | Action::RecordCluster
         | Action::RecordMember { .. }

@@ -46,7 +46,7 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
         return None;
     }
     let gap = served::find_missing_writes(desired, observed)?;
-    let way_back = Command::apply(gap.way_back?);
+    let switch_back = Command::apply(gap.switch_back?);
     let finish = Command::plain_apply();
     Some(Blocked::because(
         Code::UnfinishedRestore,
@@ -55,8 +55,8 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
             gap.what
         ),
         message!(
-            "{way_back} returns to the data from before the restore, and {finish} finishes the restore",
-            way_back,
+            "{switch_back} returns to the data from before the restore, and {finish} finishes the restore",
+            switch_back,
             finish,
         ),
     ))
@@ -66,7 +66,7 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
 /// returns `None` for a `--move-in` that has no unfinished stage recorded.
 fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
-    let (reason, way_on) = match Unfinished::of(desired, observed) {
+    let (reason, advice) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
         Some(moving) => (moving.describe(), moving.finish_or_abandon_advice().message()),
         None if run.resolved_intent.move_source_id().is_some()
@@ -77,7 +77,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
         None => {
             let is_pending = restore::pending(desired, &observed.live, &run.resolved_intent).is_some();
             let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
-            let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.way_back);
+            let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.switch_back);
             let undo = undo.map(|intent| message!(", or undo it with {undo}", undo = Command::apply(intent)));
             (
                 "a restore is unfinished, and the cluster does not appear to be serving clients".to_owned(),
@@ -92,7 +92,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
     Some(Blocked::because(
         Code::UnfinishedRestore,
         reason,
-        message!("{way_on}. {anyway} releases the stack as it is", way_on, anyway),
+        message!("{advice}. {anyway} releases the stack as it is", advice, anyway),
     ))
 }
 

@@ -13,7 +13,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::{backup_pvc, encryption, restore, way_back},
+        data::{backup_choice, backup_pvc, encryption, restore},
         empty::empty,
         members::{evidence, membership::Moves, protect},
         model::{context::PlanContext, removal::Removal},
@@ -197,7 +197,7 @@ impl Parts<'_> {
         warnings.extend(evidence::warnings(roster));
         warnings.extend(plaintext_stage::warning(desired));
         warnings.extend(protect::unprotected_pods_warning(&inputs));
-        warnings.extend(way_back::newer_backup_warnings(context));
+        warnings.extend(backup_choice::newer_backup_warnings(context));
         warnings.extend(after_restore::client_restart_warning(desired, observed, resolved_intent));
         warnings.extend(encryption::warning(context));
         warnings.extend(new_defaults::data_loss_warnings(desired));

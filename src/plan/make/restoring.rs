@@ -18,10 +18,9 @@ use crate::{
         actions::Inputs,
         compare::Comparison,
         data::{
-            data_dirs, keys, move_in,
+            backup_choice, data_dirs, keys, move_in,
             restore::{self, Delivery, Remains, previous, rebuild},
             snapshot::Snapshot,
-            way_back,
         },
         members::{
             budget,
@@ -176,7 +175,7 @@ fn build_restore_state(
         to_copy: rebuild::volumes_to_copy(context),
         is_rollback: !restored.is_rebuild()
             && (data_dirs::would_replace_used_data(desired, live)
-                || way_back::leaves_out_later_writes(context)),
+                || backup_choice::leaves_out_later_writes(context)),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

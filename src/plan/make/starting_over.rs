@@ -21,7 +21,7 @@ use crate::{
     plan::{
         Action, Blocked, Code, Command, Cost, Draft, Expects, Intent, Precondition, Restore, Step, Wait,
         WarningCode,
-        data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
+        data::{backup_choice, lost_in_pods, restore::stalled, snapshot::Snapshot},
         members::{cluster_health, evidence},
         model::{context::PlanContext, facts::recorded_cluster},
         objects::between_moves::with_live_membership,
@@ -83,8 +83,8 @@ pub fn requested_recovery(
     // receiving the keys, it needs another recovery.
     let is_filling_new_cluster = |run: &ResolvedIntent| {
         run.restore.is_none()
-            && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
-            && (!run.keys_are_back || roster.has_quorum())
+            && run.key_restore.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
+            && (!run.keys_restored || roster.has_quorum())
     };
     Some(if run.is_some_and(is_filling_new_cluster) {
         Recovery::Begun
@@ -119,7 +119,7 @@ pub fn plan(
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
     let refusal = block_unsafe_recovery(context).or_else(|| block_if_survivors_unsuitable(context, saved));
     let teardown = teardown_steps(context, saved);
-    plan.warnings.extend(way_back::newer_backup_warnings(context));
+    plan.warnings.extend(backup_choice::newer_backup_warnings(context));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, teardown);
     plan.warnings.push(WarningCode::OnlyKeysRecovered.warning(KEYS_ONLY_WARNING));
@@ -210,7 +210,7 @@ fn block_if_survivors_unsuitable(
             lost_in_pods::total_outage_advice(context),
         ));
     };
-    if let Some(reason) = way_back::block_if_backup_is_newer(context, newest_revision) {
+    if let Some(reason) = backup_choice::block_if_backup_is_newer(context, newest_revision) {
         return Some(reason);
     }
     let member = roster.most_up_to_date_voter()?;

@@ -464,8 +464,8 @@ fn blocked_by_version_skew(etcd_state: &EtcdState, size: usize) -> Option<Blocke
     let all: Vec<String> = responses().map(|(name, status)| format!("{name} {}", status.version)).collect();
     // Allow version skew while adopting a cluster that runs 3.3 or 3.4. Such a cluster is upgraded and gets its volumes
     // at the same time.
-    let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
-    let adopts = responses().any(|(_, status)| is_on_the_way(status));
+    let is_intermediate = |status: &Status| status.version.parse().is_ok_and(Version::is_intermediate);
+    let adopts = responses().any(|(_, status)| is_intermediate(status));
     (minors.len() > 1 && !adopts).then(|| {
         Blocked::because(
             Code::VersionSkew,

@@ -2,7 +2,7 @@
 
 pub use crate::value::intent::{Intent, Restore, Scope};
 use crate::{
-    value::put_back::Origin,
+    value::key_restore::Origin,
     world::observed::{
         Journal, Live, ResolvedIntent,
         journal::{Run, Source},
@@ -14,7 +14,7 @@ impl Intent {
     /// off `show_keys`.
     pub(crate) fn pin_key_revision(&mut self, planned: &ResolvedIntent) {
         let keys =
-            self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
+            self.restore.as_ref().and(planned.key_restore.as_ref()).filter(|keys| keys.cluster_id.is_some());
         self.planned_at = self.planned_at.or(keys.map(|keys| keys.planned_at));
         self.show_keys = false;
     }

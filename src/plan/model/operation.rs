@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::intent::{Intent, Restore};
 use crate::{
     value::{
+        key_restore::KeyRestore,
         object::{Kind, Named},
-        put_back::PutBack,
         shell::quoted,
     },
     world::observed::{ResolvedIntent, journal::Source},
@@ -142,7 +142,7 @@ pub const OPERATIONS: &[Operation] = &[
         },
         recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
-            None => to_strings(run.put_back.iter().map(|keys| keys.origin.argument_and_identity().1)),
+            None => to_strings(run.key_restore.iter().map(|keys| keys.origin.argument_and_identity().1)),
             other => description_if(matches!(other, Some(Source::DataDir(_) | Source::Rebuild)), "previous"),
         },
         describe: |run| match restore_source(run) {
@@ -158,17 +158,17 @@ pub const OPERATIONS: &[Operation] = &[
         waits_for_restore: true,
         typed: |intent| flags_with_values(&intent.prefix),
         recorded: |run| {
-            to_strings(run.put_back.iter().map(|keys| &keys.prefix).filter(|prefix| !prefix.0.is_empty()))
+            to_strings(run.key_restore.iter().map(|keys| &keys.prefix).filter(|prefix| !prefix.0.is_empty()))
         },
         describe: |run| {
-            let words = |keys: &PutBack| {
+            let words = |keys: &KeyRestore| {
                 format!(
                     "put back the keys{} from {}",
                     keys.prefix.under_prefix_phrase(),
                     keys.origin.argument_and_identity().0
                 )
             };
-            run.put_back.iter().map(words).collect()
+            run.key_restore.iter().map(words).collect()
         },
     },
     Operation {
@@ -184,7 +184,7 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: true,
         typed: |intent| flags_with_values(intent.planned_at),
-        recorded: |run| to_strings(run.put_back.iter().map(|keys| keys.planned_at)),
+        recorded: |run| to_strings(run.key_restore.iter().map(|keys| keys.planned_at)),
         describe: |_| Vec::new(),
     },
     Operation {
@@ -271,7 +271,7 @@ fn restore_source(run: &ResolvedIntent) -> Option<&Source> {
 }
 
 fn overwrites_keys(run: &ResolvedIntent) -> bool {
-    run.put_back.as_ref().is_some_and(|keys| keys.overwrite)
+    run.key_restore.as_ref().is_some_and(|keys| keys.overwrite)
 }
 
 fn to_strings(all: impl IntoIterator<Item: ToString>) -> Vec<String> {

@@ -40,7 +40,7 @@ pub fn objects_to_dry_run(desired: &Desired, live: &Live) -> Vec<Object> {
 fn is_recreated(live: &Live, object: &Object) -> bool {
     let found = live.object(&object.key);
     let unchangeable = found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
-    unchangeable.iter().any(|field| field.way == immutable::WayOut::Recreate)
+    unchangeable.iter().any(|field| field.fallback == immutable::UpdateFallback::Recreate)
         || found.is_some_and(|found| immutable::is_recreated_on_adoption(object, found))
 }
 

@@ -31,7 +31,7 @@ use crate::{
 
 /// How to handle a field that cannot be updated in place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WayOut {
+pub enum UpdateFallback {
     /// Delete the StatefulSet but not its pods; the new one adopts them.
     AroundPods,
     /// Delete the object and create it again.
@@ -50,17 +50,19 @@ pub struct Unchangeable {
     /// The desired value.
     pub after: Option<Value>,
     /// How to handle the difference.
-    pub way: WayOut,
+    pub fallback: UpdateFallback,
 }
 
-const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, WayOut); 4] = [
-    ("volumeClaimTemplates", WayOut::AroundPods),
-    ("podManagementPolicy", WayOut::AroundPods),
+const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, UpdateFallback); 4] = [
+    ("volumeClaimTemplates", UpdateFallback::AroundPods),
+    ("podManagementPolicy", UpdateFallback::AroundPods),
     (
         "serviceName",
-        WayOut::Refuse("new pods would get DNS names that differ from the peer URLs registered in etcd"),
+        UpdateFallback::Refuse(
+            "new pods would get DNS names that differ from the peer URLs registered in etcd",
+        ),
     ),
-    ("selector", WayOut::Refuse("its pods do not match the new selector, and would be orphaned")),
+    ("selector", UpdateFallback::Refuse("its pods do not match the new selector, and would be orphaned")),
 ];
 
 /// Returns every immutable field that differs between `wanted` and `live`.
@@ -98,10 +100,14 @@ pub fn is_recreated_on_adoption(wanted: &Object, live: &Object) -> bool {
 fn stateful_set_field_changes(
     wanted: &Object,
     live: &Object,
-    (field, way): (&str, WayOut),
+    (field, fallback): (&str, UpdateFallback),
 ) -> Vec<Unchangeable> {
     // When we adopt another tool's StatefulSet, we find its pods with the new selector, so the selector may change.
-    let way = if field == "selector" && live.label(STACK_LABEL).is_none() { WayOut::AroundPods } else { way };
+    let fallback = if field == "selector" && live.label(STACK_LABEL).is_none() {
+        UpdateFallback::AroundPods
+    } else {
+        fallback
+    };
     let part = |object: &Object| {
         normalize_pvc_templates(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default())
     };
@@ -122,18 +128,18 @@ fn stateful_set_field_changes(
             path: format!("spec.{field}[{name}].metadata"),
             before: Some(json!(live_metadata)),
             after: Some(json!(wanted_metadata)),
-            way,
+            fallback,
         });
     let is_unset_by_other_tool = live.label(STACK_LABEL).is_none() && before.is_null();
-    let way = if is_unset_by_other_tool || has_same_pvc_names(field, &before, &after) {
-        way
+    let fallback = if is_unset_by_other_tool || has_same_pvc_names(field, &before, &after) {
+        fallback
     } else if before.is_null() || after.is_null() {
         REFUSE_STORAGE_SWITCH
     } else {
         REFUSE_PVC_RENAME
     };
     let wrap_in_spec = |value: Value| json!({ "spec": { field: value } });
-    let keeps_pvcs = way == WayOut::AroundPods;
+    let keeps_pvcs = fallback == UpdateFallback::AroundPods;
     change::differences(&wrap_in_spec(before), &wrap_in_spec(after))
         .into_iter()
         .filter(|difference| {
@@ -144,7 +150,7 @@ fn stateful_set_field_changes(
         .filter(|difference| !keeps_pvcs || !difference.path.contains("].metadata.annotations"))
         .map(|Difference { path, before, after }| {
             let value = |part: Option<Part>| part.map(|part| part.value);
-            Unchangeable { path, before: value(before), after: value(after), way }
+            Unchangeable { path, before: value(before), after: value(after), fallback }
         })
         .chain(relabelled)
         .collect()
@@ -155,13 +161,14 @@ fn stateful_set_field_changes(
 const STORAGE_CLASS_PATH: &str = ".spec.storageClassName";
 
 /// A PVC template cannot be renamed, because its name determines the names of the PVCs.
-const REFUSE_PVC_RENAME: WayOut = WayOut::Refuse(
+const REFUSE_PVC_RENAME: UpdateFallback = UpdateFallback::Refuse(
     "the template names determine the PVC names, so the existing pods and their PVCs would no longer match \
      the StatefulSet",
 );
 
 /// A cluster cannot switch between storing its data on PVCs and storing it in the pods.
-const REFUSE_STORAGE_SWITCH: WayOut = WayOut::Refuse("the members would start without their data");
+const REFUSE_STORAGE_SWITCH: UpdateFallback =
+    UpdateFallback::Refuse("the members would start without their data");
 
 fn has_same_pvc_names(field: &str, before: &Value, after: &Value) -> bool {
     let names = |value: &Value| -> Vec<Value> {
@@ -206,14 +213,19 @@ fn headless_service_change(wanted: &Object, live: &Object) -> Option<Unchangeabl
         path: "spec.clusterIP".to_owned(),
         before: address(live),
         after: address(wanted),
-        way: WayOut::Recreate,
+        fallback: UpdateFallback::Recreate,
     })
 }
 
 fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let before = Some(live.body.get("type")?.clone());
     let after = Some(wanted.body.get("type")?.clone());
-    (before != after).then(|| Unchangeable { path: "type".to_owned(), before, after, way: WayOut::Recreate })
+    (before != after).then(|| Unchangeable {
+        path: "type".to_owned(),
+        before,
+        after,
+        fallback: UpdateFallback::Recreate,
+    })
 }
 
 /// Reports a Secret with `immutable: true`. Changing its data or that flag requires recreating the Secret.
@@ -221,7 +233,12 @@ fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
 pub fn immutable_secret_change(live: &Object) -> Option<Unchangeable> {
     let frozen = live.body.get("immutable").filter(|frozen| **frozen == json!(true))?;
     let before = Some(frozen.clone());
-    Some(Unchangeable { path: "immutable".to_owned(), before, after: None, way: WayOut::Recreate })
+    Some(Unchangeable {
+        path: "immutable".to_owned(),
+        before,
+        after: None,
+        fallback: UpdateFallback::Recreate,
+    })
 }
 
 /// Copies the live values of a StatefulSet's immutable fields into `object`, so that the API server accepts it.
@@ -290,11 +307,11 @@ fn deep_merge(stored: &mut Value, wanted: &Value) {
 
 /// Blocks the plan if an immutable field cannot be changed even by recreating the object. Reports the first such field.
 pub fn block_refused_change(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
-    let (field, why) = unchangeable.iter().find_map(|field| match field.way {
-        WayOut::Refuse(why) => Some((field, why)),
-        WayOut::AroundPods | WayOut::Recreate => None,
+    let (field, why) = unchangeable.iter().find_map(|field| match field.fallback {
+        UpdateFallback::Refuse(why) => Some((field, why)),
+        UpdateFallback::AroundPods | UpdateFallback::Recreate => None,
     })?;
-    let Unchangeable { path, before, after, way: _ } = field;
+    let Unchangeable { path, before, after, fallback: _ } = field;
     let reason = format!("`{path}` of `{key}` can never change: {why}");
     let help = "restore the old value, or create another stack and move the data";
     let facts = [Fact::new("you want", display_value(after)), Fact::new("now", display_value(before))];
@@ -368,7 +385,7 @@ mod tests {
         let grown = stateful_set("16Gi", json!({}));
         let found = immutable_differences(&grown, &live);
         assert_eq!(summary(&found), "storage size 8Gi -> 16Gi");
-        assert_eq!(found[0].way, WayOut::AroundPods);
+        assert_eq!(found[0].fallback, UpdateFallback::AroundPods);
         assert_eq!(
             with_live_immutable_fields(&grown, &live).body["spec"]["volumeClaimTemplates"],
             live.body["spec"]["volumeClaimTemplates"]

@@ -75,7 +75,7 @@ pub fn change(
 }
 
 fn to_field_change(one: &Unchangeable) -> FieldChange {
-    let Unchangeable { path, before, after, way: _ } = one.clone();
+    let Unchangeable { path, before, after, fallback: _ } = one.clone();
     FieldChange { path, before, after, source: Source::Stack }
 }
 

@@ -11,20 +11,20 @@ use super::{Advice, PlannedAdvice, Remedy, blocker_help, caveats, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
-        data::{nothing_to_start, restore::previous, served, way_back},
+        data::{backup_choice, nothing_to_start, restore::previous, served},
         model::context::PlanContext,
     },
     value::{
         member::Contents,
         message::{Message, message},
     },
-    world::{observed::KnownSnapshot, rules::way_back::describe_writes_in},
+    world::{observed::KnownSnapshot, rules::backup_choice::describe_writes_in},
 };
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
-/// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
+/// `backup_choice::judge` finds no clear best backup. Returns `None` if there is no backup.
 pub fn restore_backup(context: PlanContext<'_>) -> Option<Advice> {
-    let judge = way_back::judge(context.desired, &context.observed.live);
+    let judge = backup_choice::judge(context.desired, &context.observed.live);
     let first = judge.choices.first()?;
     let volumes = caveats::unread_volumes(context);
     let Some(why) = judge.why_user_must_choose() else {
@@ -46,7 +46,7 @@ pub fn restore_backup(context: PlanContext<'_>) -> Option<Advice> {
 pub fn choose_data_directory(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::find_missing_writes(context.desired, context.observed)?;
     let back = gap
-        .way_back
+        .switch_back
         .and_then(|intent| advise_unless_blocked(context, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
     let onward = advise_unless_blocked(
         context,
@@ -100,7 +100,7 @@ pub(super) fn advise_with_backup_choices(
     purpose: impl Into<Message>,
 ) -> Advice {
     let purpose = purpose.into();
-    let beyond = way_back::backups_ahead_of_members(context);
+    let beyond = backup_choice::backups_ahead_of_members(context);
     let unread = context.observed.live.snapshots.unread.as_ref();
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
@@ -142,8 +142,9 @@ pub fn missing_writes_caveat(context: PlanContext<'_>) -> String {
         .unread
         .as_ref()
         .map(|_| "writes in backups that were not read".to_owned());
-    let writes = describe_writes_in(&way_back::backups_ahead_of_members(context).iter().collect::<Vec<_>>())
-        .or(unread);
+    let writes =
+        describe_writes_in(&backup_choice::backups_ahead_of_members(context).iter().collect::<Vec<_>>())
+            .or(unread);
     writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
 }
 
@@ -159,7 +160,7 @@ fn advise_restoring_snapshot(
         context,
         Intent { restore: Some(restore), ..Intent::default() },
     );
-    let what = way_back::judge(context.desired, &context.observed.live).describe(backup);
+    let what = backup_choice::judge(context.desired, &context.observed.live).describe(backup);
     planned.into_advice(message!(
         "goes back to {what}{other_cluster}{caveat}",
         what,

@@ -9,7 +9,7 @@
 
 use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, last_copy::RETAIN_PATCH};
 use crate::{
-    plan::{Code, Intent, Restore, data::way_back, model::context::PlanContext},
+    plan::{Code, Intent, Restore, data::backup_choice, model::context::PlanContext},
     value::{
         command::Command,
         message::{Message, message},
@@ -164,7 +164,7 @@ fn describe_fallback(
     }
     // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
-    let backup = || way_back::help(context.desired, &context.observed.live);
+    let backup = || backup_choice::help(context.desired, &context.observed.live);
     other_reason
         .map(describe_blocker)
         .or_else(backup)

@@ -17,7 +17,7 @@ pub fn client_restart_warning(
     observed: &Observed,
     resolved_intent: &ResolvedIntent,
 ) -> Option<Warning> {
-    let is_new_cluster = resolved_intent.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
+    let is_new_cluster = resolved_intent.key_restore.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
     if resolved_intent.restore.is_none() && !is_new_cluster {
         return None;
     }

@@ -51,7 +51,7 @@ fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
 }
 
 fn check_version_supported(f: &mut Finder, key: &str, version: Version) -> bool {
-    let is_supported = version.supported() || version.is_on_the_way() && f.is_key_set("inherited");
+    let is_supported = version.supported() || version.is_intermediate() && f.is_key_set("inherited");
     if !is_supported {
         let known = Version::MINORS.map(|minor| format!("3.{minor}")).join(", ");
         f.error("stack::bad_version", key, format!("etcd {version} is not supported"))

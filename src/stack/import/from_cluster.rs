@@ -132,7 +132,7 @@ fn version_after_adoption(running: Version) -> Result<Version, String> {
             return Err(format!("its members run etcd {running}, and only 3.2 to 3.7 can be adopted"));
         }
     };
-    let intermediate = Version::ON_THE_WAY.into_iter().find(|version| version.minor == minor);
+    let intermediate = Version::INTERMEDIATE.into_iter().find(|version| version.minor == minor);
     let newest = intermediate.or_else(|| Version::newest(&format!("3.{minor}"))).unwrap_or(Version::DEFAULT);
     Ok(newest.max(running))
 }

@@ -28,10 +28,10 @@ use crate::value::{
     access::SecretVersion,
     certificate::Side,
     field::Owned,
+    key_restore::{KeyRestore, Origin},
     member::{Contents, DataPlace, Id},
     object::{Kind, ObjectKey},
     point,
-    put_back::{Origin, PutBack},
     revocation::LIST_SUFFIX,
     safeguard::SafeguardSettings,
     snapshot_name::is_compressed,
@@ -58,7 +58,7 @@ pub(crate) const SIXTH_FORMAT: &str = "1.5";
 /// The last format without moves and snapshots on PVCs.
 pub(crate) const FIFTH_FORMAT: &str = "1.4";
 
-/// The last format without [`ResolvedIntent::put_back`] and point-in-time restores.
+/// The last format without [`ResolvedIntent::key_restore`] and point-in-time restores.
 pub(crate) const FOURTH_FORMAT: &str = "1.3";
 
 /// The last format without the guard.
@@ -165,7 +165,7 @@ impl Journal {
         let restores_point_or_keys =
             |run: &Run| match run.resolved_intent.restore.as_ref().map(|restored| &restored.source) {
                 Some(Source::Snapshot { path, .. }) => point::split_url_and_revision(path).is_some(),
-                _ => run.resolved_intent.put_back.is_some(),
+                _ => run.resolved_intent.key_restore.is_some(),
             };
         let moves_or_uses_pvc =
             |run: &Run| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
@@ -241,12 +241,12 @@ impl Journal {
 
     /// If the unfinished run creates a cluster and then restores keys into it, returns those keys. Returns `None` once
     /// they have been restored.
-    pub(crate) fn keys_to_restore_into_new_cluster(&self) -> Option<&PutBack> {
+    pub(crate) fn keys_to_restore_into_new_cluster(&self) -> Option<&KeyRestore> {
         let resolved_intent = &self.unfinished()?.resolved_intent;
         resolved_intent
-            .put_back
+            .key_restore
             .as_ref()
-            .filter(|keys| keys.cluster_id.is_none() && !resolved_intent.keys_are_back)
+            .filter(|keys| keys.cluster_id.is_none() && !resolved_intent.keys_restored)
     }
 
     /// The run that has started but not finished its plan.
@@ -440,11 +440,11 @@ pub struct ResolvedIntent {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undone: Option<String>,
     /// The keys to restore into the running cluster.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub put_back: Option<PutBack>,
-    /// Whether the keys of `put_back` have been restored.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub keys_are_back: bool,
+    #[serde(rename = "put_back", default, skip_serializing_if = "Option::is_none")]
+    pub key_restore: Option<KeyRestore>,
+    /// Whether the keys of `key_restore` have been restored.
+    #[serde(rename = "keys_are_back", default, skip_serializing_if = "std::ops::Not::not")]
+    pub keys_restored: bool,
     /// The database revision on each volume that a recovery has read, by member name. The revision is `None` if the
     /// volume has no usable database.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -492,14 +492,14 @@ impl ResolvedIntent {
     /// the adoption of volumes that a backup tool has restored.
     pub(crate) fn chooses_data_to_keep(&self) -> bool {
         self.restore.is_some()
-            || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
+            || self.key_restore.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
             || self.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim)
     }
 
     /// Returns the path of the snapshot or point in time that replaces all of the cluster's data. The data can be
     /// restored onto volumes or key by key. Returns `None` for all other plans, including plans with `--prefix`.
     pub fn restored_backup(&self) -> Option<&str> {
-        let keys = self.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
+        let keys = self.key_restore.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
         match (self.restore.as_ref().map(|restored| &restored.source), keys) {
             (Some(Source::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => {
                 Some(path)
@@ -515,7 +515,7 @@ impl ResolvedIntent {
             {
                 path.clear();
             }
-            resolved_intent.put_back.iter_mut().for_each(|keys| keys.origin.forget_path());
+            resolved_intent.key_restore.iter_mut().for_each(|keys| keys.origin.forget_path());
             resolved_intent
         };
         without_paths(self.clone()) == without_paths(other.clone())

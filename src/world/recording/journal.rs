@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     value::{
+        key_restore::{KeyRestore, Origin},
         member::{DataPlace, Id},
-        put_back::{Origin, PutBack},
         source::Moving,
     },
     world::observed::{
@@ -190,7 +190,7 @@ fn strip_source_directories(mut resolved_intent: ResolvedIntent) -> ResolvedInte
     if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore {
         *path = file_name(path);
     }
-    if let Some(PutBack { origin: Origin::Snapshot { path, .. }, .. }) = &mut resolved_intent.put_back {
+    if let Some(KeyRestore { origin: Origin::Snapshot { path, .. }, .. }) = &mut resolved_intent.key_restore {
         *path = file_name(path);
     }
     resolved_intent

@@ -12,9 +12,9 @@ use crate::{
         binding::{Binding, Binds},
         certificate::{Request, Writes},
         field::takeover::Predecessor,
+        key_restore::KeyRestore,
         member::Id,
         object::{Object, ObjectKey},
-        put_back::PutBack,
         quantity::Quantity,
         revocation::ClientCertificate,
     },
@@ -291,9 +291,10 @@ pub enum Action {
     },
     /// Restores keys while the cluster stays available. A key is only written if it has not changed since the plan
     /// was made.
-    PutKeysBack {
+    #[serde(rename = "put_keys_back")]
+    RestoreKeys {
         /// The keys to restore.
-        keys: PutBack,
+        keys: KeyRestore,
         /// The size of the largest request that the members accept.
         max_request: u64,
     },

@@ -55,7 +55,7 @@ impl Action {
             | Action::MoveIn { .. }
             | Action::Orphan { .. }
             | Action::ProtectPvc { .. }
-            | Action::PutKeysBack { .. }
+            | Action::RestoreKeys { .. }
             | Action::ReadVolumes { .. }
             | Action::RecordCluster
             | Action::RecordMember { .. }

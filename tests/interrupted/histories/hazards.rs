@@ -74,7 +74,7 @@ impl Person {
         let acts = [
             (Act::DisarmCopy, self.has_fenced_copy(), 50),
             (Act::StopByHand, self.can_stop_by_hand(), 15),
-            (Act::PutBackConfigMap, !self.outdated_config_maps().is_empty(), 25),
+            (Act::RestoreConfigMap, !self.outdated_config_maps().is_empty(), 25),
         ];
         for (act, is_possible, percent) in acts {
             if is_possible && self.hazard_dice.as_mut().is_some_and(|dice| dice.percent(percent)) {

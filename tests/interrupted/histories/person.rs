@@ -40,7 +40,7 @@ pub enum Act {
     /// A whole snapshot, or an earlier revision in it.
     Restore,
     /// The keys with a prefix, from a revision or a snapshot.
-    PutBack,
+    KeyRestore,
     Previous,
     /// After two of three volumes were lost, if the cluster is healthy.
     Recover,
@@ -65,7 +65,7 @@ pub enum Act {
     /// Deletes the first member's PVC and pod.
     LoseFirstVolume,
     /// Puts back a copy of the bootstrap ConfigMap that names another data directory.
-    PutBackConfigMap,
+    RestoreConfigMap,
 }
 
 use Act::*;
@@ -78,7 +78,7 @@ const ACTS: [(Act, usize); 17] = [
     (Hibernate, 1),
     (Edit, 2),
     (Restore, 7),
-    (PutBack, 1),
+    (KeyRestore, 1),
     (Previous, 4),
     (Recover, 2),
     (Rotate, 1),
@@ -260,7 +260,7 @@ impl Person {
                 return None;
             }
             Restore => return Some(restore(self.some_snapshot())),
-            PutBack => {
+            KeyRestore => {
                 let from = if self.dice.percent(50) { Restore::Revision(1) } else { self.some_snapshot() };
                 let (prefix, overwrite) = (Some(Key(b"/app/".to_vec())), self.dice.percent(50));
                 return Some(Intent { prefix, overwrite, ..restore(from) });
@@ -302,7 +302,7 @@ impl Person {
                 self.stops_the_members();
                 return None;
             }
-            PutBackConfigMap => {
+            RestoreConfigMap => {
                 self.puts_back_a_config_map();
                 return None;
             }

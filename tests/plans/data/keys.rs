@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{Intent, Plan, Restore},
     value::{
         key::Key,
-        put_back::{Fate, KeyChanges, NotCompared},
+        key_restore::{Fate, KeyChanges, NotCompared},
     },
     world::{observed::Journal, recording::Recording},
 };
@@ -113,7 +113,7 @@ fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
     let text = include_str!("../../fixtures/journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
-    assert_eq!(journal.run.unwrap().resolved_intent.put_back.unwrap().planned_at, 10);
+    assert_eq!(journal.run.unwrap().resolved_intent.key_restore.unwrap().planned_at, 10);
     let text = include_str!("../../fixtures/saved/1.6.json");
     assert_eq!(
         json!(Saved::read(text).unwrap())["content"],

@@ -588,7 +588,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Disarm
         | Action::Downgrade { .. }
         | Action::FlushLogs
-        | Action::PutKeysBack { .. }
+        | Action::RestoreKeys { .. }
         | Action::RevokeCertificates { .. }
         | Action::RecordMember { .. } => true,
     };

@@ -243,8 +243,11 @@ fn cannot_be_adopted(mut world: World, named: &str, why: &str) {
         }
         let plan = world.plan();
         assert_eq!(codes(&plan)[0], "plan::foreign_object", "{named}: {why}");
-        let way = plan.blocked[0].facts.last().expect("a way out").clone();
-        assert_eq!((way.label.as_str(), way.text.text()), ("stays", format!("it cannot be adopted: {why}")));
+        let fact = plan.blocked[0].facts.last().expect("a way out").clone();
+        assert_eq!(
+            (fact.label.as_str(), fact.text.text()),
+            ("stays", format!("it cannot be adopted: {why}"))
+        );
         assert_eq!(plan.resolved_intent, ResolvedIntent::default());
     }
 }

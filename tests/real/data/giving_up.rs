@@ -50,8 +50,8 @@ fn no_command_serves_the_snapshot_unasked(count: usize) {
         says(&runs(&place, "apply", &["--allow-downtime"]).expect(3), &[&snapshot, "--allow-rollback"]);
     }
     let status = place.tool("status", &[]).stdout;
-    let [way_back] = quoted(&status, "etcdctl-stack apply").try_into().expect("one command in a sentence");
-    place.types(&way_back).expect(0);
+    let [switch_back] = quoted(&status, "etcdctl-stack apply").try_into().expect("one command in a sentence");
+    place.types(&switch_back).expect(0);
     place.is_settled(count);
     assert_eq!(has(&place, "key"), "new");
 }

@@ -20,7 +20,7 @@ use crate::harness::{
 /// Restores with these flags, and then applies without them until nothing is left. Each run is killed
 /// after one step, except the first, which gets as far as stopping the members: until then, every run
 /// starts with the same steps again. The same goes for the second phase of an undo.
-fn killed_on_the_way(place: &Place, flags: &[&str]) {
+fn kill_midway(place: &Place, flags: &[&str]) {
     let is_undo = flags.contains(&"previous");
     let until_stopped = if is_undo { 2 } else { 3 };
     assert!(apply_killed(place, When::AfterSteps(until_stopped), &[flags, &ALLOWED].concat()));
@@ -88,7 +88,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     let late = place.etcdctl(&["put", "late", "write", "-w", "json"]);
     let is_running = place.get("statefulset", &place.name)["spec"]["replicas"] == 3;
     fs::rename(&file, &aside).expect("the snapshot");
-    killed_on_the_way(&place, &["--restore", &aside, "--expect", digest]);
+    kill_midway(&place, &["--restore", &aside, "--expect", digest]);
     if is_running {
         assert_eq!(last_saved(&place)["revision"], late.expect(0).json()["header"]["revision"]);
     }
@@ -109,7 +109,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     let leases = || place.etcdctl(&["lease", "list"]);
     wait_until("only one lease is left", 60, || leases().stdout.contains("found 1 leases"));
     says(&leases().expect(0), &[&kept]);
-    killed_on_the_way(&place, &["--restore", "previous"]);
+    kill_midway(&place, &["--restore", "previous"]);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "new");
     let journal = place.get("configmap", &format!("{}-journal", place.name)).to_string();

@@ -133,8 +133,8 @@ fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_
 
     place.write(&file("localhost/no-such-tool:1"));
     says(&tool("backup", &["--no-drill"]).expect(0), &["so it goes through this machine", "s3://backups/"]);
-    let long_way = applying(&["--restore", saved]).ends_with(0);
-    assert!(long_way.contains("goes through this machine") && long_way.contains("saved s3://"), "{long_way}");
+    let relayed = applying(&["--restore", saved]).ends_with(0);
+    assert!(relayed.contains("goes through this machine") && relayed.contains("saved s3://"), "{relayed}");
 
     // No pod can reach the members of a stack that is being destroyed.
     place.write(&file(IMAGE));

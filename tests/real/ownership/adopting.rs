@@ -62,12 +62,12 @@ fn adopt_flag_adopts_helm_and_kubectl_objects_without_a_forced_apply() {
         let ours = serde_json::json!(etcdctl_stack::desired::protected(Default::default()));
         assert_eq!(left, [&Value::Null, &ours], "{kind} {name}");
     }
-    put_back(&place);
+    recreate_stateful_set(&place);
     nothing_was_forced(&place);
 }
 
 /// The StatefulSet, deleted with its pod left and put back by a backup tool.
-fn put_back(place: &Place) {
+fn recreate_stateful_set(place: &Place) {
     let pods = place.pods();
     let mut set = place.get("statefulset", "adopted");
     for field in ["uid", "resourceVersion", "creationTimestamp", "generation", "managedFields"] {

@@ -27,7 +27,7 @@ use crate::{
             Journal,
             ancestry::{Choice, Origin},
         },
-        rules::way_back::{JUMP, Judge, OwnClusters},
+        rules::backup_choice::{JUMP, Judge, OwnClusters},
     },
 };
 

@@ -11,7 +11,7 @@ use crate::{
         snapshot::Kept,
     },
     value::member::Id,
-    world::{observed::ancestry::Choice, rules::way_back::JUMP},
+    world::{observed::ancestry::Choice, rules::backup_choice::JUMP},
 };
 
 fn needs(catalog: &Catalog, deleter: Deleter<'_>) -> Vec<Option<Needed>> {

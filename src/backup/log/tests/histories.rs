@@ -32,7 +32,7 @@ use crate::{
             Snapshots,
             ancestry::{Choice, Origin},
         },
-        rules::way_back::{JUMP, Judge},
+        rules::backup_choice::{JUMP, Judge},
     },
 };
 

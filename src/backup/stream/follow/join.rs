@@ -22,7 +22,7 @@ use crate::{
     },
     clients::etcd::{Client, Watch, Watched, Written},
     value::{key::Key, limit::ETCD_KEYS, member::Id},
-    world::{observed::ancestry::Origin, rules::way_back::Judge},
+    world::{observed::ancestry::Origin, rules::backup_choice::Judge},
 };
 
 /// The maximum number of revisions to catch up on. The longer the backlog, the longer the member's writes stall.

@@ -23,7 +23,7 @@ use crate::{
         message::{Message, message},
         object::{Kind, ObjectKey},
     },
-    world::{observed::Lookup, rules::way_back::snapshot_base_name},
+    world::{observed::Lookup, rules::backup_choice::snapshot_base_name},
 };
 
 /// The chart's snapshot PVC.

@@ -15,7 +15,7 @@ use crate::{
     },
     world::{
         observed::{Lookup, journal::Source},
-        rules::way_back::OwnClusters,
+        rules::backup_choice::OwnClusters,
     },
 };
 

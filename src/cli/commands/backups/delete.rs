@@ -25,7 +25,7 @@ use crate::{
         message::{Message, message},
         quantity::count,
     },
-    world::rules::way_back::snapshot_base_name,
+    world::rules::backup_choice::snapshot_base_name,
 };
 
 const CHECK_IMAGE: &str = "check that `backup.image` is from this release, because earlier images cannot delete. Under Helm, it \

@@ -25,9 +25,9 @@ use crate::{
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
+            backup_choice::Judge,
             pvcs::disk_waits::describe_start_wait,
             restorer::{OLDER_IMAGE, Progress, progress},
-            way_back::Judge,
         },
     },
 };

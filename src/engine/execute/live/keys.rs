@@ -10,8 +10,8 @@ use crate::{
     plan::SnapshotFile,
     value::{
         key::Key,
+        key_restore::{KeyRestore, NotCompared, Origin},
         message::message,
-        put_back::{NotCompared, Origin, PutBack},
     },
 };
 
@@ -29,7 +29,7 @@ impl LiveWorld {
     pub(super) async fn compute_key_writes(
         &self,
         via: usize,
-        asked: &PutBack,
+        asked: &KeyRestore,
     ) -> Result<Vec<KeyWrite>, Failure> {
         let member = self.client(via).await?;
         let stack = &self.helper_pod_runner()?.desired.stack;
@@ -52,7 +52,7 @@ impl LiveWorld {
     pub(super) async fn require_readable_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
         let all_keys =
-            PutBack { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
+            KeyRestore { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
         let sources = Sources {
             member: None,
             stack: &self.helper_pod_runner()?.desired.stack,
@@ -72,7 +72,7 @@ impl LiveWorld {
     pub(super) async fn keys_changed_since_plan(
         &self,
         via: usize,
-        asked: &PutBack,
+        asked: &KeyRestore,
     ) -> Result<BTreeSet<Key>, Failure> {
         let watch = async |member: etcd::Client| {
             let mut changed = BTreeSet::new();

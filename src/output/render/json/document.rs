@@ -13,9 +13,9 @@ use crate::{
     plan::{Action, Against, Basis, Cost, Ending, Fact, Needs, Precondition, Wait},
     report::Unfinished,
     value::{
+        key_restore::KeyChanges,
         member::{Alarm, Id, Member},
         message::Message,
-        put_back::KeyChanges,
     },
 };
 

@@ -18,7 +18,7 @@ use super::{
 use crate::{
     plan::{
         Blocked, Code, Command, Help,
-        data::way_back,
+        data::backup_choice,
         model::{context::PlanContext, facts::is_scaled_to_zero},
         trust::lost_ca,
     },
@@ -119,7 +119,7 @@ fn find_recoverable_data(context: PlanContext<'_>, when: RecoverWhen) -> Result<
         .chain(resolved_intent.read.values().flatten().copied())
         .chain(saved_snapshot_revision(context))
         .max();
-    match best.and_then(|best| way_back::block_if_backup_is_newer(context, best)) {
+    match best.and_then(|best| backup_choice::block_if_backup_is_newer(context, best)) {
         Some(reason) => Err(reason),
         _ if answering.is_empty() && volumes.is_empty() => Err(data_gone_error(context, &all_voters)),
         _ => Ok(remains),
@@ -248,7 +248,7 @@ fn data_gone_error(context: PlanContext<'_>, all_voters: &[&MemberFacts<'_>]) ->
         _ => format!("all {} members have lost their data ({})", all_voters.len(), join_names(all_voters)),
     };
     let saved = saved_snapshot_help(context).map(Message::from);
-    let help = saved.or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
+    let help = saved.or_else(|| backup_choice::help(desired, live)).unwrap_or_else(|| {
         message!(
             "{no_snapshot}. If you have a snapshot elsewhere, restore it with {restore}",
             no_snapshot = live.snapshots.describe_none(),
@@ -314,7 +314,7 @@ pub(super) fn describe_recoverable_data(context: PlanContext<'_>) -> String {
         (Some(revision) != FOREIGN_DATA_REVISION)
             .then(|| format!("; {} is at revision {revision}", member.name))
     };
-    let snapshot = way_back::newest_backup_of_cluster(desired, live)
+    let snapshot = backup_choice::newest_backup_of_cluster(desired, live)
         .map(|backup| format!("; {} has {backup}", backup.describe_as_newest()));
     let stranded: Vec<&MemberFacts<'_>> =
         roster.members().filter(|member| member.is_volume_unreachable()).collect();

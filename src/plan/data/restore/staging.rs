@@ -14,7 +14,7 @@ use crate::{
     },
     plan::{
         Blocked, Code, Command, Intent, Restore, Warning, WarningCode,
-        data::{keys, way_back},
+        data::{backup_choice, keys},
         model::{admission_help, context::PlanContext, facts::replicas},
         objects::dry_runs::changed_cron_jobs,
     },
@@ -219,6 +219,6 @@ fn snapshot_staging_pod(
     }
     let class = pvc.and_then(|pvc| pvc.class.clone()).or_else(|| stack.storage.class.clone());
     let size = pvc.and_then(Pvc::assured_size).unwrap_or(stack.storage.size);
-    let pod = way_back::restore_pod(desired, live, source);
+    let pod = backup_choice::restore_pod(desired, live, source);
     Some(with_staging(pod, stack, names, &Staging { has_node, is_shared, class, size }))
 }

@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, no_new_foreign_fields, pvc_uid, pvc_without_spec, uid, window},
-        data::{move_in, way_back},
+        data::{backup_choice, move_in},
         model::facts::current_data_dir,
         objects::between_moves::with_cluster_id,
     },
@@ -164,7 +164,7 @@ fn volume_readers(
 fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool) -> Step {
     let Inputs { desired, live, .. } = inputs;
     let pods = volume_readers(inputs, &remaining.to_read, has_pods);
-    let newest = way_back::newest_backup_of_cluster(desired, live);
+    let newest = backup_choice::newest_backup_of_cluster(desired, live);
     let newest =
         newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");
@@ -235,7 +235,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let desired = inputs.desired;
     let names = &inputs.desired.names;
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
-    let pod = way_back::restore_pod(desired, inputs.live, inputs.resolved_intent.restored_backup());
+    let pod = backup_choice::restore_pod(desired, inputs.live, inputs.resolved_intent.restored_backup());
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
     switch_directory_step(
         inputs,

@@ -32,7 +32,7 @@ const THIRD_PARTY_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "ranche
 /// Builds the `[image]` table.
 pub fn image_rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     let official =
-        if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
+        if version.is_intermediate() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
     let repository = match guess_mirrored_etcd_repository(etcd["image"].as_str().unwrap_or_default()) {
         Some(mirror) => {
             let note = format!(
@@ -40,7 +40,7 @@ pub fn image_rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
             );
             Some(row("repository", quoted(&mirror), note))
         }
-        None => version.is_on_the_way().then(|| {
+        None => version.is_intermediate().then(|| {
             row(
                 "repository",
                 quoted(official),

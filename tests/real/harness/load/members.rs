@@ -42,13 +42,13 @@ pub struct Members {
     /// Of clients without TLS, if members ask for it.
     password: Option<String>,
     server: kube::Client,
-    way: Way,
+    access: PodAccess,
     ready: Arc<Mutex<Vec<Member>>>,
 }
 
 /// How a pod is reached.
 #[derive(Clone)]
-enum Way {
+enum PodAccess {
     /// By its address: tests run where pods are routed to.
     Direct,
     /// Through the API server, on a cluster that is not the tests' own.
@@ -74,7 +74,7 @@ impl Members {
             credentials: Arc::new(Mutex::new(credentials)),
             password: reader.root_password(&names(place)).await.expect("a password"),
             server: kube::Client::try_default().await.expect("a kubeconfig"),
-            way: if direct { Way::Direct } else { Way::Forwarded(Box::new(reader)) },
+            access: if direct { PodAccess::Direct } else { PodAccess::Forwarded(Box::new(reader)) },
             ready: Arc::default(),
         };
         members.look().await;
@@ -153,8 +153,8 @@ impl Members {
 
     fn dial(&self, member: &Member) -> Dial {
         let address = member.address;
-        match &self.way {
-            Way::Direct => Arc::new(move || {
+        match &self.access {
+            PodAccess::Direct => Arc::new(move || {
                 async move {
                     let stream = TcpStream::connect(address).await?;
                     stream.set_nodelay(true)?;
@@ -162,7 +162,7 @@ impl Members {
                 }
                 .boxed()
             }),
-            Way::Forwarded(reader) => {
+            PodAccess::Forwarded(reader) => {
                 let pod = ObjectKey::new(Kind::Pod, &self.namespace, &member.name);
                 tunnel::dial(reader, pod, address.port())
             }

@@ -8,7 +8,7 @@ use super::{key::Key, member::Id, message::Message};
 /// The keys to restore into a running cluster. These fields fully determine the list, even while clients write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct PutBack {
+pub struct KeyRestore {
     /// The prefix of the keys to restore. Empty for all keys.
     pub prefix: Key,
     /// Whether changed keys are reset, and newer ones deleted. Otherwise only missing keys are created.

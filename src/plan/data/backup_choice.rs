@@ -1,6 +1,6 @@
 //! Recommends a backup to restore, and reports the writes that a plan loses by using other data.
 //!
-//! `Judge` in `world::rules::way_back` compares the backups with each other. This module adds the journal and the
+//! `Judge` in `world::rules::backup_choice` compares the backups with each other. This module adds the journal and the
 //! members' revisions to that comparison, and turns the result into errors, warnings and advice.
 //!
 //! For example, the only member that still has data is at revision 900, and a snapshot of the same cluster has
@@ -21,7 +21,7 @@ use crate::{
     world::{
         observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
         roster::MemberFacts,
-        rules::way_back::{Judge, Lineage, describe_writes_in},
+        rules::backup_choice::{Judge, Lineage, describe_writes_in},
     },
 };
 
@@ -205,7 +205,7 @@ pub fn steps_until_restored_data_is_served(plan: &Draft, names: &Names) -> Optio
 fn serves_restored_data(action: &Action, names: &Names) -> bool {
     match action {
         Action::Apply { object, expects: Expects::Absent, .. } => object.key == names.client_service(),
-        Action::RecordCluster | Action::PutKeysBack { .. } => true,
+        Action::RecordCluster | Action::RestoreKeys { .. } => true,
         Action::AddLearner { .. }
         | Action::Adopt { .. }
         | Action::AdoptCluster { .. }

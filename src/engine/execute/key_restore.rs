@@ -16,7 +16,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         key::Key,
-        put_back::{Origin, PutBack, REQUEST, estimate_transaction_bytes},
+        key_restore::{KeyRestore, Origin, REQUEST, estimate_transaction_bytes},
         quantity::count,
     },
 };
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
         let SnapshotFile { sha256, path } = self.snapshot_to_restore()?;
         let origin = Origin::Snapshot { sha256, path };
         if let Some(run) = &mut self.journal.run {
-            run.resolved_intent.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
+            run.resolved_intent.key_restore.iter_mut().for_each(|keys| keys.origin = origin.clone());
             run.resolved_intent.restore = None;
         }
 
@@ -59,11 +59,11 @@ impl<W: World> Run<'_, W> {
 
     /// Writes the planned keys, except those that have changed since the plan, and records completion in the journal.
     /// `max_request` is the largest request size that the members accept.
-    pub(super) async fn restore_keys(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
+    pub(super) async fn restore_keys(&mut self, planned: &KeyRestore, max_request: u64) -> Result<(), Halt> {
         // A recovery is planned before its snapshot is saved, so the plan cannot name the snapshot. By now,
         // `forget_cluster` has recorded the snapshot in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
-        let recorded = self.journal.run.as_ref().and_then(|run| run.resolved_intent.put_back.clone());
+        let recorded = self.journal.run.as_ref().and_then(|run| run.resolved_intent.key_restore.clone());
         let keys = match &recorded {
             Some(recorded) if lacks_snapshot => recorded,
             _ => planned,
@@ -87,7 +87,7 @@ impl<W: World> Run<'_, W> {
             self.clear_missing_keys_annotation().await?;
         }
         if let Some(run) = &mut self.journal.run {
-            run.resolved_intent.keys_are_back = true;
+            run.resolved_intent.keys_restored = true;
         }
         self.write_journal().await
     }
@@ -98,7 +98,7 @@ impl<W: World> Run<'_, W> {
     /// which keys that request wrote. Completing a batch resets the deadline.
     async fn write_unchanged_keys(
         &mut self,
-        keys: &PutBack,
+        keys: &KeyRestore,
         max_request: u64,
         progress: &mut WriteProgress,
     ) -> Result<Probe<(), String>, Halt> {
@@ -165,7 +165,7 @@ fn next_batch_len(remaining: &[KeyWrite], max_request: u64) -> usize {
 
 impl WriteProgress {
     /// Summarises how many keys were written and which were skipped.
-    fn describe(&mut self, keys: &PutBack) -> String {
+    fn describe(&mut self, keys: &KeyRestore) -> String {
         let written = format!("wrote {}", count(self.written, "key"));
         if self.changed.is_empty() {
             return written;
