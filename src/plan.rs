@@ -87,7 +87,7 @@ mod trust;
 pub(crate) use crate::value::command::Command;
 pub use crate::world::observed::journal::Ending;
 pub use crate::world::step::{
-    Action, Cost, Expects, Fill, IssueReason, MovePart, NewestSnapshot, Precondition, RestartReason,
+    Action, Cost, Expects, IssueReason, MovePart, NewestSnapshot, Placeholder, Precondition, RestartReason,
     SnapshotFile, Step, Tally, Wait,
 };
 pub use approval::approved::{Approval, NotApproved, SavedApproval};

@@ -41,7 +41,7 @@ use jiff::Timestamp;
 
 use super::{
     bucket::{self, Bucket, plain_name},
-    snapshot::{self, Kept},
+    snapshot::{self, StoredSnapshot},
 };
 use crate::{stack::Address, value::point::format_utc_seconds, world::observed::ancestry::Choice};
 use catalog::Catalog;
@@ -165,12 +165,13 @@ impl<'a> Log<'a> {
 
     /// Parses a snapshot's name, and returns its stack's log and the snapshot's metadata. Returns `None` if the name
     /// cannot be parsed, for example because the snapshot was renamed.
-    pub fn for_snapshot(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
+    pub fn for_snapshot(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, StoredSnapshot)> {
         let name = plain_name(snapshot);
         let (namespace, stack) = snapshot::stack_of_snapshot(name)?;
-        let kept = Kept { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
+        let stored =
+            StoredSnapshot { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
         let path = snapshot.path.rsplit_once('/').map_or("", |(prefix, _)| prefix).to_owned();
-        Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), kept))
+        Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), stored))
     }
 
     fn prefix(&self) -> Address {
@@ -203,7 +204,11 @@ impl<'a> Log<'a> {
     pub async fn catalog_without_proofs(&self) -> Result<Catalog, bucket::Error> {
         let listed = self.bucket.list_without_proofs(&self.below, &self.namespace, &self.stack).await?;
         let (timelines, choice) = self.list_timelines_and_choice().await?;
-        Ok(Catalog::new(listed.snapshots.into_iter().map(|entry| entry.kept).collect(), timelines, choice))
+        Ok(Catalog::new(
+            listed.snapshots.into_iter().map(|entry| entry.snapshot).collect(),
+            timelines,
+            choice,
+        ))
     }
 
     async fn list_timelines_and_choice(&self) -> Result<(Vec<Timeline>, Option<Choice>), bucket::Error> {

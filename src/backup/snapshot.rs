@@ -40,7 +40,6 @@ pub(crate) mod destroyed;
 pub(crate) mod directory;
 pub(crate) mod encrypted;
 pub(crate) mod foreign;
-mod kept;
 pub(crate) mod listing;
 pub(crate) mod marks;
 pub(crate) mod partial;
@@ -48,14 +47,15 @@ mod passing;
 pub(crate) mod records;
 pub(crate) mod scratch;
 pub(crate) mod size_limit;
+mod stored;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
-pub use kept::{Decryption, Kept, named, outdated, proof_of, record_proof, tail};
-pub(crate) use kept::{PROOF, Proof, TIME, is_encrypted, record_decryption, stack_of_snapshot};
 use partial::{open, parent_dir, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
+pub use stored::{Decryption, StoredSnapshot, named, outdated, proof_of, record_proof, tail};
+pub(crate) use stored::{PROOF, Proof, TIME, is_encrypted, record_decryption, stack_of_snapshot};
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
 pub const TRAILER: usize = etcd::TRAILER as usize;
@@ -219,8 +219,8 @@ fn create_partial_file(
     now: Timestamp,
 ) -> Result<(NamedTempFile, PathBuf), Error> {
     let Place { dir, namespace, stack } = place;
-    let prefix = kept::file_name_prefix(namespace, stack);
-    let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
+    let prefix = stored::file_name_prefix(namespace, stack);
+    let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(stored::TIME));
     let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
     let path = path::absolute(dir).map_err(dir_error)?.join(name);
     Ok((open(&path).map_err(dir_error)?, path))

@@ -8,7 +8,7 @@ use crate::{
     desired::keys,
     output::{
         plan_file::Saved,
-        render::{self, About, Limit, Links, Told},
+        render::{self, About, Limit, Links, PlanWithStatus},
     },
     plan::Plan,
     stack::{Checked, Places, Position},
@@ -27,8 +27,9 @@ pub fn json(plan: &Plan, about: About<'_>, text: &str, checked: &Checked, made_a
 
 /// Renders plans as Markdown, within the size limit of a GitHub job summary.
 pub fn markdown(plans: &[Saved]) -> String {
-    let told: Vec<Told<'_>> = plans.iter().map(|saved| Told { saved, news: None }).collect();
-    render::markdown(&told, &Links::default(), Limit::STEP_SUMMARY).text
+    let plans: Vec<PlanWithStatus<'_>> =
+        plans.iter().map(|saved| PlanWithStatus { saved, news: None }).collect();
+    render::markdown(&plans, &Links::default(), Limit::STEP_SUMMARY).text
 }
 
 /// Adds the stack file's hash, the timestamp, and the source positions of fields and diagnostics.

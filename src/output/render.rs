@@ -73,7 +73,7 @@ pub use flags::asked;
 pub use history::history;
 pub use html::{clusters as clusters_html, plans as plans_html};
 pub use json::{json, json_without_plan, schema};
-pub use markdown::{Limit, Links, Markdown, News, Told, Unit, by_danger, markdown};
+pub use markdown::{Limit, Links, Markdown, News, PlanWithStatus, Unit, by_danger, markdown};
 pub use mismatch::mismatch;
 pub(crate) use plan::blockers;
 pub use plan::{About, Hint, View, plan};

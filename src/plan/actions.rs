@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde_json::json;
 
 use super::{
-    Action, Change, Expects, Fill, IssueReason, Precondition, RestartReason, Verb,
+    Action, Change, Expects, IssueReason, Placeholder, Precondition, RestartReason, Verb,
     compare::Comparison,
     data::snapshot::Snapshot,
     model::{context::PlanContext, removal::Removal},
@@ -102,13 +102,13 @@ impl<'a> Inputs<'a> {
 
 /// Applies an object. If the object needs the install's ID or the client Service's cluster IP, and the journal or the
 /// Service does not exist yet, the executor fills the value in.
-pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Action {
+pub fn apply(inputs: &Inputs<'_>, object: &Object, mut placeholders: Vec<Placeholder>) -> Action {
     if !desired::install::unknown_pointers(&object.body).is_empty() {
-        fill.push(Fill::Install);
+        placeholders.push(Placeholder::Install);
     }
     let key = &object.key;
     let take = field_owner::fields_to_take(inputs.live, inputs.resolved_intent, key);
-    Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), fill, take }
+    Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), placeholders, take }
 }
 
 /// Issues a certificate.
@@ -146,8 +146,8 @@ pub fn apply_with_replicas(inputs: &Inputs<'_>, is_recreation_pending: bool, rep
         with_replicas(&stateful_set(inputs, is_recreation_pending), replicas),
         inputs.cluster_id,
     );
-    let fill = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Fill::ClusterId] };
-    apply(inputs, &body, fill)
+    let placeholders = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Placeholder::ClusterId] };
+    apply(inputs, &body, placeholders)
 }
 
 /// Returns the StatefulSet to apply. Its immutable fields keep their live values, unless an earlier step has deleted
@@ -167,20 +167,21 @@ pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object 
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
     let joins_first_member = inputs.starts_empty && *window != Window::Bootstrapping;
-    let token_fill = if joins_first_member { Fill::LiveToken } else { Fill::NewToken };
+    let token_placeholder = if joins_first_member { Placeholder::LiveToken } else { Placeholder::NewToken };
     let window = with_live_cluster_token(
         desired::window(stack, names, window),
         inputs.live.object(&names.bootstrap()),
     );
-    let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
+    let mut placeholders =
+        if desired::token(&window).is_some() { Vec::new() } else { vec![token_placeholder] };
     match inputs.data_dir.as_deref() {
-        None => fill.push(Fill::DataDir),
+        None => placeholders.push(Placeholder::DataDir),
         Some(data_dir) if joins_first_member && data_directory::is_named(data_dir) => {
-            fill.push(Fill::LiveDataDir)
+            placeholders.push(Placeholder::LiveDataDir)
         }
         Some(_) => {}
     }
-    apply(inputs, &with_data_directory(window, names, inputs.data_dir.as_deref()), fill)
+    apply(inputs, &with_data_directory(window, names, inputs.data_dir.as_deref()), placeholders)
 }
 
 pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {

@@ -1,6 +1,6 @@
 //! The steps of a plan: what to do, what must hold before, and what to wait for after.
 //!
-//! The executor makes no planning decisions. Each action contains its full apply body, with a [`Fill`] as a
+//! The executor makes no planning decisions. Each action contains its full apply body, with a [`Placeholder`] as a
 //! placeholder for any value that is only known at run time.
 
 use schemars::JsonSchema;
@@ -12,7 +12,9 @@ mod action;
 mod condition;
 mod effect;
 
-pub use action::{Action, Expects, Fill, IssueReason, MovePart, NewestSnapshot, RestartReason, SnapshotFile};
+pub use action::{
+    Action, Expects, IssueReason, MovePart, NewestSnapshot, Placeholder, RestartReason, SnapshotFile,
+};
 pub use condition::{Precondition, Wait};
 use effect::Effect;
 

@@ -43,10 +43,10 @@ fn proven(dir: &Path) -> std::path::PathBuf {
 /// Lists, describes, reads and deletes the snapshot that is there.
 async fn is_kept(bucket: &Bucket, below: &Address, sha256: &str) {
     let (home, stored) = (tempfile::tempdir().expect("a folder"), below.below(NAME));
-    let kept = bucket.list_snapshots(below, "shop", "orders").await.expect("a list").snapshots;
-    let told: Vec<_> =
-        kept.iter().map(|one| (one.path.display().to_string(), one.bytes, one.proven_at)).collect();
-    assert_eq!(told, [(stored.to_string(), SIZE as u64, Some(Timestamp::UNIX_EPOCH))], "{kept:?}");
+    let snapshots = bucket.list_snapshots(below, "shop", "orders").await.expect("a list").snapshots;
+    let listed: Vec<_> =
+        snapshots.iter().map(|one| (one.path.display().to_string(), one.bytes, one.proven_at)).collect();
+    assert_eq!(listed, [(stored.to_string(), SIZE as u64, Some(Timestamp::UNIX_EPOCH))], "{snapshots:?}");
     assert_eq!(bucket.describe(&stored).await.expect("its end").sha256, sha256);
     let copy = bucket.fetch(&stored, home.path()).await.expect("it is read");
     assert_eq!(snapshot::sha256(&copy).expect("a snapshot"), sha256);

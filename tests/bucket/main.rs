@@ -192,12 +192,12 @@ async fn unreadable_snapshot_proof_is_not_treated_as_missing() {
     let file = server.dir.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
     fs::create_dir(file.parent().expect("a folder")).expect("room for it");
     fs::write(&file, [0; 64]).expect("room for it");
-    let kept = async || bucket(server.port, SECRET).list_snapshots(&below(), "ns", "orders").await;
-    assert_eq!(kept().await.expect("a list").snapshots[0].unreadable, None);
+    let list_snapshots = async || bucket(server.port, SECRET).list_snapshots(&below(), "ns", "orders").await;
+    assert_eq!(list_snapshots().await.expect("a list").snapshots[0].unreadable, None);
     let proof = file.with_extension("proof.json");
     // The server can list a socket, but not read it.
     let _socket = std::os::unix::net::UnixListener::bind(proof).expect("a socket");
-    let error = kept().await.expect("a list").snapshots.remove(0).unreadable.expect("a reason");
+    let error = list_snapshots().await.expect("a list").snapshots.remove(0).unreadable.expect("a reason");
     assert!(error.contains("reading") && error.contains("proof.json"), "{error}");
 }
 

@@ -40,11 +40,12 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     assert_eq!(left(&dir), [name]);
     assert!(file.len() > KEYS * VALUE);
 
-    let told: Value = serde_json::from_str(&etcdutl(&["status", "--write-out=json"], &saved.path)).unwrap();
-    assert_eq!(told["revision"], revision);
+    let file_status: Value =
+        serde_json::from_str(&etcdutl(&["status", "--write-out=json"], &saved.path)).unwrap();
+    assert_eq!(file_status["revision"], revision);
     // 3.5 also counts its own keys, such as members and versions.
-    let more = told["totalKey"].as_u64().unwrap() as usize - KEYS;
-    assert!(if status.version.starts_with("3.5.") { more < 10 } else { more == 0 }, "{told}");
+    let more = file_status["totalKey"].as_u64().unwrap() as usize - KEYS;
+    assert!(if status.version.starts_with("3.5.") { more < 10 } else { more == 0 }, "{file_status}");
 
     let format = status.storage_version.split('.').nth(1).map(|minor| minor.parse().unwrap());
     assert_eq!(contents(&saved.path), Contents { format, downgrade: None, has_auth: false });

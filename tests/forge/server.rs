@@ -88,14 +88,14 @@ impl<R: Rules> Server<R> {
     pub fn start(rules: R) -> Self {
         let board = Board { rules, faults: VecDeque::new(), asked: Vec::new() };
         let board = Arc::new(Mutex::new(board));
-        let (tell, told) = std::sync::mpsc::channel();
+        let (sender, receiver) = std::sync::mpsc::channel();
         let shared = board.clone();
         std::thread::spawn(move || {
             let runtime =
                 tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
             runtime.block_on(async {
                 let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-                tell.send(listener.local_addr().expect("an address")).expect("the test waits");
+                sender.send(listener.local_addr().expect("an address")).expect("the test waits");
                 loop {
                     let Ok((stream, _)) = listener.accept().await else { return };
                     let board = shared.clone();
@@ -105,7 +105,7 @@ impl<R: Rules> Server<R> {
                 }
             });
         });
-        Server { url: format!("http://{}", told.recv().expect("it starts")), board }
+        Server { url: format!("http://{}", receiver.recv().expect("it starts")), board }
     }
 
     pub fn board(&self) -> MutexGuard<'_, Board<R>> {

@@ -134,7 +134,7 @@ fn tool(dir: &Path, arguments: &[&str]) -> Command {
 
 /// Runs it, and returns exit code, standard output and standard error.
 pub fn ran(mut command: Command) -> (i32, String, String) {
-    told(command.output().expect("the tool starts"))
+    code_and_output(command.output().expect("the tool starts"))
 }
 
 /// The same with something on standard input. The rest only follows once the tool has acted on the first
@@ -160,10 +160,10 @@ pub fn fed(
         stdin.write_all(piece.as_bytes()).expect("it reads");
     }
     drop(stdin);
-    told(child.wait_with_output().expect("it ends"))
+    code_and_output(child.wait_with_output().expect("it ends"))
 }
 
-fn told(output: Output) -> (i32, String, String) {
+fn code_and_output(output: Output) -> (i32, String, String) {
     let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
     (output.status.code().unwrap_or(-1), text(output.stdout), text(output.stderr))
 }

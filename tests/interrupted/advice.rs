@@ -62,7 +62,7 @@ struct OnCall {
     /// What they have added to the stack file, by key.
     edits: BTreeMap<String, String>,
     /// What they were told, each with the plan at that time.
-    told: Vec<(String, Vec<String>)>,
+    advice_given: Vec<(String, Vec<String>)>,
     commands: usize,
     /// How many there may be.
     most: usize,
@@ -199,16 +199,16 @@ impl OnCall {
             self.world.let_time_pass(45);
             self.require_writes_survived()?;
             // The clients stay stopped after a last backup.
-            if !self.told.last().is_some_and(|(line, _)| line.contains("Stop the clients, and run")) {
+            if !self.advice_given.last().is_some_and(|(line, _)| line.contains("Stop the clients, and run")) {
                 self.world.write_a_key();
             }
-            let Some(told) = self.ask()? else { return Ok(End::Healthy(self.commands)) };
+            let Some(advice) = self.ask()? else { return Ok(End::Healthy(self.commands)) };
             // Waiting is no command.
-            if told.0.contains("`status` offers a recovery") && !told.0.contains("reconnect") {
+            if advice.0.contains("`status` offers a recovery") && !advice.0.contains("reconnect") {
                 continue;
             }
-            let (line, is_repeated) = (told.0.clone(), self.told.contains(&told));
-            self.told.push(told);
+            let (line, is_repeated) = (advice.0.clone(), self.advice_given.contains(&advice));
+            self.advice_given.push(advice);
             if is_repeated {
                 return Err("the same advice again".to_owned());
             }
@@ -438,8 +438,14 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
     let lacks_node_and_secret = faults.contains(&Incident::Unmounted)
         && faults.iter().any(|fault| matches!(fault, Incident::NodeLost(_)));
     let most = 3 + usize::from(is_only_node || lacks_node_and_secret) + usize::from(has_foreign);
-    let mut person =
-        OnCall { world, edits: BTreeMap::new(), told: Vec::new(), commands: 0, most, before_next: None };
+    let mut person = OnCall {
+        world,
+        edits: BTreeMap::new(),
+        advice_given: Vec::new(),
+        commands: 0,
+        most,
+        before_next: None,
+    };
     let end = person.follow().and_then(|end| {
         let has = person.world.read().furthest().unwrap_or_default();
         let missing = left.iter().filter(|key| !has.keys.contains(key)).count();
@@ -457,14 +463,14 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
             End::NoCopy | End::CopyByHand | End::SavedByHand => Ok(end),
         }
     });
-    let told: Vec<String> = person
-        .told
+    let advice: Vec<String> = person
+        .advice_given
         .iter()
         .map(|(line, _)| line.replace("Next: ", "").replace("etcdctl-stack ", ""))
         .collect();
     let runs: Vec<String> =
         person.world.history().into_iter().filter(|call| call.starts_with("stopped")).collect();
-    end.map_err(|why| format!("{faults:?}: {why}; told: {told:?}; stopped: {runs:?}"))
+    end.map_err(|why| format!("{faults:?}: {why}; told: {advice:?}; stopped: {runs:?}"))
 }
 
 #[test]

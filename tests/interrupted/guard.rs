@@ -90,7 +90,7 @@ type Deed = fn(&Simulator);
 #[derive(Clone, Default)]
 struct Guard {
     waits: Waits,
-    told: Vec<Notice>,
+    notices: Vec<Notice>,
     /// How each of its tasks has ended; `None` if it died.
     ended: Vec<Option<Ended>>,
     pause: Option<Pause>,
@@ -112,8 +112,8 @@ impl Guard {
         observed.dry_runs = predict(&desired, &observed.live, &Intent::default());
         let decision = decide(&desired, &observed, &mut self.waits, world.read().now);
         let new: Vec<Notice> =
-            decision.notices.iter().filter(|one| !self.told.contains(one)).cloned().collect();
-        self.told.extend(new);
+            decision.notices.iter().filter(|one| !self.notices.contains(one)).cloned().collect();
+        self.notices.extend(new);
         (desired, decision)
     }
 
@@ -165,15 +165,15 @@ impl Guard {
     }
 
     fn story(&self, world: &Simulator) -> String {
-        let told: Vec<String> = self.told.iter().map(|notice| notice.message.text()).collect();
-        format!("told {told:?}; ended {:?}; calls {:?}", self.ended, world.history())
+        let notices: Vec<String> = self.notices.iter().map(|notice| notice.message.text()).collect();
+        format!("told {notices:?}; ended {:?}; calls {:?}", self.ended, world.history())
     }
 
     /// Fails unless it has told this.
     #[track_caller]
     fn says(&self, reason: Reason, words: &str) {
         let is_it = |notice: &Notice| notice.reason == reason && notice.message.text().contains(words);
-        assert!(self.told.iter().any(is_it), "no {reason} says `{words}`: {:#?}", self.told);
+        assert!(self.notices.iter().any(is_it), "no {reason} says `{words}`: {:#?}", self.notices);
     }
 
     /// Fails if anything was written since the world began to count.

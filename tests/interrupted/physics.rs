@@ -359,11 +359,11 @@ impl State {
 
     fn join(&mut self, ordinal: usize, name: &str, list: &[(&str, &str)]) -> Result<Data, String> {
         let others = (0..self.urls.len()).filter(|other| *other != ordinal && self.runs(*other));
-        let told = others.filter_map(|other| self.data(other).cloned()).find(|data| {
+        let peer_data = others.filter_map(|other| self.data(other).cloned()).find(|data| {
             let own = data.log.member(data.id);
             list.iter().any(|(_, url)| own.is_some_and(|member| member.urls == [*url]))
         });
-        let Some(Data { cluster, log, .. }) = told.filter(|_| !self.cut.contains(&ordinal)) else {
+        let Some(Data { cluster, log, .. }) = peer_data.filter(|_| !self.cut.contains(&ordinal)) else {
             return Err("cannot fetch cluster info from peer urls".to_owned());
         };
         let mut wanted: Vec<&str> = list.iter().map(|entry| entry.1).collect();

@@ -226,13 +226,13 @@ impl State {
             .collect();
         let asked = || self.pods.keys().filter(|via| self.lets_the_tool_in(**via).is_ok());
         let confirmed = asked().find_map(|via| Some((*via, self.served_by(*via).ok()?)));
-        let told = || {
+        let unconfirmed = || {
             let via = asked().find(|ordinal| self.pods[ordinal].served)?;
             Some((*via, self.data(*via)?.log.clone()))
         };
         let metrics = |ordinal| MemberMetrics { unreached: self.unreached(ordinal), ..self.metrics(ordinal) };
         let linearizable = confirmed.is_some();
-        match confirmed.or_else(told) {
+        match confirmed.or_else(unconfirmed) {
             Some((via, log)) => Members::Read(EtcdState {
                 membership: self.membership(&log, via),
                 linearizable,

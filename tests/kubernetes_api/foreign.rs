@@ -59,7 +59,7 @@ async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
     );
     space.kubectl(&["rollout", "restart", "statefulset", "orders"]);
     space.kubectl(&["annotate", "statefulset", "orders", "note=x"]);
-    let told: Vec<(String, String, bool)> = found(&desired)
+    let fields: Vec<(String, String, bool)> = found(&desired)
         .await
         .into_iter()
         .map(|one| (one.field.replace("spec.template.spec.", ""), one.manager, one.danger.is_some()))
@@ -82,7 +82,7 @@ async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
         .iter()
         .map(|(field, manager, danger)| ((*field).to_owned(), (*manager).to_owned(), *danger))
         .collect();
-    assert_eq!(told, expected);
+    assert_eq!(fields, expected);
 }
 
 /// A list of arguments is a single value, while variables are separate ones.

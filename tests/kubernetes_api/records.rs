@@ -251,12 +251,12 @@ async fn image_pull_failure_is_read_from_pod_events_and_status() {
     container["name"] = "etcd".into();
     container["image"] = "localhost/nobody-made-this:1".into();
     eventually("the service account", async || cluster().await.writer().create(&pod).await.ok()).await;
-    let told = async || {
+    let warning_events = async || {
         let uid = reader.pod(&space.stack().names, 0).await.found()?.uid.clone();
         let events = reader.events(&pod.key, &uid).await;
         events.iter().any(|event| event.message.contains("nobody-made-this")).then_some(events)
     };
-    let events = eventually("a warning", told).await;
+    let events = eventually("a warning", warning_events).await;
     assert!(events.len() <= 3, "{events:?}");
     let trouble = async || {
         let found = reader.pod(&space.stack().names, 0).await;

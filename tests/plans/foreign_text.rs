@@ -27,7 +27,7 @@ use crate::{
         edits::sets,
         faults::dies,
         records::run,
-        told,
+        rendering,
         worlds::{NOW, World},
     },
     ownership::adopting_clusters::theirs,
@@ -136,7 +136,7 @@ fn printed(world: &World) -> String {
         &Target::file("orders.toml"),
         render::Metrics::Hidden,
         Style { color: false, width: 90 },
-    ) + &told::text(&plan, about, None, 90)
+    ) + &rendering::text(&plan, about, None, 90)
 }
 
 /// The arguments of everything that a reader, or the code that completes commands, would take for a command.

@@ -18,7 +18,7 @@ use crate::{
     expected,
     guard::Guard,
     harness::{
-        told,
+        rendering,
         worlds::{NOW, World},
     },
 };
@@ -79,7 +79,7 @@ fn compare_plan(name: &str, scenario: Scenario) {
             remove(object, &["body"]);
         }
     }
-    compare(&format!("plans/{name}"), &told::text(&plan, about, Some(hint), WIDTH), json);
+    compare(&format!("plans/{name}"), &rendering::text(&plan, about, Some(hint), WIDTH), json);
 }
 
 fn compare_status(name: &str, scenario: Scenario) {

@@ -5,6 +5,6 @@ pub mod edits;
 pub mod faults;
 pub mod leaked;
 pub mod records;
-pub mod told;
+pub mod rendering;
 pub mod warnings;
 pub mod worlds;

@@ -10,7 +10,7 @@ use etcdctl_stack::{
     engine::{observe::Planned, stack_file::StackFile},
     output::{
         plan_file::{Content, Made, Saved},
-        render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
+        render::{self, About, Detail, Hint, Limit, Links, PlanWithStatus, Style, View},
     },
     plan::{
         Against, Caller, Intent, Plan,
@@ -91,8 +91,11 @@ impl Scene {
             Made { stack: String::new(), intent: self.intent.clone(), plan, unfinished, last_run: None };
         let content = Content::Plan(Box::new(made));
         let saved = Saved { tool_version: "0.1.0".into(), made_at: now, file: FILE.into(), content };
-        let told = Told { saved: &saved, news: None };
-        leaks.check_document(&render::markdown(&[told], &Links::default(), Limit::GITHUB).text, place);
+        let plan_with_status = PlanWithStatus { saved: &saved, news: None };
+        leaks.check_document(
+            &render::markdown(&[plan_with_status], &Links::default(), Limit::GITHUB).text,
+            place,
+        );
         leaks.check_document(&render::plans_html(&[saved], now), place);
     }
 }

@@ -95,7 +95,7 @@ impl Place {
     }
 
     /// The Events of the guard, each as `reason: message`.
-    fn told(&self) -> Vec<String> {
+    fn guard_events(&self) -> Vec<String> {
         let about = "--field-selector=involvedObject.kind=StatefulSet";
         let all = self.kubectl(&["get", "events", about, "-o", "json"]).expect(0).json();
         let line = |one: &Value| Some(format!("{}: {}", one["reason"].as_str()?, one["message"].as_str()?));
@@ -113,7 +113,7 @@ impl Place {
     #[track_caller]
     fn tells(&self, reason: &str, words: &str) {
         let is_it = |line: &String| line.starts_with(reason) && line.contains(words);
-        self.until(&format!("{reason} says `{words}`"), 150, || self.told().iter().any(is_it));
+        self.until(&format!("{reason} says `{words}`"), 150, || self.guard_events().iter().any(is_it));
     }
 
     fn journal(&self) -> Value {

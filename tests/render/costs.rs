@@ -315,23 +315,23 @@ fn plan_header_identifies_the_run_being_resumed() {
     let world = worlds::replace();
     let mut live = killed(&world, "ann@laptop/4711.81523.3f2a-pid40265");
     let left = Draft { steps: world.steps[2..].to_vec(), ..world.clone() };
-    let told = unfinished(&finished(&left), &live, NOW).expect("it resumes the run");
+    let unfinished_run = unfinished(&finished(&left), &live, NOW).expect("it resumes the run");
     shows(
-        &header(&left, &told, WIDE),
+        &header(&left, &unfinished_run, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
 cluster 9f1e  ·  3 of 3 voters healthy  ·  leader orders-2  ·  database 1.2 GiB of 6 GiB
 resumes the apply by ann@laptop/4711, started 2027-01-15 08:00 UTC, with 2 of 8 steps done;
   requested: replace orders-1"#,
     );
-    fits(&header(&left, &told, NARROW), 40);
-    let json = crate::json(&left, About { unfinished: Some(&told), ..ABOUT });
+    fits(&header(&left, &unfinished_run, NARROW), 40);
+    let json = crate::json(&left, About { unfinished: Some(&unfinished_run), ..ABOUT });
     assert_eq!(json["goes_on_with"]["asked_for"], json!(["replace orders-1"]));
     assert_eq!(crate::json(&left, ABOUT)["goes_on_with"], json!(null));
 
     let until = NOW + SignedDuration::from_secs(9);
-    live.lease = Lookup::Found(LeaseHolder { identity: told.who.clone(), until });
-    let told = unfinished(&finished(&left), &live, NOW).expect("it is in progress");
-    assert!(header(&left, &told, WIDE).contains("\nin progress: the apply by ann@laptop/4711"));
+    live.lease = Lookup::Found(LeaseHolder { identity: unfinished_run.who.clone(), until });
+    let unfinished_run = unfinished(&finished(&left), &live, NOW).expect("it is in progress");
+    assert!(header(&left, &unfinished_run, WIDE).contains("\nin progress: the apply by ann@laptop/4711"));
 }
 
 #[test]

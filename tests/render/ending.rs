@@ -104,8 +104,8 @@ fn plan_json_distinguishes_destroy_and_release_from_apply() {
 #[test]
 fn summary_counts_a_release_as_a_change_instead_of_a_deletion() {
     let released = ends(Ending::Release, Verb::Release);
-    let told = render::summary(&[("a.toml", Ok(&finished(&released)))], &NOTHING, WIDE);
-    assert!(told.ends_with("1 stack: 1 to change\n"), "{told}");
+    let text = render::summary(&[("a.toml", Ok(&finished(&released)))], &NOTHING, WIDE);
+    assert!(text.ends_with("1 stack: 1 to change\n"), "{text}");
 }
 
 #[test]

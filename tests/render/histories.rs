@@ -48,7 +48,7 @@ fn past(finished_at: Option<Timestamp>) -> PastRun {
     }
 }
 
-fn told(run: Option<Run>, holder: Option<&str>) -> History {
+fn history_with(run: Option<Run>, holder: Option<&str>) -> History {
     let journal = Journal { run, history: vec![past(Some(NOW)), past(None)], ..Journal::default() };
     let holder = holder.map(|identity| LeaseHolder { identity: identity.to_owned(), until: NOW });
     history("orders", "etcd-orders", &journal, holder.as_ref())
@@ -56,7 +56,7 @@ fn told(run: Option<Run>, holder: Option<&str>) -> History {
 
 #[test]
 fn history_lists_the_newest_run_first() {
-    let history = told(Some(run()), Some(RUNNER));
+    let history = history_with(Some(run()), Some(RUNNER));
     shows(
         &render::history(&history, WIDE),
         r#"orders  ·  namespace etcd-orders  ·  3 applies
@@ -78,7 +78,7 @@ fn history_lists_the_newest_run_first() {
 
 #[test]
 fn history_shows_an_unfinished_run_as_stopped_unless_it_holds_the_lock() {
-    let ended = |run: Run, holder| told(Some(run), holder).runs[0].ended;
+    let ended = |run: Run, holder| history_with(Some(run), holder).runs[0].ended;
     assert_eq!(ended(run(), Some("ann@laptop/12")), Ended::Stopped);
     assert_eq!(ended(run(), None), Ended::Stopped);
     assert_eq!(ended(Run { finished_at: Some(NOW), ..run() }, Some(RUNNER)), Ended::Finished);
@@ -93,7 +93,7 @@ fn history_is_empty_for_a_stack_that_was_never_applied() {
 
 #[test]
 fn history_json_includes_the_outcome_of_each_run() {
-    let json = serde_json::to_value(told(Some(run()), Some(RUNNER))).expect("JSON");
+    let json = serde_json::to_value(history_with(Some(run()), Some(RUNNER))).expect("JSON");
     let runs = json["runs"].as_array().expect("a list");
     let ended: Vec<&str> = runs.iter().filter_map(|run| run["ended"].as_str()).collect();
     assert_eq!(ended, ["goes_on", "finished", "stopped"]);

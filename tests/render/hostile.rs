@@ -6,7 +6,7 @@ use std::{cell::Cell, env};
 use etcdctl_stack::{
     output::{
         plan_file::{Content, Saved},
-        render::{self, About, Detail, Limit, Links, Told, Unit, View},
+        render::{self, About, Detail, Limit, Links, PlanWithStatus, Unit, View},
     },
     plan::{
         AccessChange, Blocked, Change, Check, Code, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
@@ -355,8 +355,8 @@ proptest! {
             plan.changes.iter_mut().for_each(|change| change.fields.extend([field.clone(), whole.clone()]));
             made.plan = finished(&plan);
         }
-        let told = [Told { saved: &saved, news: None }];
-        prop_assert!(!render::markdown(&told, &Links::default(), limit).text.contains(SECRET));
+        let plans = [PlanWithStatus { saved: &saved, news: None }];
+        prop_assert!(!render::markdown(&plans, &Links::default(), limit).text.contains(SECRET));
         let page = render::plans_html(std::slice::from_ref(&saved), Timestamp::UNIX_EPOCH);
         prop_assert!(!page.contains(SECRET), "{page}");
         let body = comment::body(&[Part { saved: &saved, state: &state, snapshots: &[] }], &run(), "orders", limit);

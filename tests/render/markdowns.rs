@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     output::{
         plan_file::{Content, Saved},
-        render::{self, Limit, Links, Told},
+        render::{self, Limit, Links, PlanWithStatus},
     },
     plan::{
         Action, Against, Blocked, Change, Check, Confidence, Cost, Draft, Fact, FieldChange, Foreign,
@@ -204,8 +204,8 @@ fn markdown_plans_match_their_golden_files() {
         ("plain-unchanged", worlds::unchanged()),
     ] {
         let saved = saved("orders.toml", plan);
-        let told = [Told { saved: &saved, news: None }];
-        is_as_kept(name, &render::markdown(&told, &Links::default(), Limit::STEP_SUMMARY).text);
+        let plans = [PlanWithStatus { saved: &saved, news: None }];
+        is_as_kept(name, &render::markdown(&plans, &Links::default(), Limit::STEP_SUMMARY).text);
     }
 }
 
@@ -365,7 +365,7 @@ fn markdown_does_not_truncate_a_long_list_of_role_permissions() {
     let mut plan = access();
     plan.access[0].detail = (0..15).map(|n| format!("read prefix /apps/orders/{n}/")).collect();
     let saved = saved("orders.toml", plan);
-    let text = render::markdown(&[Told { saved: &saved, news: None }], &LINKS, Limit::GITHUB).text;
+    let text = render::markdown(&[PlanWithStatus { saved: &saved, news: None }], &LINKS, Limit::GITHUB).text;
     assert!(text.contains("/apps/orders/14/"), "{text}");
 }
 

@@ -69,9 +69,9 @@ fn plan_mismatch_shows_approved_and_current_values_together() {
 fn plan_mismatch_names_the_differing_parts_when_only_the_digest_is_known() {
     let approved = Digest::of(&basis("a", "a")).0;
     let now = of(basis("a", "b"), grow());
-    let told = |digest: &str| mismatch(Approved::Digest(digest), &finished(&now), WIDE);
-    shows(&told(&approved), "  differs: the etcd members\n");
-    shows(&told("7f3a91c2"), "");
+    let render_mismatch = |digest: &str| mismatch(Approved::Digest(digest), &finished(&now), WIDE);
+    shows(&render_mismatch(&approved), "  differs: the etcd members\n");
+    shows(&render_mismatch("7f3a91c2"), "");
 }
 
 #[test]
@@ -90,13 +90,13 @@ fn plan_mismatch_reports_a_different_cluster_or_recreated_namespace() {
 #[test]
 fn plan_mismatch_names_a_changed_object_even_without_planned_changes() {
     let approved = of(basis("a", "a"), unchanged());
-    let told = |now: Draft| mismatch(Approved::Plan(&finished(&approved)), &finished(&now), WIDE);
-    let hidden = told(of(basis("b", "a"), unchanged()));
+    let render_mismatch = |now: Draft| mismatch(Approved::Plan(&finished(&approved)), &finished(&now), WIDE);
+    let hidden = render_mismatch(of(basis("b", "a"), unchanged()));
     let what = "  ~ StatefulSet/etcd-orders/orders\n      approved  as it was\n";
     shows(&hidden, &format!("{what}      now       changed, in fields that the plan does not display\n"));
     let mut gone = of(basis("b", "a"), grow());
     (gone.changes[0].verb, gone.changes[0].fields) = (Verb::Create, Vec::new());
     (gone.steps, gone.etcd) = (Vec::new(), approved.etcd.clone());
     let what = "  ~ StatefulSet/etcd-orders/orders\n      approved  matches the stack file\n";
-    shows(&told(gone), &format!("{what}      now       to create\n"));
+    shows(&render_mismatch(gone), &format!("{what}      now       to create\n"));
 }

@@ -111,8 +111,8 @@ fn plan_header_shows_the_namespace_as_missing_if_create_namespace_is_false() {
 #[test]
 fn blocked_plan_says_whether_the_namespace_was_already_created() {
     let blocked = worlds::blocked();
-    let told = |made_namespace| rendered(&blocked, View { made_namespace, ..usual_view() }, WIDE);
-    assert!(told(false).contains("Nothing was changed."));
+    let text_with = |made_namespace| rendered(&blocked, View { made_namespace, ..usual_view() }, WIDE);
+    assert!(text_with(false).contains("Nothing was changed."));
     let made = "The namespace was created; nothing else was changed.";
-    assert!(told(true).contains(made) && !told(true).contains("Nothing was changed."));
+    assert!(text_with(true).contains(made) && !text_with(true).contains("Nothing was changed."));
 }

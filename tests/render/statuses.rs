@@ -151,7 +151,7 @@ fn with_learner() -> Observed {
 
 /// Of all reasons, only missing permissions count here: these worlds have no
 /// certificates.
-fn told(observed: &Observed) -> ClusterStatus {
+fn status_of(observed: &Observed) -> ClusterStatus {
     let desired = stack();
     let mut plan = plan(PlanInputs::new(&desired, observed, &Intent::default(), NOW)).into_draft();
     plan.blocked.retain(|blocked| blocked.code == "plan::missing_rights");
@@ -161,7 +161,8 @@ fn told(observed: &Observed) -> ClusterStatus {
 /// What `status` prints, without the line about the stack file, which comes from
 /// the plan.
 fn text(observed: &Observed) -> String {
-    let text = render::status(&told(observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
+    let text =
+        render::status(&status_of(observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
     text.lines().filter(|line| !line.starts_with("stack file")).map(|line| format!("{line}\n")).collect()
 }
 
@@ -188,7 +189,7 @@ not checked   endpoints: no EndpointSlice was read
 fn stack_list_labels_its_voter_count_as_healthy_voters() {
     let mut observed = running();
     etcd_state(&mut observed).statuses.insert(name(2), Err("connection refused".to_owned()));
-    let list = render::statuses(&[("orders.toml", Ok(&told(&observed)))], WIDE);
+    let list = render::statuses(&[("orders.toml", Ok(&status_of(&observed)))], WIDE);
     assert!(list.contains("2 healthy voters"), "{list}");
 }
 
@@ -198,7 +199,7 @@ fn status_of_an_absent_stack_suggests_apply() {
         &text(&empty()),
         "orders  ·  namespace etcd-orders  ·  not created yet\n\nNext: etcdctl-stack apply orders.toml\n      to create it\n",
     );
-    let json = json!(told(&empty()));
+    let json = json!(status_of(&empty()));
     assert_eq!(
         [&json["state"], &json["healthy"], &json["quorum"], &json["voters_up"], &json["next"]],
         [&json!("absent"), &json!(false), &Value::Null, &Value::Null, &json!("apply")]
@@ -232,7 +233,7 @@ Next: etcdctl-stack plan orders.toml
       to see what is wrong
 "#,
     );
-    let json = json!(told(&observed));
+    let json = json!(status_of(&observed));
     assert_eq!(json["state"], "unknown");
     let member = &json["members"][0];
     let whole = ["healthy", "quorum", "voters_up"].map(|key| &json[key]);
@@ -284,12 +285,12 @@ fn status_reports_crash_looping_pods_as_down_when_etcd_is_unreachable() {
             exit_code: None,
         });
     }
-    let told = told(&observed);
+    let status = status_of(&observed);
     assert_eq!(
-        (told.state, told.problems.texts()),
+        (status.state, status.problems.texts()),
         (State::Unhealthy, vec!["no member is running".to_owned()])
     );
-    assert_eq!(told.members[2].problem.as_deref(), Some("is not running: CrashLoopBackOff: back-off"));
+    assert_eq!(status.members[2].problem.as_deref(), Some("is not running: CrashLoopBackOff: back-off"));
 }
 
 #[test]
@@ -320,10 +321,10 @@ fn status_reports_a_learner_as_joining_while_an_apply_holds_the_lock() {
     let mut observed = with_learner();
     let until = NOW + SignedDuration::from_secs(9);
     observed.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until });
-    assert_eq!(told(&observed).notes.texts(), ["a learner is joining: ci@run holds the lock"]);
+    assert_eq!(status_of(&observed).notes.texts(), ["a learner is joining: ci@run holds the lock"]);
     observed.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: NOW });
     assert_eq!(
-        told(&observed).notes.texts(),
+        status_of(&observed).notes.texts(),
         ["a learner is left over from an unfinished apply: apply again"]
     );
 }
@@ -332,9 +333,9 @@ fn status_reports_a_learner_as_joining_while_an_apply_holds_the_lock() {
 fn a_pod_that_is_not_a_member_is_reported() {
     let mut observed = running();
     etcd_state(&mut observed).membership.members.pop();
-    let told = told(&observed);
+    let status = status_of(&observed);
     assert_eq!(
-        (told.state, told.problems),
+        (status.state, status.problems),
         (State::Unhealthy, vec!["orders-2 is not in etcd's member list".into()])
     );
 }
@@ -344,11 +345,11 @@ fn status_explains_why_each_member_is_unhealthy() {
     let why = |change: fn(&mut EtcdState)| {
         let mut observed = running();
         change(etcd_state(&mut observed));
-        let told = told(&observed);
-        assert_eq!(told.state, State::Unhealthy);
+        let status = status_of(&observed);
+        assert_eq!(status.state, State::Unhealthy);
         let problems =
-            told.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
-        problems.chain(told.problems.texts()).collect::<Vec<_>>()
+            status.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
+        problems.chain(status.problems.texts()).collect::<Vec<_>>()
     };
     let silent = why(|etcd_state| drop(etcd_state.statuses.insert(name(0), Err("refused".into()))));
     assert_eq!(silent, ["orders-0 does not answer this tool, although its pod is Ready: refused"]);
@@ -396,7 +397,8 @@ fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     for ordinal in [0, 2] {
         self::etcd_state(&mut observed).statuses.insert(name(ordinal), Err("timed out".into()));
     }
-    let text = render::status(&told(&observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
+    let text =
+        render::status(&status_of(&observed), &Target::file("orders.toml"), render::Metrics::Hidden, WIDE);
     assert!(text.contains("links passed  Service, quorum") && !text.contains("no quorum"), "{text}");
 }
 
@@ -441,7 +443,7 @@ fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
         let mut observed = running();
         change(&mut pods(&mut observed)[0]);
         etcd_state(&mut observed).statuses.insert(name(0), Err("refused".into()));
-        told(&observed).members[0].problem.clone().unwrap_or_default()
+        status_of(&observed).members[0].problem.clone().unwrap_or_default()
     };
     let completed = |pod: &mut Pod| {
         let (reason, message) = ("Completed".into(), "exit code 0".into());
@@ -462,22 +464,22 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
     let mut observed = running();
     pods(&mut observed).clear();
     observed.members = Members::NotRunning;
-    let told = told(&observed);
+    let status = status_of(&observed);
     assert_eq!(
-        (told.state, told.cluster_id, told.problems.texts(), told.next),
+        (status.state, status.cluster_id, status.problems.texts(), status.next),
         (State::Unhealthy, Some(CLUSTER), vec!["it has no pods".to_owned()], Some(Next::Plan))
     );
     let mut run = Run { finished_at: Some(NOW), ..crate::histories::run() };
     run.resolved_intent.end = Some(Ending::Destroy);
     observed.live.journal = Lookup::Found(Journal { run: Some(run), ..Journal::default() });
-    assert!(self::told(&observed).problems[0].text().starts_with("it was destroyed by"));
+    assert!(self::status_of(&observed).problems[0].text().starts_with("it was destroyed by"));
 }
 
 #[test]
 fn status_falls_back_to_the_configured_quota_before_etcd_3_6() {
     let mut observed = running();
     etcd_state(&mut observed).statuses.insert(name(0), Ok(Status { db_size_quota: 0, ..status(0) }));
-    let told = told(&observed);
-    assert_eq!(told.members[0].quota, Some(stack().stack.etcd.quota));
-    assert_eq!(told.next, None::<Next>);
+    let status = status_of(&observed);
+    assert_eq!(status.members[0].quota, Some(stack().stack.etcd.quota));
+    assert_eq!(status.next, None::<Next>);
 }

@@ -4,7 +4,7 @@ use futures::{StreamExt as _, stream};
 
 use super::{Bucket, Error, is_encrypted};
 use crate::{
-    backup::snapshot::{Decryption, Kept},
+    backup::snapshot::{Decryption, StoredSnapshot},
     stack::Address,
 };
 
@@ -41,19 +41,19 @@ impl Bucket {
     /// The proof is not enough, because the keys may have changed since it was written, and earlier releases also
     /// proved snapshots that no key opens. A snapshot whose header cannot be read counts as failed, which only causes
     /// more backups to be kept.
-    pub(crate) async fn test_decryption(&self, snapshots: &mut [Kept]) {
+    pub(crate) async fn test_decryption(&self, snapshots: &mut [StoredSnapshot]) {
         if !self.keys.has_private_key() {
             return;
         }
         let encrypted = snapshots.iter_mut().filter(|snapshot| snapshot.decryption.is_some());
-        let test = async |snapshot: &mut Kept| {
+        let test = async |snapshot: &mut StoredSnapshot| {
             let can_decrypt = self.can_decrypt(snapshot).await;
             snapshot.decryption = Some(if can_decrypt { Decryption::Tested } else { Decryption::Failed });
         };
         stream::iter(encrypted).for_each_concurrent(CONCURRENT_HEADER_READS, test).await;
     }
 
-    async fn can_decrypt(&self, snapshot: &Kept) -> bool {
+    async fn can_decrypt(&self, snapshot: &StoredSnapshot) -> bool {
         let Ok(address) = snapshot.path.to_string_lossy().parse::<Address>() else { return false };
         let header = self.read_range(&address, 0..snapshot.bytes.min(MAX_HEADER_BYTES)).await;
         header.is_ok_and(|header| self.keys.require_match(&address, &header).is_ok())

@@ -11,7 +11,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use super::{Bucket, Described, Error, compression, is_encrypted};
 use crate::{
     backup::snapshot::{
-        self, Decryption, Kept, PROOF, TRAILER,
+        self, Decryption, PROOF, StoredSnapshot, TRAILER,
         described::{MAX_DESCRIPTION_BYTES, Undescribed},
         listing::{DESCRIPTION, Entry, Identifier, Listing, files_to_delete, find_snapshots, metadata_name},
         marks,
@@ -186,14 +186,14 @@ impl Bucket {
         below: &Address,
         namespace: &str,
         stack: &str,
-    ) -> Result<Listing<Kept>, Error> {
+    ) -> Result<Listing<StoredSnapshot>, Error> {
         let mut listing = self.list_without_proofs(below, namespace, stack).await?;
         let snapshots = self.read_entries(below, std::mem::take(&mut listing.snapshots)).await;
         Ok(listing.with_snapshots(snapshots))
     }
 
     /// Reads the proofs and descriptions of listed snapshots.
-    pub(crate) async fn read_entries(&self, below: &Address, entries: Vec<Entry>) -> Vec<Kept> {
+    pub(crate) async fn read_entries(&self, below: &Address, entries: Vec<Entry>) -> Vec<StoredSnapshot> {
         let snapshots = stream::iter(entries).map(|entry| self.read_entry(below, entry));
         snapshots.buffered(CONCURRENT_PROOF_READS).collect().await
     }
@@ -208,13 +208,13 @@ impl Bucket {
         let (_, objects) = self.list_one_level(below).await?;
         let mut listing = find_snapshots(namespace, stack, &objects.into_iter().collect());
         for entry in &mut listing.snapshots {
-            entry.kept.path = below.below(&entry.name).to_string().into();
+            entry.snapshot.path = below.below(&entry.name).to_string().into();
         }
         Ok(listing)
     }
 
-    async fn read_entry(&self, below: &Address, entry: Entry) -> Kept {
-        let Some(identifier) = entry.identifier() else { return entry.kept };
+    async fn read_entry(&self, below: &Address, entry: Entry) -> StoredSnapshot {
+        let Some(identifier) = entry.identifier() else { return entry.snapshot };
         match self.read_identifier_and_proof(below, &entry, identifier).await {
             Ok((identifier, proof)) => entry.complete(&identifier, &proof),
             // For example, the snapshot has moved to archive storage.
@@ -235,7 +235,7 @@ impl Bucket {
         let identifier = match identifier {
             Identifier::File(name) => self.read(&below.below(&name)).await?.unwrap_or_default(),
             Identifier::LastBytes(length) => {
-                self.read_suffix(&below.below(&entry.name), entry.kept.bytes, length).await?
+                self.read_suffix(&below.below(&entry.name), entry.snapshot.bytes, length).await?
             }
         };
         Ok((identifier, proof))

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 
 use super::{Error, NearestPoint, notes::Note, timeline::Timeline};
 use crate::{
-    backup::snapshot::{Kept, destroyed::Backup, listing::Listing},
+    backup::snapshot::{StoredSnapshot, destroyed::Backup, listing::Listing},
     value::{
         member::Id,
         point::{Point, format_utc_seconds, split_url_and_revision},
@@ -27,7 +27,7 @@ use crate::{
 /// The snapshots and timelines of a stack in one backup location.
 pub struct Catalog {
     /// Newest first.
-    pub snapshots: Vec<Kept>,
+    pub snapshots: Vec<StoredSnapshot>,
     /// Sorted by end time, newest first.
     pub timelines: Vec<Timeline>,
     /// The snapshots and timelines, converted for `Judge`. Each timeline keeps the index that it has in `timelines`.
@@ -47,18 +47,22 @@ struct Latest {
 }
 
 /// Returns the snapshot's name without its folder or extensions.
-pub fn name(snapshot: &Kept) -> &str {
+pub fn name(snapshot: &StoredSnapshot) -> &str {
     snapshot_base_name(snapshot.path.to_str().unwrap_or_default())
 }
 
 /// Whether the snapshot was taken from one of a stack's own clusters.
-pub fn is_own(snapshot: &Kept, own: &OwnClusters) -> bool {
+pub fn is_own(snapshot: &StoredSnapshot, own: &OwnClusters) -> bool {
     snapshot.cluster_id.parse().is_ok_and(|cluster| own.has_saved(cluster, &snapshot.marks))
 }
 
 impl Catalog {
     /// Builds the catalog, and fills in the base snapshots of each timeline.
-    pub fn new(mut snapshots: Vec<Kept>, mut timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
+    pub fn new(
+        mut snapshots: Vec<StoredSnapshot>,
+        mut timelines: Vec<Timeline>,
+        choice: Option<Choice>,
+    ) -> Self {
         timelines.sort_by_key(|timeline| Reverse((timeline.end().1, timeline.name)));
         snapshots.retain(|snapshot| known_snapshot(snapshot).is_some());
         let snapshot_marks =
@@ -73,14 +77,15 @@ impl Catalog {
         };
         let found = snapshots.iter().filter_map(known_snapshot).collect();
         let known = Snapshots { found, ancestry, ..Snapshots::default() };
-        for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
+        for (snapshot, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..])
+        {
             for index in &copy.continued_by {
                 let Timeline { first, notes, bases, .. } = &mut timelines[*index];
-                if kept.unreadable.is_none() && kept.revision >= *first - 1 {
-                    bases.push(kept.clone());
+                if snapshot.unreadable.is_none() && snapshot.revision >= *first - 1 {
+                    bases.push(snapshot.clone());
                 }
-                kept.proves_log |=
-                    notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == kept.revision));
+                snapshot.proves_log |=
+                    notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == snapshot.revision));
             }
         }
         let mut catalog = Catalog {
@@ -95,13 +100,17 @@ impl Catalog {
     }
 
     /// Like [`Catalog::new`], but also keeps what else the listing shows about the snapshots.
-    pub fn from_listing(listing: Listing<Kept>, timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
+    pub fn from_listing(
+        listing: Listing<StoredSnapshot>,
+        timelines: Vec<Timeline>,
+        choice: Option<Choice>,
+    ) -> Self {
         let Listing { snapshots, skipped, destroy_marks } = listing;
         let mut catalog = Catalog { skipped, ..Catalog::new(snapshots, timelines, choice) };
         let is_destroyed = |backup: Backup<'_>| destroy_marks.iter().any(|mark| mark.covers(&backup));
         let ancestry = &mut catalog.known.ancestry;
         for snapshot in &catalog.snapshots {
-            let Kept { saved_at, marks, kubernetes_cluster, .. } = snapshot;
+            let StoredSnapshot { saved_at, marks, kubernetes_cluster, .. } = snapshot;
             let kubernetes_cluster = kubernetes_cluster.as_deref();
             if is_destroyed(Backup { began: *saved_at, ended: *saved_at, marks, kubernetes_cluster }) {
                 ancestry.destroyed.insert(name(snapshot).to_owned());
@@ -129,17 +138,17 @@ impl Catalog {
     /// `Judge` then picks the end of a timeline, that backup's path is shortened to `@end`.
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
-            let Some(bytes) = timeline.bases.first().map(Kept::restored_bytes) else { continue };
+            let Some(bytes) = timeline.bases.first().map(StoredSnapshot::restored_bytes) else { continue };
             let path = self.format_point_with_snapshot(timeline, Point::End);
             let (revision, saved_at) = timeline.end();
             let cluster_id = timeline.name.cluster_id;
             self.known.ancestry.timelines[index].typed = Some(path.clone());
             self.known.found.push(KnownSnapshot { path, cluster_id, revision, saved_at, bytes });
         }
-        let unreadable: Vec<&Kept> =
+        let unreadable: Vec<&StoredSnapshot> =
             self.snapshots.iter().filter(|snapshot| snapshot.unreadable.is_some()).collect();
         let unreadable_reason = |backup: &KnownSnapshot| {
-            unreadable.iter().find(|kept| kept.path == Path::new(&backup.path))?.unreadable.clone()
+            unreadable.iter().find(|snapshot| snapshot.path == Path::new(&backup.path))?.unreadable.clone()
         };
         self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason).map(Into::into);
         self.known.found.retain(|backup| unreadable_reason(backup).is_none());
@@ -155,14 +164,17 @@ impl Catalog {
     }
 
     /// Resolves `@end` to the backup that has every write. Returns its base snapshot and the backup itself.
-    pub fn end(&self) -> Result<(&Kept, KnownSnapshot), Error> {
+    pub fn end(&self) -> Result<(&StoredSnapshot, KnownSnapshot), Error> {
         let judge = Judge::of(&self.known);
         if self.timelines.is_empty() || judge.choices.is_empty() {
             return Err(self.not_covered_error(&[], Point::End, Timestamp::MAX));
         }
         let base = |backup: &KnownSnapshot| match self.timelines.get(judge.locate(&backup.path)?.0) {
             Some(timeline) => self.base_for(timeline, Point::Revision(backup.revision)),
-            None => self.snapshots.iter().find(|kept| backup.path.starts_with(&*kept.path.to_string_lossy())),
+            None => self
+                .snapshots
+                .iter()
+                .find(|snapshot| backup.path.starts_with(&*snapshot.path.to_string_lossy())),
         };
         judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
             // The catalog was listed, so the reason suggests no command.
@@ -217,8 +229,8 @@ impl Catalog {
     }
 
     fn latest_candidates(&self, judge: &Judge<'_>) -> Latest {
-        let proven = self.snapshots.iter().filter(|kept| kept.proven_at.is_some());
-        let proven: BTreeSet<&str> = proven.filter_map(|kept| kept.path.to_str()).collect();
+        let proven = self.snapshots.iter().filter(|snapshot| snapshot.proven_at.is_some());
+        let proven: BTreeSet<&str> = proven.filter_map(|snapshot| snapshot.path.to_str()).collect();
         let is_proven = |snapshot: &KnownSnapshot| proven.contains(snapshot.path.as_str());
         let mut heads = judge.heads(|index, snapshot| !judge.abandoned[index] && is_proven(snapshot));
         let is_given_up = heads.is_empty();
@@ -265,8 +277,9 @@ impl Catalog {
     pub fn restricted_to(&self, own: &OwnClusters) -> Catalog {
         let choice = self.known.ancestry.choice.clone().filter(|choice| own.includes(choice.cluster_id));
         let restored = choice.as_ref().and_then(|choice| choice.source.as_deref()).map(snapshot_base_name);
-        let counts =
-            |kept: &&Kept| is_own(kept, own) || [restored, own.restored()].contains(&Some(name(kept)));
+        let counts = |snapshot: &&StoredSnapshot| {
+            is_own(snapshot, own) || [restored, own.restored()].contains(&Some(name(snapshot)))
+        };
         let snapshots = self.snapshots.iter().filter(counts).cloned().collect();
         Catalog { skipped: self.skipped.clone(), ..self.rebuilt(snapshots, choice) }
     }
@@ -274,22 +287,24 @@ impl Catalog {
     /// Describes the files that `latest` has passed over because they cannot be used.
     pub fn describe_skipped_backups(&self, latest: Option<&KnownSnapshot>) -> Vec<String> {
         let chosen = latest.and_then(|latest| self.snapshot_at(&latest.path));
-        let newer =
-            self.snapshots.iter().filter(|kept| chosen.is_none_or(|chosen| chosen.saved_at < kept.saved_at));
-        let unusable = newer.filter_map(|kept| kept.unusable.clone());
+        let newer = self
+            .snapshots
+            .iter()
+            .filter(|snapshot| chosen.is_none_or(|chosen| chosen.saved_at < snapshot.saved_at));
+        let unusable = newer.filter_map(|snapshot| snapshot.unusable.clone());
         self.skipped.iter().cloned().chain(unusable).collect()
     }
 
     /// Describes the snapshots of another install, which `latest` has taken for an earlier form of the same cluster.
     pub fn describe_other_install(&self, latest: &KnownSnapshot) -> Option<String> {
         let chosen = self.snapshot_at(&latest.path).filter(|chosen| !chosen.marks.is_empty())?;
-        let is_other_install = |kept: &&Kept| {
-            kept.marks.iter().any(|mark| chosen.marks.iter().all(|own| own.install != mark.install))
+        let is_other_install = |snapshot: &&StoredSnapshot| {
+            snapshot.marks.iter().any(|mark| chosen.marks.iter().all(|own| own.install != mark.install))
         };
         let other = self
             .snapshots
             .iter()
-            .filter(|kept| kept.cluster_id == chosen.cluster_id)
+            .filter(|snapshot| snapshot.cluster_id == chosen.cluster_id)
             .find(is_other_install)?;
         Some(format!(
             "another install has saved snapshots of the same cluster, most recently `{}`. If one of the two \
@@ -298,8 +313,8 @@ impl Catalog {
         ))
     }
 
-    fn snapshot_at(&self, path: &str) -> Option<&Kept> {
-        self.snapshots.iter().find(|kept| kept.path == Path::new(path))
+    fn snapshot_at(&self, path: &str) -> Option<&StoredSnapshot> {
+        self.snapshots.iter().find(|snapshot| snapshot.path == Path::new(path))
     }
 
     /// Returns the catalog as it would be after deleting the snapshots with these names.
@@ -308,7 +323,7 @@ impl Catalog {
         self.rebuilt(snapshots.collect(), self.known.ancestry.choice.clone())
     }
 
-    fn rebuilt(&self, snapshots: Vec<Kept>, choice: Option<Choice>) -> Catalog {
+    fn rebuilt(&self, snapshots: Vec<StoredSnapshot>, choice: Option<Choice>) -> Catalog {
         let timelines =
             self.timelines.iter().map(|timeline| Timeline { bases: Vec::new(), ..timeline.clone() });
         Catalog {
@@ -318,7 +333,7 @@ impl Catalog {
     }
 
     /// Whether the stack was restored from this snapshot, and has no backup of its own yet.
-    pub fn is_last_restored(&self, snapshot: &Kept) -> bool {
+    pub fn is_last_restored(&self, snapshot: &StoredSnapshot) -> bool {
         let source = Judge::of(&self.known).source;
         // The source may be a restore point, which is written `SNAPSHOT@REVISION`.
         source.is_some_and(|source| {
@@ -331,7 +346,7 @@ impl Catalog {
     pub fn timelines_with_base(&self, base: &str) -> Vec<&Timeline> {
         self.timelines
             .iter()
-            .filter(|timeline| timeline.bases.iter().any(|kept| kept.path == Path::new(base)))
+            .filter(|timeline| timeline.bases.iter().any(|snapshot| snapshot.path == Path::new(base)))
             .collect()
     }
 
@@ -388,7 +403,7 @@ impl Catalog {
     /// Picks the newest base snapshot at or before `point`, preferring verified snapshots.
     ///
     /// Falls back to the oldest base, because a snapshot also holds earlier revisions that have not been compacted.
-    pub fn base_for<'a>(&self, timeline: &'a Timeline, point: Point) -> Option<&'a Kept> {
+    pub fn base_for<'a>(&self, timeline: &'a Timeline, point: Point) -> Option<&'a StoredSnapshot> {
         let mut before = timeline.bases.iter().filter(|base| match point {
             Point::Revision(revision) => base.revision <= revision,
             Point::Time(time) => base.saved_at <= time,
@@ -396,7 +411,7 @@ impl Catalog {
         });
         // If several histories share the cluster ID, prefer a snapshot that this timeline's streamer saved. Other
         // snapshots could have come from a different cluster whose streamer was down.
-        let is_shared = |base: &Kept| {
+        let is_shared = |base: &StoredSnapshot| {
             let cluster = timeline.name.cluster_id;
             Lineage::of(&self.known, None).heads(|_, copy| copy.cluster_id == cluster).len() > 1
                 && timeline.failed_ranges().iter().all(|(_, to)| *to <= base.revision)
@@ -456,8 +471,8 @@ impl Catalog {
     }
 }
 
-fn known_snapshot(snapshot: &Kept) -> Option<KnownSnapshot> {
-    let Kept { revision, saved_at, .. } = *snapshot;
+fn known_snapshot(snapshot: &StoredSnapshot) -> Option<KnownSnapshot> {
+    let StoredSnapshot { revision, saved_at, .. } = *snapshot;
     let bytes = snapshot.restored_bytes();
     let path = snapshot.path.display().to_string();
     let cluster_id = snapshot.cluster_id.parse().ok()?;

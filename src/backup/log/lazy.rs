@@ -13,7 +13,7 @@ use crate::{
     backup::{
         bucket,
         snapshot::{
-            Kept,
+            StoredSnapshot,
             listing::{Entry, Listing},
         },
     },
@@ -23,7 +23,7 @@ use crate::{
 /// The listing of a stack's backups, and the proofs that have been read so far.
 pub struct LazyCatalog<'a> {
     log: &'a Log<'a>,
-    listing: Listing<Kept>,
+    listing: Listing<StoredSnapshot>,
     /// The snapshots whose proof or description has not been read, by their index in `listing`.
     unread: BTreeMap<usize, Entry>,
     timelines: Vec<Timeline>,
@@ -63,7 +63,7 @@ impl<'a> LazyCatalog<'a> {
 
     /// Removes `depth` entries from `unread` for each path that it has: the path's own, and the next older ones.
     fn take_unread(&mut self, paths: &[PathBuf], depth: usize) -> Vec<(usize, Entry)> {
-        let needed = self.unread.iter().filter(|(_, entry)| paths.contains(&entry.kept.path));
+        let needed = self.unread.iter().filter(|(_, entry)| paths.contains(&entry.snapshot.path));
         let with_older = needed.flat_map(|(index, _)| self.unread.range(index..).take(depth));
         let indices: Vec<usize> = with_older.map(|(index, _)| *index).collect();
         indices.iter().filter_map(|index| self.unread.remove_entry(index)).collect()

@@ -6,7 +6,7 @@ use super::{
     catalog::{Catalog, name},
     retention::{newest_proven, oldest_needed_snapshot},
 };
-use crate::{backup::snapshot::Kept, value::install::Install, world::rules::backup_choice::Judge};
+use crate::{backup::snapshot::StoredSnapshot, value::install::Install, world::rules::backup_choice::Judge};
 
 /// Why a snapshot must not be deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub struct Deleter<'a> {
 
 impl Deleter<'_> {
     /// Returns why the snapshot is needed, or `None` if the user may delete it.
-    pub fn why_needed(self, catalog: &Catalog, snapshot: &Kept) -> Option<Needed> {
+    pub fn why_needed(self, catalog: &Catalog, snapshot: &StoredSnapshot) -> Option<Needed> {
         if self.is_newest_proven(catalog, snapshot) {
             Some(Needed::NewestProven)
         } else if let Some(needed) =
@@ -49,21 +49,26 @@ impl Deleter<'_> {
         }
     }
 
-    fn is_newest_proven(self, catalog: &Catalog, snapshot: &Kept) -> bool {
-        let mut proven = catalog.snapshots.iter().filter(|kept| kept.proven_at.is_some());
+    fn is_newest_proven(self, catalog: &Catalog, snapshot: &StoredSnapshot) -> bool {
+        let mut proven = catalog.snapshots.iter().filter(|stored| stored.proven_at.is_some());
         let newest = proven.clone().next();
         let own_newest = match self.install {
             Some(install) => newest_proven(catalog, install, self.now),
-            None => proven.find(|kept| kept.marks == snapshot.marks),
+            None => proven.find(|stored| stored.marks == snapshot.marks),
         };
-        [newest, own_newest].into_iter().flatten().any(|kept| name(kept) == name(snapshot))
+        [newest, own_newest].into_iter().flatten().any(|stored| name(stored) == name(snapshot))
     }
 
     /// Returns why the timeline at `index` needs the snapshot. Within the `continuous` window, it needs the snapshots that
     /// retention would keep for it. A timeline with writes that no other backup has always needs one base.
-    fn why_timeline_needs(self, catalog: &Catalog, index: usize, snapshot: &Kept) -> Option<Needed> {
+    fn why_timeline_needs(
+        self,
+        catalog: &Catalog,
+        index: usize,
+        snapshot: &StoredSnapshot,
+    ) -> Option<Needed> {
         let timeline = &catalog.timelines[index];
-        let is_snapshot = |base: &Kept| name(base) == name(snapshot);
+        let is_snapshot = |base: &StoredSnapshot| name(base) == name(snapshot);
         if !timeline.bases.iter().any(is_snapshot) {
             return None;
         }

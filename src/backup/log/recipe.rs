@@ -17,7 +17,7 @@ use super::{
 use crate::{
     backup::{
         bucket::{self, Bucket, Described, plain_name},
-        snapshot::{self, Kept},
+        snapshot::{self, StoredSnapshot},
     },
     clients::progress::Meter,
     stack::Address,
@@ -73,8 +73,9 @@ impl Log<'_> {
     pub async fn find(&self, on: On<'_>, point: Point, now: Timestamp) -> Result<Found, Error> {
         let mut lazy = LazyCatalog::list(self).await?;
         let catalog = lazy.read(Catalog::restore_candidates).await;
-        let address =
-            |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
+        let address = |base: &StoredSnapshot| {
+            base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable)
+        };
         let describe_end =
             |(last, at)| format!("the change log ends with revision {last}, at {}", format_utc_seconds(at));
         let mut among: Vec<&Timeline> = catalog.timelines.iter().collect();
@@ -187,7 +188,8 @@ impl Recipe {
     /// Damaged segments are only detected later.
     pub async fn of(bucket: &Bucket, base: &Address, revision: i64) -> Result<Recipe, Error> {
         let base_only = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
-        let Some((log, kept)) = Log::for_snapshot(bucket, base).filter(|(_, kept)| kept.revision < revision)
+        let Some((log, stored)) =
+            Log::for_snapshot(bucket, base).filter(|(_, stored)| stored.revision < revision)
         else {
             return Ok(base_only);
         };
@@ -197,7 +199,7 @@ impl Recipe {
         let Some(timeline) =
             all.iter().filter(|timeline| timeline.end().0 >= revision).min_by_key(|timeline| timeline.name)
         else {
-            let last = all.iter().map(|timeline| timeline.end().0).max().unwrap_or(kept.revision);
+            let last = all.iter().map(|timeline| timeline.end().0).max().unwrap_or(stored.revision);
             return Err(Error::NoSuchPoint {
                 what: format!(
                     "the change log does not cover the range from that snapshot to revision {revision}"
@@ -205,9 +207,10 @@ impl Recipe {
                 nearest: vec![NearestPoint { base: Some(base.to_string()), revision: last, time: None }],
             });
         };
-        let listed =
-            log.list_segments(timeline, kept.saved_at, kept.revision, |name| name.last >= revision).await?;
-        let segments = timeline::select_segment_chain(listed, kept.revision, revision)?;
+        let listed = log
+            .list_segments(timeline, stored.saved_at, stored.revision, |name| name.last >= revision)
+            .await?;
+        let segments = timeline::select_segment_chain(listed, stored.revision, revision)?;
         Ok(Recipe { timeline: Some(timeline.name), segments, ..base_only })
     }
 

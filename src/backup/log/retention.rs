@@ -18,7 +18,7 @@ use serde::Serialize;
 
 use super::catalog::{Catalog, name};
 use crate::{
-    backup::snapshot::{self, Kept},
+    backup::snapshot::{self, StoredSnapshot},
     value::{install::Install, member::Id, retention::Policy},
     world::rules::backup_choice::{Lineage, snapshot_base_name},
 };
@@ -68,7 +68,7 @@ impl Retention {
     }
 
     /// Returns the snapshots that can be deleted now that the snapshot named `newest` exists.
-    pub fn outdated(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Kept> {
+    pub fn outdated(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<StoredSnapshot> {
         let judged = catalog.snapshots.iter().zip(self.reasons(catalog, newest, install));
         judged.filter(|(_, reasons)| reasons.is_empty()).map(|(snapshot, _)| snapshot.clone()).collect()
     }
@@ -78,7 +78,12 @@ impl Retention {
     ///
     /// Just after a restore, that snapshot is from the replaced cluster. The restored snapshot is then the only backup of
     /// the current data, so it stays however old it is.
-    pub fn outdated_before_upload(self, catalog: &Catalog, install: &Install, now: Timestamp) -> Vec<Kept> {
+    pub fn outdated_before_upload(
+        self,
+        catalog: &Catalog,
+        install: &Install,
+        now: Timestamp,
+    ) -> Vec<StoredSnapshot> {
         let Some(newest) = newest_proven(catalog, install, now) else { return Vec::new() };
         let mut outdated = self.outdated(catalog, name(newest), install);
         outdated.retain(|snapshot| !catalog.is_last_restored(snapshot));
@@ -110,7 +115,7 @@ impl Retention {
         let log_needs_from = self.since.map(|since| {
             oldest_needed_snapshot(&history, since).map_or(Timestamp::MIN, |snapshot| snapshot.saved_at)
         });
-        let reasons = |snapshot: &Kept| {
+        let reasons = |snapshot: &StoredSnapshot| {
             if !history.contains(snapshot) {
                 return reasons_outside_history(snapshot, install);
             }
@@ -125,7 +130,7 @@ impl Retention {
     }
 }
 
-fn reasons_outside_history(snapshot: &Kept, install: &Install) -> Vec<Reason> {
+fn reasons_outside_history(snapshot: &StoredSnapshot, install: &Install) -> Vec<Reason> {
     if snapshot.unreadable.is_some() {
         vec![Reason::Unreadable]
     } else if is_owned(snapshot, install) {
@@ -137,7 +142,7 @@ fn reasons_outside_history(snapshot: &Kept, install: &Install) -> Vec<Reason> {
     }
 }
 
-fn is_owned(snapshot: &Kept, install: &Install) -> bool {
+fn is_owned(snapshot: &StoredSnapshot, install: &Install) -> bool {
     snapshot.cluster_id.parse().is_ok_and(|cluster| install.owns_snapshot(cluster, &snapshot.marks))
 }
 
@@ -147,7 +152,7 @@ fn is_owned(snapshot: &Kept, install: &Install) -> bool {
 /// Removes the cluster IDs that another install has saved snapshots of. A clone has the random ID of its original, so an
 /// unmarked snapshot could be from either.
 pub(super) fn with_recorded_random_ids(install: &Install, catalog: &Catalog) -> Install {
-    let cluster_of = |snapshot: &Kept| snapshot.cluster_id.parse::<Id>().ok();
+    let cluster_of = |snapshot: &StoredSnapshot| snapshot.cluster_id.parse::<Id>().ok();
     let recorded = catalog.snapshots.iter().filter(|snapshot| {
         snapshot.marks.iter().any(|mark| mark.has_random_cluster_id && install.made(mark))
     });
@@ -162,7 +167,11 @@ pub(super) fn with_recorded_random_ids(install: &Install, catalog: &Catalog) -> 
 
 /// Returns the install's newest proven snapshot. Snapshots that are dated in the future are ignored, because the clock
 /// must have been wrong.
-pub fn newest_proven<'a>(catalog: &'a Catalog, install: &Install, now: Timestamp) -> Option<&'a Kept> {
+pub fn newest_proven<'a>(
+    catalog: &'a Catalog,
+    install: &Install,
+    now: Timestamp,
+) -> Option<&'a StoredSnapshot> {
     let install = with_recorded_random_ids(install, catalog);
     catalog.snapshots.iter().find(|snapshot| {
         snapshot.proven_at.is_some()
@@ -172,7 +181,7 @@ pub fn newest_proven<'a>(catalog: &'a Catalog, install: &Install, now: Timestamp
 }
 
 /// Returns `newest` and its ancestors. Retention only ever deletes snapshots from this list.
-fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<Kept> {
+fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<StoredSnapshot> {
     let lineage = Lineage::of(&catalog.known, None);
     let Some(newest) = lineage.named(snapshot_base_name(newest)) else { return Vec::new() };
     let within = lineage.copies_contained_in(newest);
@@ -192,10 +201,10 @@ fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<Kept> {
 /// days at once. Days after `today` are kept but not counted, because we cannot tell whether the clock was wrong then
 /// or is wrong now.
 fn last_of_each_day<'a>(
-    snapshots: impl Iterator<Item = &'a Kept>,
+    snapshots: impl Iterator<Item = &'a StoredSnapshot>,
     today: Date,
     days: usize,
-) -> Vec<&'a Kept> {
+) -> Vec<&'a StoredSnapshot> {
     let mut snapshots = Vec::from_iter(snapshots);
     snapshots.sort_by_key(|snapshot| (snapshot.saved_at, snapshot.revision));
     let mut last_by_day = BTreeMap::new();
@@ -206,12 +215,15 @@ fn last_of_each_day<'a>(
     last_by_day.into_values().skip(expired).collect()
 }
 
-fn day_of(snapshot: &Kept) -> Date {
+fn day_of(snapshot: &StoredSnapshot) -> Date {
     TimeZone::UTC.to_datetime(snapshot.saved_at).date()
 }
 
 /// Returns the newest dependable snapshot at or before `since`. Points from `since` on need no older snapshot.
-pub(super) fn oldest_needed_snapshot(snapshots: &[Kept], since: Timestamp) -> Option<&Kept> {
+pub(super) fn oldest_needed_snapshot(
+    snapshots: &[StoredSnapshot],
+    since: Timestamp,
+) -> Option<&StoredSnapshot> {
     let before = snapshots.iter().filter(|snapshot| snapshot.is_dependable() && snapshot.saved_at <= since);
     before.max_by_key(|snapshot| snapshot.saved_at)
 }

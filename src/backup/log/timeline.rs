@@ -6,7 +6,7 @@ use super::{
     notes::Note,
 };
 use crate::{
-    backup::snapshot::Kept,
+    backup::snapshot::StoredSnapshot,
     stack::Address,
     value::{install::InstallMark, member::Id, point::Point},
     world::observed::ancestry::{Moment, Origin},
@@ -41,7 +41,7 @@ pub struct Timeline {
     /// The segment with the highest revision.
     pub newest: Listed,
     /// The snapshots on top of which this timeline can be replayed, newest first.
-    pub bases: Vec<Kept>,
+    pub bases: Vec<StoredSnapshot>,
 }
 
 impl Timeline {

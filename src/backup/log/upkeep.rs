@@ -15,7 +15,7 @@ use super::{
     timeline::Timeline,
 };
 use crate::{
-    backup::{bucket, snapshot::Kept},
+    backup::{bucket, snapshot::StoredSnapshot},
     stack::Address,
     value::{install::Install, member::DataHash},
     world::rules::backup_choice::Lineage,
@@ -45,9 +45,9 @@ impl Log<'_> {
         for _ in 0..CATCH_UP_ATTEMPTS {
             let catalog = self.catalog().await?;
             let path = new.to_string();
-            let kept = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
-            if let Some((kept, timeline)) = kept.zip(catalog.timelines_with_base(&path).first()) {
-                return self.verify_timeline(timeline, kept, member, dir).await;
+            let stored = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
+            if let Some((stored, timeline)) = stored.zip(catalog.timelines_with_base(&path).first()) {
+                return self.verify_timeline(timeline, stored, member, dir).await;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
@@ -60,7 +60,7 @@ impl Log<'_> {
     async fn verify_timeline(
         &self,
         timeline: &Timeline,
-        new: &Kept,
+        new: &StoredSnapshot,
         member: DataHash,
         dir: &Path,
     ) -> Result<Verdict, Error> {
@@ -109,7 +109,8 @@ impl Log<'_> {
         let mut snapshots =
             self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?.snapshots;
         self.bucket.test_decryption(&mut snapshots).await;
-        let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
+        let snapshots =
+            snapshots.into_iter().map(|snapshot| StoredSnapshot { unreadable: None, ..snapshot }).collect();
         let (timelines, choice) = self.list_timelines_and_choice().await?;
         let catalog = Catalog::new(snapshots, timelines, choice);
         let mut deleted = 0;

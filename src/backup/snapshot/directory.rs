@@ -9,7 +9,7 @@ use std::{
 };
 
 use super::{
-    Kept, Place,
+    Place, StoredSnapshot,
     listing::{Entry, Identifier, Listing, files_to_delete, find_snapshots},
     marks,
     partial::parent_dir,
@@ -24,7 +24,7 @@ use crate::{
 /// # Errors
 ///
 /// If the folder exists and cannot be read.
-pub(crate) fn list(Place { dir, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
+pub(crate) fn list(Place { dir, namespace, stack }: Place<'_>) -> io::Result<Listing<StoredSnapshot>> {
     let mut listing = find_snapshots(namespace, stack, &files_in(dir)?);
     let snapshots = listing.snapshots.drain(..).map(|entry| read_entry(dir, entry)).collect();
     Ok(listing.with_snapshots(snapshots))
@@ -71,21 +71,21 @@ pub(crate) fn files_in(dir: &Path) -> io::Result<BTreeMap<String, u64>> {
     Ok(files)
 }
 
-fn read_entry(dir: &Path, mut entry: Entry) -> Kept {
+fn read_entry(dir: &Path, mut entry: Entry) -> StoredSnapshot {
     let path = dir.join(&entry.name);
-    entry.kept.path.clone_from(&path);
+    entry.snapshot.path.clone_from(&path);
     // Opening a pipe would block.
     if !path.is_file() {
         return entry.into_unreadable(format!("`{}` is not a regular file", path.display()));
     }
-    let Some(identifier) = entry.identifier() else { return entry.kept };
+    let Some(identifier) = entry.identifier() else { return entry.snapshot };
     let read_small_file = |name: &str| match input::file(dir.join(name), limit::PROOF) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         read => read,
     };
     let identifier = match identifier {
         Identifier::File(name) => read_small_file(&name),
-        Identifier::LastBytes(length) => read_last_bytes(&path, entry.kept.bytes, length),
+        Identifier::LastBytes(length) => read_last_bytes(&path, entry.snapshot.bytes, length),
     };
     let proof = entry.proof.as_deref().map_or(Ok(Vec::new()), read_small_file);
     match (identifier, proof) {
@@ -114,7 +114,7 @@ mod tests {
 
     const NAME: &str = "shop_orders-9f1e-812-20261220T030000Z";
 
-    fn list_orders(dir: &Path) -> Listing<Kept> {
+    fn list_orders(dir: &Path) -> Listing<StoredSnapshot> {
         list(Place { dir, namespace: "shop", stack: "orders" }).unwrap()
     }
 
@@ -136,7 +136,8 @@ mod tests {
         let listed = || {
             let Listing { snapshots, skipped, .. } = list_orders(home.path());
             assert_eq!(skipped, [""; 0]);
-            let summary = |kept: Kept| (kept.path, kept.revision, kept.proven_at.is_some());
+            let summary =
+                |snapshot: StoredSnapshot| (snapshot.path, snapshot.revision, snapshot.proven_at.is_some());
             snapshots.into_iter().map(summary).collect::<Vec<_>>()
         };
         record_proof(&old, &"07".repeat(32), Timestamp::UNIX_EPOCH).unwrap();
@@ -156,7 +157,9 @@ mod tests {
         fs::write(&compressed, &packed).unwrap();
         fs::write(&unpacked, zstd::decode_all(&packed[..]).unwrap()).unwrap();
         record_proof(&compressed, &described.sha256, Timestamp::UNIX_EPOCH).unwrap();
-        let summary = |kept: Kept| (kept.path, kept.proven_at.is_some(), kept.uncompressed_bytes);
+        let summary = |snapshot: StoredSnapshot| {
+            (snapshot.path, snapshot.proven_at.is_some(), snapshot.uncompressed_bytes)
+        };
         assert_eq!(
             Vec::from_iter(list_orders(home.path()).snapshots.into_iter().map(summary)),
             [(compressed, true, Some(described.bytes)), (unpacked, true, None)]
@@ -174,7 +177,7 @@ mod tests {
             let home = tempfile::tempdir().unwrap();
             fs::write(home.path().join(format!("{NAME}{ending}")), "half").unwrap();
             let Listing { snapshots, mut skipped, .. } = list_orders(home.path());
-            skipped.extend(snapshots.into_iter().filter_map(|kept| kept.unusable));
+            skipped.extend(snapshots.into_iter().filter_map(|snapshot| snapshot.unusable));
             assert!(skipped.len() == 1 && skipped[0].contains(words), "{ending}: {skipped:?}");
         }
     }

@@ -187,7 +187,11 @@ mod tests {
         assert!(fs::read(&left.file).unwrap().starts_with(b"age-encryption.org/v1"));
         assert!(is_there(&left.file, &left.sha256) && !is_there(&left.file, "5a"));
         let listing = directory::list(Place { dir: left.dir.path(), namespace: "shop", stack: "orders" });
-        let listed = listing.unwrap().snapshots.into_iter().map(|kept| (kept.path, kept.kubernetes_cluster));
+        let listed = listing
+            .unwrap()
+            .snapshots
+            .into_iter()
+            .map(|snapshot| (snapshot.path, snapshot.kubernetes_cluster));
         assert_eq!(Vec::from_iter(listed), [(left.file.clone(), Some("uid".to_owned()))]);
 
         // The user has copied only the snapshot itself.

@@ -18,11 +18,11 @@ use std::{
 };
 
 use super::{
-    Kept, PROOF, Proof, TRAILER,
+    PROOF, Proof, StoredSnapshot, TRAILER,
     described::{Described, MAX_DESCRIPTION_BYTES, Undescribed},
     destroyed::DestroyMark,
-    kept::file_name_prefix,
     marks, named, require_trailer,
+    stored::file_name_prefix,
 };
 use crate::value::{
     canonical::hex,
@@ -60,7 +60,7 @@ pub(crate) struct Entry {
     /// The file name of its proof, if there is one.
     pub proof: Option<String>,
     /// What the name says about the snapshot. The caller replaces `path`, which is only the file name.
-    pub kept: Kept,
+    pub snapshot: StoredSnapshot,
 }
 
 /// The bytes that identify a snapshot's contents.
@@ -74,23 +74,24 @@ pub(crate) enum Identifier {
 /// Finds a stack's snapshots among files, which are given as names with sizes.
 pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<String, u64>) -> Listing<Entry> {
     let entry = |(name, bytes): (&String, &u64)| {
-        let kept =
-            named(namespace, stack, plain(name)).filter(|kept| kept.cluster_id.parse::<Id>().is_ok())?;
+        let snapshot = named(namespace, stack, plain(name))
+            .filter(|snapshot| snapshot.cluster_id.parse::<Id>().is_ok())?;
         let proof = proof_names(name).into_iter().find(|proof| files.contains_key(proof));
         Some(Entry {
             name: name.clone(),
             proof,
-            kept: Kept {
+            snapshot: StoredSnapshot {
                 bytes: *bytes,
                 marks: marks::find(name, files),
                 kubernetes_cluster: marks::find_kubernetes_cluster(name, files),
-                ..kept
+                ..snapshot
             },
         })
     };
     let mut snapshots: Vec<Entry> = files.iter().filter_map(entry).collect();
     // If a snapshot was unpacked in place, the shortest name is the easiest to restore. `latest` picks the last one.
-    snapshots.sort_by_key(|entry| Reverse((entry.kept.saved_at, entry.kept.revision, entry.name.len())));
+    snapshots
+        .sort_by_key(|entry| Reverse((entry.snapshot.saved_at, entry.snapshot.revision, entry.name.len())));
     let prefix = file_name_prefix(namespace, stack);
     let stems: BTreeSet<&str> = snapshots.iter().map(|entry| stem(&entry.name)).collect();
     let is_listed = |name: &str| name.match_indices('.').any(|(dot, _)| stems.contains(&name[..dot]));
@@ -155,16 +156,22 @@ impl Entry {
     }
 
     /// Returns the snapshot as if its proof, if it has one, had been read and were valid.
-    pub fn presumed(&self) -> Kept {
-        Kept { proven_at: self.proof.as_ref().map(|_| self.kept.saved_at), ..self.kept.clone() }
+    pub fn presumed(&self) -> StoredSnapshot {
+        StoredSnapshot {
+            proven_at: self.proof.as_ref().map(|_| self.snapshot.saved_at),
+            ..self.snapshot.clone()
+        }
     }
 
     /// Returns the snapshot with its proof and its uncompressed size. A missing file is passed as no bytes.
-    pub fn complete(self, identifier: &[u8], proof: &[u8]) -> Kept {
+    pub fn complete(self, identifier: &[u8], proof: &[u8]) -> StoredSnapshot {
         let why = match self.sha256_and_size(identifier) {
             Ok((sha256, bytes)) => {
                 let uncompressed_bytes = is_compressed(&self.name).then_some(bytes);
-                return Kept { uncompressed_bytes, ..self.kept.with_proof(Proof::of(proof, &sha256)) };
+                return StoredSnapshot {
+                    uncompressed_bytes,
+                    ..self.snapshot.with_proof(Proof::of(proof, &sha256))
+                };
             }
             Err(why) => why,
         };
@@ -174,14 +181,14 @@ impl Entry {
             Undescribed::NewerFormat => self.into_unreadable(reason),
             Undescribed::NoFile if self.proof.is_some() => self.into_unreadable(reason),
             Undescribed::NoFile | Undescribed::NoFrame | Undescribed::Truncated => {
-                Kept { unusable: Some(reason), ..self.kept }
+                StoredSnapshot { unusable: Some(reason), ..self.snapshot }
             }
         }
     }
 
     /// Returns the snapshot, marked as unreadable. One such snapshot must not hide the others.
-    pub fn into_unreadable(self, reason: String) -> Kept {
-        Kept { unreadable: Some(reason), ..self.kept }
+    pub fn into_unreadable(self, reason: String) -> StoredSnapshot {
+        StoredSnapshot { unreadable: Some(reason), ..self.snapshot }
     }
 
     fn sha256_and_size(&self, identifier: &[u8]) -> Result<(String, u64), Undescribed> {
@@ -190,8 +197,8 @@ impl Entry {
         } else if is_compressed(&self.name) {
             Described::from_last_bytes(identifier)
         } else {
-            require_trailer(self.kept.bytes).map_err(|_| Undescribed::Truncated)?;
-            return Ok((hex(identifier), self.kept.bytes));
+            require_trailer(self.snapshot.bytes).map_err(|_| Undescribed::Truncated)?;
+            return Ok((hex(identifier), self.snapshot.bytes));
         };
         described.map(|described| (described.sha256, described.bytes))
     }

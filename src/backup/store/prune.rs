@@ -12,7 +12,7 @@ use crate::{
             catalog::Catalog,
             retention::{Reason, Retention},
         },
-        snapshot::{self, Kept, marks},
+        snapshot::{self, StoredSnapshot, marks},
     },
     stack::{Address, Cloud},
     value::{backup_trouble::KeptForever, install::Install, message::Message, quantity::count},
@@ -23,7 +23,7 @@ const UNKNOWN_INSTALL: &str = "an earlier release created the CronJob, so the Jo
 
 impl Store<'_> {
     /// Deletes a snapshot that the catalog lists, and the files that belong to it.
-    pub async fn delete(&self, snapshot: &Kept) -> Result<(), Error> {
+    pub async fn delete(&self, snapshot: &StoredSnapshot) -> Result<(), Error> {
         match Location::named(&snapshot.path.to_string_lossy())? {
             Location::Bucket(address) | Location::Point(address, _) => {
                 self.with_bucket(&address, async |bucket| {
@@ -91,7 +91,7 @@ impl Store<'_> {
     pub async fn kept_forever(&self, new: &Path, install: &Install) -> Option<KeptForever> {
         let file_name = new.file_name()?.to_str()?;
         let marks = Vec::from_iter(marks::for_new_snapshot(file_name, install));
-        let new = Kept { marks, ..snapshot::named(self.namespace, self.stack, file_name)? };
+        let new = StoredSnapshot { marks, ..snapshot::named(self.namespace, self.stack, file_name)? };
         let stored = self.catalog().await.ok()?.snapshots;
         let catalog = Catalog::new([vec![new], stored].concat(), Vec::new(), None);
         let reasons = Retention::default().reasons(&catalog, file_name, install);
@@ -103,7 +103,11 @@ impl Store<'_> {
     }
 
     /// Deletes snapshots from the store's bucket or PVC. They share one client, which fetches its credentials once.
-    async fn delete_all(&self, snapshots: &[Kept], mut say: impl FnMut(&str)) -> Result<(), Message> {
+    async fn delete_all(
+        &self,
+        snapshots: &[StoredSnapshot],
+        mut say: impl FnMut(&str),
+    ) -> Result<(), Message> {
         let Location::Bucket(below) = &self.place else { return Ok(()) };
         let bucket = self.open(below).await.map_err(|error| error.message())?;
         let mut first_failure = None;

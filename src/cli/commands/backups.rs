@@ -18,7 +18,7 @@ use crate::{
             retention::{Reason, Retention, newest_proven},
             timeline::Timeline,
         },
-        snapshot::{Decryption, Kept},
+        snapshot::{Decryption, StoredSnapshot},
     },
     cli::{
         arguments::{Backups, Global},
@@ -124,7 +124,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
 #[derive(Serialize)]
 struct SnapshotRow<'a> {
     #[serde(flatten)]
-    snapshot: &'a Kept,
+    snapshot: &'a StoredSnapshot,
     /// The install that saved the snapshot. `None` if the snapshot has no mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     install: Option<&'a str>,
@@ -137,7 +137,7 @@ struct SnapshotRow<'a> {
 }
 
 impl<'a> SnapshotRow<'a> {
-    fn new(snapshot: &'a Kept, own: Option<&OwnClusters>, kept_for: Option<Vec<Reason>>) -> Self {
+    fn new(snapshot: &'a StoredSnapshot, own: Option<&OwnClusters>, kept_for: Option<Vec<Reason>>) -> Self {
         SnapshotRow {
             snapshot,
             install: snapshot.marks.first().map(|mark| mark.install.as_str()),

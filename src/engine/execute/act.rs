@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     desired::{CLUSTER_ID, STACK_LABEL, bootstrap_data_dir, expiry, install, set_data_dir},
-    plan::{Action, Expects, Fill},
+    plan::{Action, Expects, Placeholder},
     value::{
         certificate::{Usage, Writes},
         object::{Kind, Object, ObjectKey},
@@ -41,7 +41,9 @@ impl<W: World> Run<'_, W> {
                 .await
             }
             Action::RevokeCertificates { certificates } => self.record_certificates(certificates).await,
-            Action::Apply { object, expects, fill, take } => self.apply(object, expects, fill, take).await,
+            Action::Apply { object, expects, placeholders, take } => {
+                self.apply(object, expects, placeholders, take).await
+            }
             Action::Adopt { object, uid, from } => self.adopt(object, uid, from).await,
             Action::RemoveField { key, uid, field, managers } => {
                 self.remove_field(key, uid, field, managers).await
@@ -241,7 +243,7 @@ impl<W: World> Run<'_, W> {
         &mut self,
         object: &Object,
         expects: &Expects,
-        fill: &[Fill],
+        placeholders: &[Placeholder],
         take: &[Conflict],
     ) -> Result<(), Halt> {
         if object.key == self.names.stateful_set() {
@@ -249,14 +251,14 @@ impl<W: World> Run<'_, W> {
         }
         self.retry_transient_failures(SOON, async |run| {
             let live = run.read_expected_object(object, expects).await?;
-            let mut body = run.fill_placeholders(object, fill, live.as_ref())?;
-            if fill.contains(&Fill::Expiry) {
+            let mut body = run.fill_placeholders(object, placeholders, live.as_ref())?;
+            if placeholders.contains(&Placeholder::Expiry) {
                 expiry::set_expiry_date(
                     &mut body,
                     run.earliest_expiry(&expiry::covered_secrets(object)).await?,
                 );
             }
-            if fill.contains(&Fill::Install) {
+            if placeholders.contains(&Placeholder::Install) {
                 let journal = run.read_live_object(&run.names.journal()).await?;
                 install::set_id(&mut body.body, journal.as_ref().and_then(Object::uid));
                 let service = run.read_live_object(&run.names.client_service()).await?;
@@ -298,37 +300,37 @@ impl<W: World> Run<'_, W> {
     pub(super) fn fill_placeholders(
         &self,
         object: &Object,
-        fill: &[Fill],
+        placeholders: &[Placeholder],
         live: Option<&Object>,
     ) -> Result<Object, Halt> {
         let mut body = object.clone();
         let token =
             live.and_then(|live| live.body.pointer("/data/initial-cluster-token")).and_then(Value::as_str);
-        for placeholder in fill {
+        for placeholder in placeholders {
             match (placeholder, token) {
-                (Fill::NewToken | Fill::LiveToken, Some(token)) => {
+                (Placeholder::NewToken | Placeholder::LiveToken, Some(token)) => {
                     body.body["data"]["initial-cluster-token"] = json!(token)
                 }
-                (Fill::NewToken, None) => {
+                (Placeholder::NewToken, None) => {
                     body.body["data"]["initial-cluster-token"] = json!(self.world.token())
                 }
-                (Fill::LiveToken, None) => {
+                (Placeholder::LiveToken, None) => {
                     return Err(Halt::because(format!("`{}` has no cluster token", object.key)));
                 }
-                (Fill::Expiry | Fill::Install, _) => {}
-                (Fill::DataDir, _) => {
+                (Placeholder::Expiry | Placeholder::Install, _) => {}
+                (Placeholder::DataDir, _) => {
                     let data_dir = self
                         .data_dir_to_use(live)
                         .ok_or_else(|| Halt::because("no snapshot was restored"))?;
                     set_data_dir(&mut body.body["data"], self.names, &data_dir);
                 }
-                (Fill::LiveDataDir, _) => {
+                (Placeholder::LiveDataDir, _) => {
                     let data_dir = live
                         .and_then(bootstrap_data_dir)
                         .ok_or_else(|| Halt::because(format!("`{}` names no data directory", object.key)))?;
                     set_data_dir(&mut body.body["data"], self.names, data_dir);
                 }
-                (Fill::ClusterId, _) => {
+                (Placeholder::ClusterId, _) => {
                     let id =
                         self.journal.cluster_id.ok_or_else(|| Halt::because("no cluster is recorded"))?;
                     let metadata = &mut body.body["metadata"];

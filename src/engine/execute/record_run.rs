@@ -13,8 +13,8 @@ use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, unt
 use crate::{
     desired::{CLUSTER_ID, DATA_DIR},
     plan::{
-        Etcd, Expects, Fill, Plan, action_hashes, fields_set_by_others, removed, rollback::RollbackPlan,
-        settings_after_success, settings_before,
+        Etcd, Expects, Placeholder, Plan, action_hashes, fields_set_by_others, removed,
+        rollback::RollbackPlan, settings_after_success, settings_before,
     },
     value::{
         field::{self, Path},
@@ -217,7 +217,7 @@ impl<W: World> Run<'_, W> {
             pvc.body["metadata"]["annotations"][DATA_DIR] = data_dir.as_str().into();
             take.extend(self.read_live_object(&pvc.key).await?.iter().flat_map(foreign_annotation_conflicts));
         }
-        self.apply(&pvc, &Expects::Uid(live_pvc.uid), &[Fill::ClusterId], &take).await
+        self.apply(&pvc, &Expects::Uid(live_pvc.uid), &[Placeholder::ClusterId], &take).await
     }
 
     /// Writes the journal, and then the annotations on the peer Service and the PVCs. Does nothing once this run

@@ -119,13 +119,13 @@ impl<W: World> Run<'_, W> {
 
     /// Applies the StatefulSet with the template of the previous ControllerRevision.
     async fn restore_template(&mut self, plan: &RollbackPlan) -> Result<(), Halt> {
-        let Undo { applied, fill, old } = &plan.stateful_set;
+        let Undo { applied, placeholders, old } = &plan.stateful_set;
         self.retry_transient_failures(SOON, async |run| {
             let live = run.read_applied_object(applied).await?;
             let mut reverted =
                 revert::with_old_values(applied, &live.body, &old.body).unwrap_or(applied.clone());
             reverted.body["spec"] = applied.body["spec"].clone();
-            let body = run.fill_placeholders(&reverted, fill, Some(&live))?;
+            let body = run.fill_placeholders(&reverted, placeholders, Some(&live))?;
             let uid = live.uid().unwrap_or_default();
             Ok(run.world.restore_template(&body, uid, &plan.terms.previous_revision).await)
         })
@@ -249,11 +249,11 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    async fn undo_apply(&mut self, Undo { applied, fill, old }: &Undo) -> Result<(), Halt> {
+    async fn undo_apply(&mut self, Undo { applied, placeholders, old }: &Undo) -> Result<(), Halt> {
         let live = self.read_applied_object(applied).await?;
         let reverted = revert::with_old_values(applied, &live.body, &old.body)
             .ok_or_else(|| Halt::because("its previous settings may hold a secret, so they were not read"))?;
-        Box::pin(self.apply(&reverted, &Expects::MadeBefore, fill, &[])).await
+        Box::pin(self.apply(&reverted, &Expects::MadeBefore, placeholders, &[])).await
     }
 
     async fn delete_created_object(&mut self, key: &ObjectKey) -> Result<(), Halt> {

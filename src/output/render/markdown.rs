@@ -40,7 +40,7 @@ pub fn changed_lines(change: &Change) -> Vec<String> {
 
 /// A saved plan and its current status.
 #[derive(Clone, Debug)]
-pub struct Told<'a> {
+pub struct PlanWithStatus<'a> {
     /// The plan, or the errors that prevented planning.
     pub saved: &'a Saved,
     /// The plan's status, or `None` while the plan awaits approval.
@@ -91,8 +91,8 @@ pub struct Markdown {
 /// Renders plans as Markdown. If there are several, an overview table comes first.
 ///
 /// The result is guaranteed to fit any `limit` of 2,000 or more.
-pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
-    match told {
+pub fn markdown(plans: &[PlanWithStatus<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
+    match plans {
         [] => Markdown { text: "✅ No stack was planned.\n".to_owned(), truncated: false },
         [plan] => page::render_single_plan(plan, links, limit),
         plans => many::render_multiple_plans(plans, links, limit),
@@ -100,8 +100,8 @@ pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown 
 }
 
 /// Sorts plans by risk, most dangerous first, and then by stack name and file.
-pub fn by_danger<'a>(told: &[Told<'a>]) -> Vec<Told<'a>> {
-    let mut plans = told.to_vec();
+pub fn by_danger<'a>(plans: &[PlanWithStatus<'a>]) -> Vec<PlanWithStatus<'a>> {
+    let mut plans = plans.to_vec();
     plans.sort_by_cached_key(|plan| {
         (headline::danger(plan), plan.saved.name().to_owned(), plan.saved.file.clone())
     });

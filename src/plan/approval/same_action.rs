@@ -210,7 +210,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
             &["expects", "reason", "take", "writes"]
         }
         Action::Issue { .. } => &["expects", "reason", "take"],
-        // `fill` lists values that are only known at run time. `action_hash` also strips such values from the body.
+        // `placeholders` lists values that are only known at run time. `action_hash` also strips such values from the body.
         Action::Apply { .. } => &["expects", "fill", "take"],
         Action::Adopt { .. } => &["from"],
         Action::StopMembers { .. } => &["expects", "take"],
@@ -286,22 +286,27 @@ fn remove_key_and_empty_parent(body: &mut Value, parent: &str, key: &str) {
 mod tests {
     use super::*;
     use crate::{
-        plan::{Expects, Fill},
+        plan::{Expects, Placeholder},
         value::object::{Kind, Object, ObjectKey},
     };
 
-    fn apply(data: Value, annotations: Option<Value>, expects: Expects, fill: Vec<Fill>) -> Action {
+    fn apply(
+        data: Value,
+        annotations: Option<Value>,
+        expects: Expects,
+        placeholders: Vec<Placeholder>,
+    ) -> Action {
         let key = ObjectKey::new(Kind::ConfigMap, "ns", "orders-bootstrap");
         let mut body = json!({ "metadata": { "name": key.name }, "data": data });
         if let Some(annotations) = annotations {
             body["metadata"]["annotations"] = annotations;
         }
-        Action::Apply { object: Object { key, body }, expects, fill, take: Vec::new() }
+        Action::Apply { object: Object { key, body }, expects, placeholders, take: Vec::new() }
     }
 
     #[test]
     fn hash_ignores_values_filled_in_at_run_time() {
-        let planned = apply(json!({ "a": "b" }), None, Expects::Absent, vec![Fill::NewToken]);
+        let planned = apply(json!({ "a": "b" }), None, Expects::Absent, vec![Placeholder::NewToken]);
         let annotations = json!({ CLUSTER_ID: "1f" });
         let resumed = apply(
             json!({ "a": "b", "initial-cluster-token": "t" }),

@@ -31,7 +31,7 @@ pub fn remove_guard_alerts(plan: &mut Draft, desired: &Desired, live: &Live, rel
     let apply = Action::Apply {
         object,
         expects: Expects::Uid(target.uid.clone()),
-        fill: Vec::new(),
+        placeholders: Vec::new(),
         take: Vec::new(),
     };
     plan.steps.push(Step::new(format!("remove the guard's alerts from {key}"), vec![apply]));

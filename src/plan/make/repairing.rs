@@ -13,8 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::request::{Cluster, Request};
 use crate::{
     plan::{
-        Action, Blocked, Change, Code, Draft, Expects, Fill, IssueReason, Precondition, RestartReason, Scope,
-        Step, Verb,
+        Action, Blocked, Change, Code, Draft, Expects, IssueReason, Placeholder, Precondition, RestartReason,
+        Scope, Step, Verb,
         actions::{Inputs, pvc_without_spec, restart_pod},
         check,
         compare::{self, Comparison},
@@ -272,7 +272,7 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
         let pvc = member.pvc.filter(|pvc| pvc.cluster_id.is_none() && member.record.is_none())?;
         let object = pvc_without_spec(inputs, member.ordinal);
         let expects = Expects::Uid(pvc.uid.clone());
-        Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
+        Some(Action::Apply { object, expects, placeholders: vec![Placeholder::ClusterId], take: Vec::new() })
     };
     if scope.has(Repair::Sizes)
         && !inputs.desired.names.data_in_pods

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CLUSTER_ID, install},
-    plan::{Action, Draft, Fill},
+    plan::{Action, Draft, Placeholder},
     value::object::ObjectKey,
 };
 
@@ -15,8 +15,10 @@ pub fn unknown(plan: &Draft, key: &ObjectKey) -> Value {
     for action in plan.steps.iter().flat_map(|step| &step.actions) {
         match action {
             Action::Issue { object, .. } if object.key == *key => unknown["data"] = json!(true),
-            Action::Apply { object, fill, .. } if object.key == *key => {
-                fill.iter().for_each(|fill| mark_unknown(&mut unknown, *fill, plan.recorded.is_some()));
+            Action::Apply { object, placeholders, .. } if object.key == *key => {
+                placeholders.iter().for_each(|placeholder| {
+                    mark_unknown(&mut unknown, *placeholder, plan.recorded.is_some())
+                });
             }
             _ => {}
         }
@@ -47,14 +49,15 @@ fn mark_pointer(unknown: &mut Value, pointer: &str) {
     *field = json!(true);
 }
 
-fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
-    match fill {
-        Fill::NewToken => unknown["data"]["initial-cluster-token"] = json!(true),
-        Fill::Expiry => unknown["spec"]["groups"] = json!(true),
-        Fill::DataDir => unknown["data"]["data-folder"] = json!(true),
-        Fill::ClusterId if !is_bootstrapped => {
+fn mark_unknown(unknown: &mut Value, placeholder: Placeholder, is_bootstrapped: bool) {
+    match placeholder {
+        Placeholder::NewToken => unknown["data"]["initial-cluster-token"] = json!(true),
+        Placeholder::Expiry => unknown["spec"]["groups"] = json!(true),
+        Placeholder::DataDir => unknown["data"]["data-folder"] = json!(true),
+        Placeholder::ClusterId if !is_bootstrapped => {
             unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
         }
-        Fill::ClusterId | Fill::LiveToken | Fill::LiveDataDir | Fill::Install => {}
+        Placeholder::ClusterId | Placeholder::LiveToken | Placeholder::LiveDataDir | Placeholder::Install => {
+        }
     }
 }

@@ -3,7 +3,7 @@
 use super::Inputs;
 use crate::{
     desired::expiry,
-    plan::{Action, Fill, Step, actions::apply},
+    plan::{Action, Placeholder, Step, actions::apply},
     value::object::Object,
 };
 
@@ -21,5 +21,5 @@ pub fn after(inputs: &Inputs<'_>, steps: &[Step]) -> Option<Step> {
         .clone();
     expiry::set_expiry_date(&mut rule, None);
     let title = format!("apply {} with the earliest certificate expiry date", rule.key);
-    Some(Step::new(title, vec![apply(inputs, &rule, vec![Fill::Expiry])]))
+    Some(Step::new(title, vec![apply(inputs, &rule, vec![Placeholder::Expiry])]))
 }

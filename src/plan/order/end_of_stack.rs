@@ -143,7 +143,7 @@ fn disconnect_clients_step(desired: &Desired, deletions: &Deletions, how: &Disco
     let apply = Action::Apply {
         object: stateful_set.clone(),
         expects: Expects::Uid(uid.clone()),
-        fill: Vec::new(),
+        placeholders: Vec::new(),
         take: Vec::new(),
     };
     let restart = Action::RestartTogether { ordinals: all.clone() };

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::{Previous, record::failed_template};
 use crate::{
     desired::{Desired, TEMPLATE_RECORD, desired, guard, parse_applied_stack},
-    plan::{Action, Fill, Plan, adjust_to_live, failed_start::stack_hash},
+    plan::{Action, Placeholder, Plan, adjust_to_live, failed_start::stack_hash},
     stack::{changed_keys, with_volumes_of},
     value::{
         command::Command,
@@ -86,7 +86,7 @@ pub(crate) struct RollbackPlan {
 pub(crate) struct Undo {
     /// The body that the run applied.
     pub applied: Object,
-    pub fill: Vec<Fill>,
+    pub placeholders: Vec<Placeholder>,
     /// The values to return to.
     pub old: Object,
 }
@@ -126,7 +126,7 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
     let mut remains = Vec::from_iter(performed.iter().filter_map(|action| describe_remaining(action, run)));
     let mut seen = BTreeSet::new();
     for action in performed.iter().rev() {
-        let Action::Apply { object, fill, .. } = action else { continue };
+        let Action::Apply { object, placeholders, .. } = action else { continue };
         let key = &object.key;
         if !seen.insert(key) || *key == names.revocation_list() || key.kind == Kind::PersistentVolumeClaim {
             continue;
@@ -140,7 +140,7 @@ pub(crate) fn plan_rollback(run: &FailedRun<'_>, now: Timestamp) -> Option<Rollb
             continue;
         };
         let old = values_to_restore(old, object, &previous.desired, &recorded);
-        let undo = Undo { applied: object.clone(), fill: fill.clone(), old };
+        let undo = Undo { applied: object.clone(), placeholders: placeholders.clone(), old };
         if *key == names.stateful_set() {
             stateful_set = Some(undo);
             reapply.push(action.clone());

@@ -3,7 +3,7 @@
 use super::{Marker, Mentioned, Part, Run, State};
 use crate::output::{
     plan_file::{Content, Saved},
-    render::{Limit, Links, News, Told, by_danger, count, markdown},
+    render::{Limit, Links, News, PlanWithStatus, by_danger, count, markdown},
 };
 
 /// A rendered comment, shortened if necessary to fit the size limit.
@@ -20,10 +20,10 @@ pub struct Body {
 /// The text fits within `limit`, provided that the limit is at least 4,000 and `name` is not unusually long.
 /// The same arguments always produce the same bytes.
 pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
-    let mut sections: Vec<Told<'_>> = Vec::new();
+    let mut sections: Vec<PlanWithStatus<'_>> = Vec::new();
     for part in parts {
         let news = describe_state(part.state).map(|news| with_snapshot_locations(news, part.snapshots));
-        sections.push(Told { saved: part.saved, news });
+        sections.push(PlanWithStatus { saved: part.saved, news });
     }
     let Run { head, base, url, artifact, started_at, attempt } = run;
     let links = Links {
@@ -87,18 +87,18 @@ fn unapprovable_plans_warning(plans: usize) -> String {
 }
 
 /// Returns a marker entry for each stack, with the most dangerous plan first.
-fn marker_entries(told: &[Told<'_>]) -> Vec<Mentioned> {
-    by_danger(told).iter().map(marker_entry).collect()
+fn marker_entries(plans: &[PlanWithStatus<'_>]) -> Vec<Mentioned> {
+    by_danger(plans).iter().map(marker_entry).collect()
 }
 
-fn marker_entry(told: &Told<'_>) -> Mentioned {
-    let Saved { file, content, .. } = told.saved;
+fn marker_entry(plan_with_status: &PlanWithStatus<'_>) -> Mentioned {
+    let Saved { file, content, .. } = plan_with_status.saved;
     let file = file.clone();
     let Content::Plan(made) = content else {
         return Mentioned { file, stack: None, target: None, plan: None };
     };
     let plan = &made.plan;
-    let is_approvable = plan.is_applicable() && told.news.as_ref().is_none_or(|news| news.holds);
+    let is_approvable = plan.is_applicable() && plan_with_status.news.as_ref().is_none_or(|news| news.holds);
     Mentioned {
         file,
         stack: Some(plan.stack.clone()),

@@ -63,7 +63,8 @@ pub enum Action {
         /// The state that the object is expected to be in.
         expects: Expects,
         /// Values that are only known when the action runs.
-        fill: Vec<Fill>,
+        #[serde(rename = "fill")]
+        placeholders: Vec<Placeholder>,
         /// Fields that the user asked to take from other field managers. The apply is only forced if a fresh dry
         /// run finds conflicts in these fields and no others.
         take: Vec<Conflict>,
@@ -511,7 +512,7 @@ pub enum Expects {
 /// A value that is only known when the step runs, shown as `known after apply`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Fill {
+pub enum Placeholder {
     /// A new cluster token for `data.initial-cluster-token`, unless the
     /// live object has one.
     NewToken,

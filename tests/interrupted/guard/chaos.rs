@@ -31,7 +31,7 @@ fn guard_makes_no_writes_or_events_for_a_healthy_stack() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     assert!(guard.round(&world));
     guard.watches(&world, 10);
-    assert_eq!((world.calls(), guard.told), (0, Vec::new()));
+    assert_eq!((world.calls(), guard.notices), (0, Vec::new()));
 }
 
 #[test]

@@ -84,7 +84,7 @@ impl Person {
             ),
             (text.contains("--allow-rollback") && !may_roll_back, "there is nothing to roll back"),
         ];
-        match lies.into_iter().find(|(is_told, _)| *is_told) {
+        match lies.into_iter().find(|(is_wrong, _)| *is_wrong) {
             Some((_, why)) => Err(format!("`status` is wrong: {why}\n{text}")),
             None => Ok(status),
         }

@@ -560,8 +560,8 @@ fn namespace_is_deleted_last_and_only_if_empty_and_created_by_the_stack() {
     let mut world = with_namespace(Neighbours::default());
     let peers = world.desired.names.peer_service();
     world.body(&peers)["metadata"]["uid"] = json!("another");
-    let told = "deleting `Namespace/etcd-orders` would also delete Service/orders-peer";
-    assert_eq!(reasons(&world.plan()), [("plan::namespace_not_empty", told)]);
+    let expected = "deleting `Namespace/etcd-orders` would also delete Service/orders-peer";
+    assert_eq!(reasons(&world.plan()), [("plan::namespace_not_empty", expected)]);
     let mut world = with_namespace(Neighbours::default());
     let key = world.desired.namespace.key.clone();
     world.body(&key)["metadata"]["labels"] = json!({});
@@ -575,9 +575,9 @@ fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_
     world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();
     let plan = world.plan();
     assert!(plan.is_applicable());
-    let told = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
+    let expected = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
                 Deployment.apps";
-    assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(|warning| warning == expected), "{:?}", plan.warnings);
     let digest = plan.digest.clone();
     world.live.neighbours = Neighbours::default();
     assert_eq!(world.plan().digest, digest, "they come and go");

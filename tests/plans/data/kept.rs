@@ -50,9 +50,9 @@ fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
 fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     let mut world = destroyed(World::bootstrapped(), &[]);
     world.pvcs()[1].owners = vec!["StatefulSet/orders".to_owned()];
-    let told = "Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
+    let expected = "Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
                 PersistentVolumeClaim/data-orders-1 belongs to StatefulSet/orders";
-    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
+    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", expected)]);
     world.intent.delete = ["PersistentVolumeClaim/data-orders-1".parse().expect("a claim")].into();
     assert!(world.plan().is_applicable(), "it goes anyway");
 
@@ -60,9 +60,9 @@ fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     let precondition = Precondition::PvcsStay { ordinals: vec![0, 1, 2] };
     assert_eq!(world.plan().steps[3].before, [precondition]);
     world.pvcs()[2].terminating = true;
-    let told =
+    let expected =
         "PersistentVolumeClaim/data-orders-2 is marked for deletion, and will be gone once its pod stops";
-    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
+    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", expected)]);
 }
 
 /// A run that has just saved a snapshot and was then interrupted.

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::harness::{
     faults::losing,
     records::{run, saved},
-    told::valid,
+    rendering::valid,
     worlds::{World, codes, stack, titles},
 };
 

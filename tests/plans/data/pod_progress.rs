@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 #[test]
 fn restore_progress_is_derived_from_the_pod_status() {
-    let told = |status: Value| {
+    let progress_of = |status: Value| {
         let key = ObjectKey::new(Kind::Pod, "etcd", "orders-restore");
         progress(&Object { key, body: json!({ "status": status }) })
     };
@@ -92,7 +92,7 @@ fn restore_progress_is_derived_from_the_pod_status() {
             Progress::Failed("Error: expected sha256".to_owned()),
         ),
     ] {
-        assert_eq!(told(status.clone()), expected, "{status}");
+        assert_eq!(progress_of(status.clone()), expected, "{status}");
     }
 }
 
@@ -113,20 +113,20 @@ fn restore_onto_a_full_volume_reports_which_pvc_and_directory_are_affected() {
         },
         "status": { "containerStatuses": [{ "name": "restore", "state": { "terminated": ended } }] },
     });
-    let told = progress(&Object { key: ObjectKey::new(Kind::Pod, "etcd", "orders-restore"), body });
-    let Progress::Evicted(why) = told else { panic!("{told:?}") };
+    let reported = progress(&Object { key: ObjectKey::new(Kind::Pod, "etcd", "orders-restore"), body });
+    let Progress::Evicted(why) = reported else { panic!("{reported:?}") };
     assert!(why.contains("orders-0 (PVC data-orders-0) is full") && why.contains("`data-7`"), "{why}");
 }
 
 #[test]
 fn restore_pod_waits_for_a_missing_data_pvc_but_reports_a_missing_backup_pvc() {
     let why = "persistentvolumeclaim \"a\" not found";
-    let told = |volume: &str| {
+    let progress_of = |volume: &str| {
         let conditions = json!([{ "type": "PodScheduled", "status": "False", "message": why }]);
         let body =
             json!({ "spec": { "volumes": [{ "name": volume }] }, "status": { "conditions": conditions } });
         progress(&Object { key: ObjectKey::new(Kind::Pod, "etcd", "orders-restore"), body })
     };
-    assert_eq!(told("backups"), Progress::NeedsHelp(why.to_owned()));
-    assert_eq!(told("data"), Progress::Waits(format!(" ({why})")));
+    assert_eq!(progress_of("backups"), Progress::NeedsHelp(why.to_owned()));
+    assert_eq!(progress_of("data"), Progress::Waits(format!(" ({why})")));
 }

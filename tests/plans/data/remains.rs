@@ -239,19 +239,19 @@ fn restore_bumps_the_revision_past_every_known_backup() {
 
 #[test]
 fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
-    let told = |world: &World| {
+    let state_and_problems = |world: &World| {
         let status = world.report();
         (status.state, status.problems)
     };
     let mut begun = World::with_namespace();
     let bootstrap = Some(BootstrapRecord { started_at: NOW, pvc_uid: None, snapshot: None });
     begun.live.journal = Lookup::Found(Journal { bootstrap, ..Journal::default() });
-    assert_eq!(told(&begun), (State::Absent, Vec::new()));
+    assert_eq!(state_and_problems(&begun), (State::Absent, Vec::new()));
     for (ordinal, file) in [(0, ""), (1, ""), (0, "[cluster]\nhibernate = true\n")] {
         let mut world = World::with_namespace();
         world.desired = stack(file);
         world.live.pvcs = Lookup::Found(vec![Pvc { cluster_id: None, ..pvc(&world.desired, ordinal) }]);
         let problem = format!("no cluster is recorded, but data-orders-{ordinal} may have data");
-        assert_eq!(told(&world), (State::Unhealthy, vec![problem.into()]));
+        assert_eq!(state_and_problems(&world), (State::Unhealthy, vec![problem.into()]));
     }
 }

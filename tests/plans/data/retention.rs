@@ -3,10 +3,10 @@
 use etcdctl_stack::{
     output::{
         plan_file::{Content, Made, Saved},
-        render::{self, About, Limit, Links, Style, Told},
+        render::{self, About, Limit, Links, PlanWithStatus, Style},
     },
     plan::{
-        Action, Allowances, Confidence, Ending, Fill, Intent, Plan, Step, Which, action_hashes,
+        Action, Allowances, Confidence, Ending, Intent, Placeholder, Plan, Step, Which, action_hashes,
         adjust_to_live, needed, settings_before, unknown,
     },
     value::{member::Id, object::Object},
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::harness::{
     leaked::LeakedText as _,
     records::run,
-    told::text,
+    rendering::text,
     worlds::{CLUSTER, NOW, World, codes, days, stack, stack_file},
 };
 
@@ -305,7 +305,8 @@ fn every_format_says_which_backups_are_deleted_and_when() {
         text(&plan, about, None, 1000),
         json.to_string(),
         json!(render::planned_json(&plan, about, NOW)).to_string(),
-        render::markdown(&[Told { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text,
+        render::markdown(&[PlanWithStatus { saved: &saved, news: None }], &Links::default(), Limit::GITHUB)
+            .text,
         render::plans_html(&[saved], NOW),
     ];
     for output in outputs {
@@ -340,12 +341,12 @@ fn cron_job_records_the_cluster_ip_of_the_client_service_and_waits_for_a_missing
     let ip = format!("{STORE}/env/{}/value", variables.len() - 1);
     assert_eq!(unknown(&missing, &names.backup()).pointer(&ip), Some(&json!(true)));
     let applied = |step: &Step| match &step.actions[..] {
-        [Action::Apply { object, fill, .. }] => (object.key.clone(), fill.clone()),
+        [Action::Apply { object, placeholders, .. }] => (object.key.clone(), placeholders.clone()),
         other => panic!("{other:?}"),
     };
     assert_eq!(
         Vec::from_iter(missing.steps.iter().map(applied)),
-        [(names.client_service(), vec![]), (names.backup(), vec![Fill::Install])]
+        [(names.client_service(), vec![]), (names.backup(), vec![Placeholder::Install])]
     );
     // A run that is interrupted between the two steps needs no new approval.
     assert!(action_hashes(&existing.steps).ends_with(&action_hashes(&missing.steps[1..])));
@@ -367,7 +368,7 @@ fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
     assert_eq!([is_unknown(&before_journal), is_unknown(&with_journal)], [true, false]);
     assert_eq!(action_hashes(&before_journal.steps), action_hashes(&with_journal.steps));
     assert!(
-        matches!(&before_journal.steps[0].actions[0], Action::Apply { fill, .. } if *fill == [Fill::Install])
+        matches!(&before_journal.steps[0].actions[0], Action::Apply { placeholders, .. } if *placeholders == [Placeholder::Install])
     );
     assert_eq!(with_journal.changes[0].confidence, Confidence::Verified);
 }

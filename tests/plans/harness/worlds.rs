@@ -24,7 +24,7 @@ use etcdctl_stack::{
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use crate::harness::{allowances, told};
+use crate::harness::{allowances, rendering};
 
 pub const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 pub const CLUSTER: Id = Id(0xc1);
@@ -159,7 +159,7 @@ impl World {
 
     pub fn plan(&self) -> Plan {
         let plan = self.unchecked_plan();
-        told::valid(&plan);
+        rendering::valid(&plan);
         allowances::cover_every_deleted_pvc(&plan);
         // A recording has no keys, and nothing that a kubelet has measured.
         let is_live_only = self.live.keys.is_some() || !self.live.free_bytes.is_empty();

@@ -32,23 +32,23 @@ fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
     finished.finished_at = Some(NOW);
     world.journal().run = Some(finished);
     world.delete(&names.stateful_set());
-    let told = world.report();
-    assert_eq!(told.attention[0].text(), "StatefulSet/orders was deleted since the last apply");
-    assert_eq!(told.state, State::Healthy);
+    let report = world.report();
+    assert_eq!(report.attention[0].text(), "StatefulSet/orders was deleted since the last apply");
+    assert_eq!(report.state, State::Healthy);
     world.delete(&names.peer_service());
-    let told = world.report();
-    assert_eq!(told.problems.texts(), ["Service/orders-peer was deleted since the last apply"]);
-    assert_eq!(told.state, State::Unhealthy);
+    let report = world.report();
+    assert_eq!(report.problems.texts(), ["Service/orders-peer was deleted since the last apply"]);
+    assert_eq!(report.state, State::Unhealthy);
 }
 
 #[test]
 fn oom_killed_member_still_needs_attention_after_it_restarts() {
     let mut world = World::bootstrapped();
     world.pods()[1].killed_for_memory = Some(NOW);
-    let told = world.report();
-    assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
+    let report = world.report();
+    assert_eq!((report.state, report.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
     assert_eq!(
-        told.attention.texts(),
+        report.attention.texts(),
         ["orders-1 was OOM-killed on 2027-01-15 08:00 UTC, and is running again: raise \
           `resources.limits.memory`, unless the node itself ran out of memory"]
     );
@@ -94,9 +94,12 @@ fn members_that_share_one_of_three_zones_get_only_a_note() {
         let in_zone =
             |(number, zone): (usize, &&str)| Node { zone: Some((*zone).to_owned()), ..node(number) };
         world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
-        let told = world.report();
-        assert_eq!((told.state, told.attention), (State::Healthy, World::bootstrapped().report().attention));
-        told.notes.texts().concat()
+        let report = world.report();
+        assert_eq!(
+            (report.state, report.attention),
+            (State::Healthy, World::bootstrapped().report().attention)
+        );
+        report.notes.texts().concat()
     };
     assert!(notes(&["a", "a", "b", "c"]).contains("orders-0 and orders-1 share the zone `a`"));
     assert!(!notes(&["a", "b", "c", "a"]).contains("zone"));

@@ -15,7 +15,7 @@ use crate::harness::{
 
 /// The actions that matter to a drain, in order.
 fn story(plan: &Plan) -> Vec<String> {
-    let told = |action: &Action| match action {
+    let describe = |action: &Action| match action {
         Action::Apply { object, .. } if object.key.kind == Kind::PodDisruptionBudget => {
             Some(format!("budget {}", object.body["spec"]["minAvailable"]))
         }
@@ -25,7 +25,7 @@ fn story(plan: &Plan) -> Vec<String> {
         Action::StopMembers { .. } => Some("stop".to_owned()),
         _ => None,
     };
-    plan.steps.iter().flat_map(|step| &step.actions).filter_map(told).collect()
+    plan.steps.iter().flat_map(|step| &step.actions).filter_map(describe).collect()
 }
 
 #[test]

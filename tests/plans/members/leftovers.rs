@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     desired::{Window, window},
-    plan::{Action, Fill},
+    plan::{Action, Placeholder},
 };
 
 use crate::harness::{
@@ -49,10 +49,10 @@ fn deleted_bootstrap_config_map_is_created_with_a_new_token() {
     let key = world.desired.names.bootstrap();
     world.delete(&key);
     let plan = world.plan();
-    let [Action::Apply { object, fill, .. }] = plan.steps[0].actions.as_slice() else {
+    let [Action::Apply { object, placeholders, .. }] = plan.steps[0].actions.as_slice() else {
         panic!("{:?}", plan.steps)
     };
-    assert_eq!((&object.key, fill.as_slice()), (&key, &[Fill::NewToken][..]));
+    assert_eq!((&object.key, placeholders.as_slice()), (&key, &[Placeholder::NewToken][..]));
 }
 
 #[test]

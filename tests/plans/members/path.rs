@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::harness::{
     edits::{adds_env, edits_etcd, edits_pod, sets},
     records::run,
-    told,
+    rendering,
     warnings::{WarningTexts, warns_of},
     worlds::{NOW, World, days, titles},
 };
@@ -438,7 +438,7 @@ fn plan_reports_quorum_as_unknown_if_only_connections_from_this_tool_time_out() 
         world.etcd_state().linearizable = is_list_confirmed;
         world.intent.restart = true;
         let about = render::About { file: "orders.toml", permissions: &Default::default(), unfinished: None };
-        let text = told::text(&world.plan(), about, None, 1000);
+        let text = rendering::text(&world.plan(), about, None, 1000);
         assert!(text.contains("0 of 3 voters known to be healthy  ·  quorum unknown\n"), "{text}");
         assert!(text.contains("try again"), "{text}");
         assert!(!text.contains("links between members ok") && !text.contains("no quorum"), "{text}");

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::{
     drafts::finished,
-    harness::{told, worlds::World},
+    harness::{rendering, worlds::World},
 };
 
 /// The changes to each object that differs, field by field.
@@ -102,7 +102,7 @@ fn scale_down_plan_text_matches_the_golden_file() {
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let plan = finished(&Draft { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan().into_draft() });
     let hint = Hint::File { whole_digest: false, target: &Target::file("orders.toml"), asked: &[] };
-    let text = told::text(&plan, about, Some(hint), 100);
+    let text = rendering::text(&plan, about, Some(hint), 100);
     assert!(include_str!("smaller.txt").contains(text.trim_end()), "not in smaller.txt:\n{text}");
 }
 

@@ -434,9 +434,9 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
     let mut world = full(grown(World::bootstrapped()));
     world.desired.stack.etcd.quota = 51 << 20;
     let warning = &world.plan().warning_texts()[0];
-    let told = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
+    let expected = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
                 request within `etcd.quota` (51Mi); only 12Mi of the database is in use";
-    assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
+    assert!(world.plan().is_empty() && warning.starts_with(expected), "{warning}");
     // What is left if a run ended before that, or if someone freed space by hand.
     let plan = full(grown(World::bootstrapped())).plan();
     assert_eq!(titles(&plan), ["clear the NOSPACE alarm, so that etcd accepts writes again"]);
@@ -479,8 +479,8 @@ fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
         let plan = untold(image).plan();
         assert_eq!(reasons(&plan), [("plan::unknown_version", reason(what).as_str())], "{image}");
         // Whoever says which it is has said it.
-        let told = World::wanting(&format!("[cluster]\nversion = \"3.6.16\"\n[image]\n{image}\n")).plan();
-        assert_eq!((reasons(&told), told.restarts().len()), (vec![], 3), "{image}");
+        let plan = World::wanting(&format!("[cluster]\nversion = \"3.6.16\"\n[image]\n{image}\n")).plan();
+        assert_eq!((reasons(&plan), plan.restarts().len()), (vec![], 3), "{image}");
         let other = World::wanting(&format!("[cluster]\nversion = \"3.7.3\"\n[image]\n{image}\n")).plan();
         assert!(
             other.warning_texts().iter().any(|text| text.starts_with("etcd will be upgraded")),

@@ -232,8 +232,8 @@ fn scale_up_warns_about_too_few_free_volumes() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
     let plan = world.applicable_plan();
-    let told = "too few volumes: 1 suitable free volume for 2 new members";
-    assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    let expected = "too few volumes: 1 suitable free volume for 2 new members";
+    assert!(plan.warning_texts().iter().any(|warning| warning == expected), "{:?}", plan.warnings);
     world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
     assert!(!world.plan().warning_texts().concat().contains("free volume"));
 }

@@ -50,8 +50,8 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
         (memory(1.4e8), "", ""),
         (memory(1.5e8), "", "orders-1 is using 95% of its 100Mi"),
     ] {
-        let told = status(&page, None);
-        for (lines, wanted) in [(told.notes, note), (told.attention, attention)] {
+        let report = status(&page, None);
+        for (lines, wanted) in [(report.notes, note), (report.attention, attention)] {
             assert!(
                 lines.texts().concat().contains(wanted) && lines.len() == usize::from(!wanted.is_empty()),
                 "{page}{lines:?}"

@@ -83,11 +83,11 @@ fn without_leader(world: &mut World) {
 #[test]
 fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
     let cut = || reporting(World::bootstrapped(), &[(1, 2), (2, 1)]);
-    let told = status(&cut());
-    assert_eq!((told.state, told.can_lose), (State::Unhealthy, Some(0)));
-    assert_eq!(told.problems.texts(), ["orders-1 and orders-2 cannot reach each other"]);
+    let report = status(&cut());
+    assert_eq!((report.state, report.can_lose), (State::Unhealthy, Some(0)));
+    assert_eq!(report.problems.texts(), ["orders-1 and orders-2 cannot reach each other"]);
     assert!(
-        matches!(told.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with("reconnect orders-1 and orders-2"))
+        matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with("reconnect orders-1 and orders-2"))
     );
     let reason =
         "the other members may lose quorum without orders-0: orders-1 and orders-2 cannot reach each other";
@@ -203,11 +203,11 @@ fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
     let mut world = World::bootstrapped();
     silence(&mut world, 1, None);
     (world.pods()[1].terminating, world.pods()[1].finalizers) = (true, vec![HOLD.into()]);
-    let told = status(&world);
+    let report = status(&world);
     let problem = "is down: pod `orders-1` is held by the finalizer `example.com/hold`";
-    assert_eq!(told.members[1].problem.as_deref(), Some(problem));
+    assert_eq!(report.members[1].problem.as_deref(), Some(problem));
     assert!(
-        matches!(told.remedy, Some(Remedy::Kubectl { arguments, .. }) if arguments[2..5] == ["patch", "pod", "orders-1"])
+        matches!(report.remedy, Some(Remedy::Kubectl { arguments, .. }) if arguments[2..5] == ["patch", "pod", "orders-1"])
     );
 }
 
@@ -275,14 +275,14 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
     for said in world.handshakes.values_mut() {
         said.get_mut(&Side::Client).expect("a handshake").refused = Some(Refused::Ca);
     }
-    let (plan, told) = (planned(&world), status(&world));
+    let (plan, report) = (planned(&world), status(&world));
     let reason = format!("this tool cannot connect to the members: {misfit}");
     assert_eq!(
         (reasons(&plan), plan.steps.len()),
         (vec![("plan::existing_certificate", reason.as_str())], 0)
     );
-    assert_eq!((told.state, told.problems), (State::Unknown, Vec::new()));
-    assert!(matches!(told.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(misfit)));
+    assert_eq!((report.state, report.problems), (State::Unknown, Vec::new()));
+    assert!(matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(misfit)));
 }
 
 #[test]
@@ -295,17 +295,17 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     without_leader(&mut world);
     world.live.pvcs = Lookup::Found(world.pods().iter().map(Pvc::of_pod).collect());
     assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
-    let told = status(&world);
+    let report = status(&world);
     assert!(
-        matches!(&told.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.text().contains("orders-2")),
+        matches!(&report.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.text().contains("orders-2")),
         "{:?}",
-        told.remedy
+        report.remedy
     );
     assert_eq!(
-        told.attention.texts(),
+        report.attention.texts(),
         ["orders-1 was evicted on 2027-01-15 08:00 UTC: Usage exceeds the limit"]
     );
-    let said = format!("{:?} {:?}", told.members[1].problem, told.notes);
+    let said = format!("{:?} {:?}", report.members[1].problem, report.notes);
     assert!(!said.contains("volume") && !said.contains("claim"), "{said}");
 }
 

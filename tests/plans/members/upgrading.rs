@@ -307,8 +307,8 @@ fn upgrade_rollback_cannot_replace_the_last_member_on_the_old_version() {
         assert_eq!(reasons(&world.plan()), []);
         world.intent.replace.insert("orders-0".into());
         let plan = world.plan();
-        let is_told = |reason: &str| reason.contains("orders-0 would leave the cluster");
-        assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_told(reason)), "{:?}", reasons(&plan));
+        let is_expected = |reason: &str| reason.contains("orders-0 would leave the cluster");
+        assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_expected(reason)), "{:?}", reasons(&plan));
         // Another old member keeps the upgrade from finishing.
         run(&mut world, "orders-1", old);
         assert_eq!(reasons(&world.plan()), []);
@@ -372,10 +372,10 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
     let names_both = |one: &String| {
         one.contains("with etcd 3.7.3") && one.ends_with("set `cluster.version` to \"3.6.16\"")
     };
-    let is_told = |world: &World| world.plan().warning_texts().iter().any(names_both);
-    assert!(!is_told(&world));
+    let has_warning = |world: &World| world.plan().warning_texts().iter().any(names_both);
+    assert!(!has_warning(&world));
     world.desired = adjust_to_live(&stack(""), &world.live);
-    assert!(is_told(&world));
+    assert!(has_warning(&world));
     unfinished_from(&mut world, "3.7.3");
     assert!(!world.plan().warning_texts().concat().contains("is not set"));
     // The first member failed, and the others still run the old version.
@@ -386,7 +386,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
     }
     world.etcd_state().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.desired = adjust_to_live(&stack(""), &world.live);
-    assert!(is_told(&world), "{:?}", world.plan().warnings);
+    assert!(has_warning(&world), "{:?}", world.plan().warnings);
 }
 
 #[test]
@@ -401,11 +401,11 @@ fn warning_about_v2_data_names_the_active_data_directory() {
 fn releasing_a_stack_warns_about_an_enabled_downgrade() {
     let mut world = world("3.6.16", "3.7.3");
     world.intent.end = Some(Ending::Release);
-    let is_told =
+    let has_warning =
         |world: &World| world.plan().warning_texts().iter().any(|one| one.contains("downgrade cancel"));
-    assert!(!is_told(&world));
+    assert!(!has_warning(&world));
     world.status("orders-1").downgrade = Some("3.5.0".to_owned());
-    assert!(is_told(&world));
+    assert!(has_warning(&world));
 }
 
 #[test]

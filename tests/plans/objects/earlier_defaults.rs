@@ -174,11 +174,11 @@ fn plan_warns_when_it_orphans_pods_without_prune_protection() {
 
 #[test]
 fn missing_prune_protection_is_drift_only_if_it_was_applied_before() {
-    let told = |world: &World| drift(&world.desired, &world.observed(), NOW).count();
-    assert_eq!(told(&unprotected()), 0);
+    let drift_count = |world: &World| drift(&world.desired, &world.observed(), NOW).count();
+    assert_eq!(drift_count(&unprotected()), 0);
     let mut removed = earlier();
     without(&mut removed.body(&removed.desired.names.budget())["metadata"], "annotations");
-    assert_eq!(told(&removed), 1);
+    assert_eq!(drift_count(&removed), 1);
 }
 
 #[test]
@@ -265,13 +265,13 @@ fn alert_rules_from_an_earlier_release_are_not_drift() {
     let mut world = World::applied("[monitoring]\nrules = true\n");
     let rules = world.body(&world.desired.monitoring[0].key.clone());
     rules["spec"]["groups"][0]["rules"].as_array_mut().expect("alerts").pop();
-    let mut told = |manager: &str| {
+    let mut has_drift = |manager: &str| {
         let fields = json!({ "f:spec": { "f:groups": {} } });
         world.body(&world.desired.monitoring[0].key.clone())["metadata"]["managedFields"] =
             json!([{ "manager": manager, "operation": "Apply", "fieldsV1": fields }]);
         drift(&world.desired, &world.observed(), NOW).count() > 0
     };
-    assert_eq!([told("etcdctl-stack"), told("kubectl-edit")], [false, true]);
+    assert_eq!([has_drift("etcdctl-stack"), has_drift("kubectl-edit")], [false, true]);
 }
 
 #[test]

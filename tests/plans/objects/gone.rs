@@ -64,9 +64,9 @@ fn members_are_identified_by_pvc_annotations_when_the_journal_is_deleted() {
     let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-0, orders-1, orders-2 back with \
                 their data";
     assert_eq!((titles(&plan), plan.complete), (vec![back], false));
-    let told = "the journal, which records the members, was deleted. The members whose PVCs are annotated with this \
+    let expected = "the journal, which records the members, was deleted. The members whose PVCs are annotated with this \
              cluster's ID will be started (orders-0, orders-1, orders-2)";
-    assert_eq!(plan.warning_texts(), [told]);
+    assert_eq!(plan.warning_texts(), [expected]);
     assert!(plan.needs().data_loss.is_empty());
     let mut unread = forgotten();
     unread.live.journal = Lookup::Failed("forbidden".into());

@@ -13,24 +13,24 @@ use crate::harness::worlds::{World, stranger};
 /// 2026-09-21T14:13:20Z and a half.
 const SINCE: Timestamp = Timestamp::constant(1_790_000_000, 500_000_000);
 
-fn told(world: &World) -> Drift {
+fn drift_of(world: &World) -> Drift {
     drift(&world.desired, &world.observed(), SINCE)
 }
 
 /// Object and path, the value that was applied, the value now, and who set it.
-type Told = (String, Option<Value>, Option<Value>, Option<String>);
+type DriftedField = (String, Option<Value>, Option<Value>, Option<String>);
 
-fn fields(drift: &Drift) -> Vec<Told> {
-    let told = drift.fields.iter().map(|one| {
+fn fields(drift: &Drift) -> Vec<DriftedField> {
+    let rows = drift.fields.iter().map(|one| {
         let by = one.by.as_ref().map(|SetBy { manager, .. }| manager.clone());
         (format!("{} {}", one.object, one.path), one.applied.clone(), one.now.clone(), by)
     });
-    told.collect()
+    rows.collect()
 }
 
 #[test]
 fn untouched_stack_has_no_drift() {
-    assert!(told(&World::bootstrapped()).is_none(), "{:?}", told(&World::bootstrapped()));
+    assert!(drift_of(&World::bootstrapped()).is_none(), "{:?}", drift_of(&World::bootstrapped()));
 }
 
 #[test]
@@ -49,15 +49,15 @@ fn drift_reports_both_values_of_a_field_and_its_manager() {
     let object = Object { key: key.clone(), body: wanted };
     let forced = Box::new(DryRun::Accepted { object, warnings: Vec::new() });
     world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
-    let told_of = |path: &str, applied: Value, now: Option<Value>, by: Option<&str>| {
+    let drifted_field = |path: &str, applied: Value, now: Option<Value>, by: Option<&str>| {
         let path = format!("PodDisruptionBudget/etcd-orders/orders {path}");
         (path, Some(applied), now, by.map(str::to_owned))
     };
     assert_eq!(
-        fields(&told(&world)),
+        fields(&drift_of(&world)),
         [
-            told_of("metadata.labels[\"app.kubernetes.io/name\"]", json!("etcd"), None, None),
-            told_of("spec.minAvailable", json!(2), Some(json!(0)), Some("kubectl-edit")),
+            drifted_field("metadata.labels[\"app.kubernetes.io/name\"]", json!("etcd"), None, None),
+            drifted_field("spec.minAvailable", json!(2), Some(json!(0)), Some("kubectl-edit")),
         ]
     );
 }
@@ -79,7 +79,7 @@ fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
     let object = Object { key: key.clone(), body: body.clone() };
     world.dry_runs.insert(key, DryRun::Accepted { object, warnings: Vec::new() });
     let path = "PodDisruptionBudget/etcd-orders/orders metadata.annotations.new".to_owned();
-    assert_eq!(fields(&told(&world)), [(path, None, Some(json!("a")), Some("f:new".to_owned()))]);
+    assert_eq!(fields(&drift_of(&world)), [(path, None, Some(json!("a")), Some("f:new".to_owned()))]);
 }
 
 #[test]
@@ -88,14 +88,14 @@ fn manual_edit_of_replicas_or_the_bootstrap_config_map_is_reported_as_drift() {
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["replicas"] = json!(5);
     let path = "StatefulSet/etcd-orders/orders spec.replicas".to_owned();
-    assert_eq!(fields(&told(&world)), [(path, Some(json!(3)), Some(json!(5)), None)]);
-    assert_eq!(told(&world).count(), 1, "also where nobody left a name");
+    assert_eq!(fields(&drift_of(&world)), [(path, Some(json!(3)), Some(json!(5)), None)]);
+    assert_eq!(drift_of(&world).count(), 1, "also where nobody left a name");
 
     let mut world = World::bootstrapped();
     let key = world.desired.names.bootstrap();
     world.body(&key)["data"]["initial-cluster-state"] = json!("new");
     let path = "ConfigMap/etcd-orders/orders-bootstrap data.initial-cluster-state".to_owned();
-    assert_eq!(fields(&told(&world)), [(path, Some(json!("existing")), Some(json!("new")), None)]);
+    assert_eq!(fields(&drift_of(&world)), [(path, Some(json!("existing")), Some(json!("new")), None)]);
 }
 
 #[test]
@@ -106,12 +106,12 @@ fn drift_reports_deleted_objects_and_added_or_removed_members() {
     let stranger = stranger(Role::Learner);
     world.listed().push(stranger.clone());
     world.listed().retain(|member| member.name != "orders-1");
-    let drift = told(&world);
+    let drift = drift_of(&world);
     assert_eq!(drift.gone, [key]);
     assert_eq!((drift.added, drift.removed), (vec![stranger], vec!["orders-1".to_owned()]));
 
     world.members = Members::Failed("no route".into());
-    assert_eq!(told(&world).unread, ["the members cannot be queried: no route"]);
+    assert_eq!(drift_of(&world).unread, ["the members cannot be queried: no route"]);
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn object_that_was_never_created_is_not_reported_as_deleted() {
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);
     world.journal().inventory.forget(&key);
-    assert!(told(&world).is_none(), "{:?}", told(&world));
+    assert!(drift_of(&world).is_none(), "{:?}", drift_of(&world));
     world.journal().inventory.announce(&key);
-    assert!(told(&world).is_none(), "a run died before it made it");
+    assert!(drift_of(&world).is_none(), "a run died before it made it");
 }

@@ -15,9 +15,9 @@ use crate::harness::{
     worlds::{CLUSTER, Change, World, codes, stack},
 };
 
-fn told(plan: &Plan) -> Vec<String> {
-    let told = |one: &Foreign| format!("{} {} {:?}", one.owned(), one.danger.is_some(), one.value);
-    plan.foreign.iter().map(told).collect()
+fn foreign_fields(plan: &Plan) -> Vec<String> {
+    let describe = |one: &Foreign| format!("{} {} {:?}", one.owned(), one.danger.is_some(), one.value);
+    plan.foreign.iter().map(describe).collect()
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn harmless_foreign_fields_are_listed_once_each_and_kept() {
     adds_env(&mut world, "GODEBUG", "secret");
     let plan = world.plan();
     assert_eq!(
-        told(&plan),
+        foreign_fields(&plan),
         [
             "StatefulSet/orders:spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt@kubectl-rollout false Some(String(\"now\"))",
             "StatefulSet/orders:spec.template.metadata.annotations.note@kubectl-rollout false Some(String(\"x\"))",
@@ -85,7 +85,7 @@ fn fields_set_by_kubernetes_or_the_stack_are_not_foreign() {
     world.body(&key)["metadata"]["finalizers"] = json!(["service.kubernetes.io/load-balancer-cleanup"]);
     world.body(&key)["metadata"]["annotations"]["ours"] = json!("1");
     let finalizer = json!({ ".": {}, "v:\"service.kubernetes.io/load-balancer-cleanup\"": {} });
-    let before = told(&world.plan());
+    let before = foreign_fields(&world.plan());
     sets(
         &mut world,
         &key,
@@ -109,7 +109,7 @@ fn fields_set_by_kubernetes_or_the_stack_are_not_foreign() {
     sets(&mut world, &key, "kubectl-edit", json!({ "f:metadata": { "f:annotations": {}, "f:labels": {} } }));
     // What the stack sets is a conflict, or the same value.
     sets(&mut world, &key, "kubectl-patch", json!({ "f:spec": { "f:type": {} } }));
-    assert_eq!((told(&world.plan()), before), (Vec::new(), Vec::new()));
+    assert_eq!((foreign_fields(&world.plan()), before), (Vec::new(), Vec::new()));
 }
 
 /// What was changed, and the field that blocks the plan because of it.

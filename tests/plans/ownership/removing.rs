@@ -21,13 +21,13 @@ fn take(world: &mut World, named: &str) {
 /// The removed fields, each with its managers.
 fn removed(plan: &Plan) -> Vec<String> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
-    let told = |action: &Action| match action {
+    let describe = |action: &Action| match action {
         Action::RemoveField { key, uid, field, managers } => {
             Some(format!("{key} ({uid}) {field} {managers:?}"))
         }
         _ => None,
     };
-    actions.filter_map(told).collect()
+    actions.filter_map(describe).collect()
 }
 
 #[test]

@@ -15,9 +15,9 @@ fn beside_payments() -> World {
 #[test]
 fn plan_warns_of_a_possible_rename_if_it_finds_pvcs_that_have_no_stack_file() {
     let world = beside_payments();
-    let told = renamed(&world.desired, &world.live, |_| false);
+    let warning = renamed(&world.desired, &world.live, |_| false);
     assert_eq!(
-        told.map(|warning| warning.message.text()).as_deref(),
+        warning.map(|warning| warning.message.text()).as_deref(),
         Some(
             "`orders` is a new stack, but namespace `etcd-orders` holds the data of stack `payments` (3 \
              PVCs). No stack file in this folder matches that data. This plan creates a second, empty \

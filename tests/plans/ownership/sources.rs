@@ -38,7 +38,7 @@ fn sources(world: &World) -> Vec<(String, Source)> {
     fields.map(|field| (field.path.clone(), field.source)).collect()
 }
 
-fn told(sources: &[(&str, Source)]) -> Vec<(String, Source)> {
+fn owned_sources(sources: &[(&str, Source)]) -> Vec<(String, Source)> {
     sources.iter().map(|(path, source)| ((*path).to_owned(), *source)).collect()
 }
 
@@ -57,7 +57,7 @@ fn each_changed_field_is_attributed_to_its_source() {
         body["spec"]["internalTrafficPolicy"] = json!("Local");
         body["spec"]["ports"][0]["nodePort"] = json!(30123);
     });
-    let expected = told(&[
+    let expected = owned_sources(&[
         ("metadata.annotations.note", Source::Stack),
         ("metadata.labels.colour", Source::Other),
         ("metadata.labels.team", Source::Admission),
@@ -77,10 +77,10 @@ fn stack_field_rewritten_by_a_webhook_is_attributed_to_admission() {
     world.body(&key)["metadata"]["annotations"]["note"] = json!("old");
     let owners = json!([ours(json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }))]);
     set_dry_run(&mut world, &key, owners.clone(), |_| {});
-    assert_eq!(sources(&world), told(&[("metadata.annotations.note", Source::Stack)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", Source::Stack)]));
     assert_eq!(fields_set_by_others(&world.plan()), BTreeMap::new());
     set_dry_run(&mut world, &key, owners, |body| body["metadata"]["annotations"]["note"] = json!("theirs"));
-    assert_eq!(sources(&world), told(&[("metadata.annotations.note", Source::Admission)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", Source::Admission)]));
     // An approval that did not show it is not resumed.
     let new: Vec<String> = fields_set_by_others(&world.plan()).into_values().collect();
     assert_eq!(new, ["Service/orders metadata.annotations.note, by admission"]);
@@ -101,7 +101,7 @@ fn removed_field_is_attributed_to_its_previous_owner() {
     set_dry_run(&mut world, &key, json!([ours(json!({ "f:spec": { "f:type": {} } }))]), |body| {
         body["spec"]["revisionHistoryLimit"] = json!(10);
     });
-    let expected = told(&[
+    let expected = owned_sources(&[
         ("metadata.labels.mine", Source::Stack),
         ("metadata.labels.nobodys", Source::Admission),
         ("spec.revisionHistoryLimit", Source::Stack),
@@ -141,7 +141,7 @@ fn new_object_lists_only_the_fields_added_by_admission() {
         body["spec"]["sessionAffinity"] = json!("None");
     });
     assert_eq!(world.plan().changes[0].confidence, Confidence::Verified);
-    assert_eq!(sources(&world), told(&[("metadata.labels.team", Source::Admission)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.labels.team", Source::Admission)]));
 }
 
 #[test]

@@ -63,10 +63,10 @@ fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warni
         if end != Some(Ending::Release) {
             assert!(!touched(&plan, "data-orders-0"), "{end:?}: {:?}", titles(&plan));
         }
-        let told: Vec<String> =
-            plan.warning_texts().into_iter().filter(|told| told.contains("ignored")).collect();
+        let warnings: Vec<String> =
+            plan.warning_texts().into_iter().filter(|warning| warning.contains("ignored")).collect();
         assert_eq!(
-            told,
+            warnings,
             [
                 "`ConfigMap/etcd-orders/orders-journal` lists objects that `apply` cannot have created for this stack. These entries are ignored: \
               `ConfigMap/etcd-orders/orders-journal`, `PersistentVolumeClaim/etcd-orders/data-orders-0`"

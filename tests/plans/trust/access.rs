@@ -387,8 +387,8 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     let drift = drift(&world.desired, &world.observed(), NOW);
     assert_eq!(drift.access.iter().map(|one| &one.of).collect::<Vec<_>>(), [&Subject::Auth]);
     assert_eq!(drift.count(), 1);
-    let told = status::of(&plan, &world.desired, &world.observed(), NOW);
-    assert_eq!((told.auth, told.healthy, told.problems.len()), (Some(false), Some(false), 1));
+    let report = status::of(&plan, &world.desired, &world.observed(), NOW);
+    assert_eq!((report.auth, report.healthy, report.problems.len()), (Some(false), Some(false), 1));
     // The same if it was enabled before the cluster was adopted.
     let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{ORDERS}");
     world.journal().auth.enabled = false;

@@ -238,9 +238,9 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     let key = world.desired.names.server_secret();
     world.trusts(&key)[1].not_after = days(119);
     assert_eq!(titles(&world.plan()), [rolling[0].as_str(), &rolling[2]]);
-    let told = world.report();
+    let report = world.report();
     let note = "orders-0, orders-2 must restart soon: the loaded CA is expiring or being replaced";
-    assert_eq!((told.healthy, told.notes.texts()), (Some(true), vec![note.to_owned()]));
+    assert_eq!((report.healthy, report.notes.texts()), (Some(true), vec![note.to_owned()]));
 }
 
 /// Somebody put another key into the Secrets of an authority and its leaves: files that fit
@@ -251,10 +251,10 @@ fn members_that_reject_current_certificates_are_unhealthy_and_restart_together()
     for said in world.handshakes.values_mut() {
         said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Ca);
     }
-    let told = world.report();
+    let report = world.report();
     let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
                    the certificates in use. etcd must restart to load a new CA";
-    assert_eq!((told.healthy, told.members[2].problem.as_deref()), (Some(false), Some(problem)));
+    assert_eq!((report.healthy, report.members[2].problem.as_deref()), (Some(false), Some(problem)));
     let plan = world.plan();
     assert!(
         titles(&plan)[0].starts_with("restart orders-0, orders-1, orders-2 together"),

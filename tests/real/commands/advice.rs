@@ -13,15 +13,15 @@ fn json_output_of_plan_and_apply_matches_the_published_schemas() {
     let place = Place::new("told", "[cluster]\nmembers = 1\n");
     let plan = place.tool("plan", &["--json"]).expect(0).json();
     valid::plan(&plan);
-    let told = place.tool("apply", &["--auto-approve", "--json"]).expect(0).stdout;
-    let lines: Vec<Value> = told.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    let stdout = place.tool("apply", &["--auto-approve", "--json"]).expect(0).stdout;
+    let lines: Vec<Value> = stdout.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
     let schema = valid::strict(render::events_schema());
     lines.iter().for_each(|line| valid::conforms(&schema, line));
     let kinds: BTreeSet<&str> = lines.iter().filter_map(|line| line["type"].as_str()).collect();
     for kind in ["planned_change", "lock", "step_start", "step_progress", "step_complete"] {
-        assert!(kinds.contains(kind), "{kind}: {told}");
+        assert!(kinds.contains(kind), "{kind}: {stdout}");
     }
-    let [.., planned, _] = lines.as_slice() else { panic!("{told}") };
+    let [.., planned, _] = lines.as_slice() else { panic!("{stdout}") };
     let summaries: Vec<&Value> = lines.iter().filter(|line| line["type"] == "change_summary").collect();
     assert_eq!(summaries.len(), 2);
     assert_eq!((planned, &planned["changes"]["operation"]), (summaries[1], &json!("apply")));

@@ -32,9 +32,9 @@ fn history_lists_past_runs_and_unlock_requires_the_name_of_the_holder() {
         (&json!("finished"), &true),
         "{runs:#}"
     );
-    let told = place.tool("history", &[]).expect(0).stdout;
-    assert!(told.contains("finished") && told.contains("to create"), "{told}");
-    assert_eq!(told.matches(&format!(" {} steps", runs[0]["steps"]["all"])).count(), 2, "{told}");
+    let stdout = place.tool("history", &[]).expect(0).stdout;
+    assert!(stdout.contains("finished") && stdout.contains("to create"), "{stdout}");
+    assert_eq!(stdout.matches(&format!(" {} steps", runs[0]["steps"]["all"])).count(), 2, "{stdout}");
 
     locked_by(&place, "ci@gone/7.1.elsewhere", 3600);
     let refused = place.tool("apply", &["--auto-approve"]).expect(6);

@@ -91,12 +91,12 @@ fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
     let place =
         Place::with_namespace("blocked", "[cluster]\nmembers = 1\n[storage]\nclass = \"no-such-class\"\n");
     says(&place.tool("plan", &[]).expect(3), &["`no-such-class` does not exist", "storage.class"]);
-    let told = place.tool("apply", &["--auto-approve", "--json"]).expect(3).stdout;
-    let lines: Vec<Value> = told.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    let stdout = place.tool("apply", &["--auto-approve", "--json"]).expect(3).stdout;
+    let lines: Vec<Value> = stdout.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
     let kinds: Vec<&Value> = lines.iter().map(|line| &line["type"]).collect();
-    let [first, changes @ .., stop, last] = kinds.as_slice() else { panic!("{told}") };
+    let [first, changes @ .., stop, last] = kinds.as_slice() else { panic!("{stdout}") };
     assert_eq!([*first, *stop, *last], ["version", "diagnostic", "change_summary"]);
-    assert!(changes.iter().all(|kind| *kind == "planned_change"), "{told}");
+    assert!(changes.iter().all(|kind| *kind == "planned_change"), "{stdout}");
     assert_eq!(lines[lines.len() - 2]["diagnostic"]["code"], "plan::storage_class");
     assert_eq!(place.kubectl(&["get", "statefulset,secret,lease", "-o", "name"]).expect(0).stdout, "");
 

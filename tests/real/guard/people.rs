@@ -122,7 +122,7 @@ fn soak_missing_permission_to_list_nodes_is_reported_by_plan_and_status_and_guar
     place.tells("RepairBlocked", "no permission to list nodes, persistentvolumes, storageclasses");
     assert_eq!(place.metric("guard_repair_blocked", "lost-node"), Some(1.0));
     let (plan, status) = (place.tool("plan", &[]).expect(0), place.tool("status", &[]).expect(0));
-    println!("{}{}{:#?}", plan.stdout, status.stdout, place.told());
+    println!("{}{}{:#?}", plan.stdout, status.stdout, place.guard_events());
     says(&plan, &[lacks]);
     says(&status, &[lacks]);
 

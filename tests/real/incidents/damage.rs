@@ -107,9 +107,9 @@ fn soak_plan_and_status_report_a_volume_that_only_root_can_write() {
     let _volume = host_volume(&place, 0);
     place.tool("apply", &["--auto-approve", "--step-timeout", "15s"]).expect(5);
     for command in ["plan", "status"] {
-        let told = place.tool(command, &[]).expect(0);
-        println!("{}", told.stdout);
-        says(&told, &["fsGroup", "chown", "run_as_user"]);
+        let output = place.tool(command, &[]).expect(0);
+        println!("{}", output.stdout);
+        says(&output, &["fsGroup", "chown", "run_as_user"]);
     }
     std::os::unix::fs::chown(place.file.with_file_name("volume-0"), Some(65532), None).expect("root");
     place.apply(&["--step-timeout", "120s"]);

@@ -161,9 +161,9 @@ fn drift_reports_who_changed_each_field_since_the_last_apply() {
     place.kubectl(&["label", "service", "drift", "app.kubernetes.io/name-"]).expect(0);
     place.kubectl(&["annotate", "service", "drift", "example.test/note=a"]).expect(0);
     place.kubectl(&["delete", "service", "drift-peer"]).expect(0);
-    let told = place.tool("plan", &["--drift"]).expect(2);
+    let output = place.tool("plan", &["--drift"]).expect(2);
     says(
-        &told,
+        &output,
         &[
             "~ PodDisruptionBudget/",
             "~ spec.minAvailable: 1 -> 0 by kubectl-edit, 20",

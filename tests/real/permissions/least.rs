@@ -214,16 +214,16 @@ fn nothing_too_many(trial: &Trial<'_>) {
     trial.each(|one| !is_of_webhooks(one) && !is_of_logs(one), |permission| trial.lost(permission));
 
     let _webhooks = trial.webhooks();
-    let told = |kind: &str| {
+    let is_reported = |kind: &str| {
         let plan = trial.who.tool_on(&trial.other, "plan", &["--json"]).expect(1).json();
         plan["diagnostics"].to_string().contains(&format!("of `{kind}/"))
     };
     let kinds = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
     wait_until("a webhook is asked", 60, || trial.who.tool_on(&trial.other, "plan", &[]).code == 1);
-    wait_until("the webhooks are named", 60, || kinds.iter().all(|kind| told(kind)));
+    wait_until("the webhooks are named", 60, || kinds.iter().all(|kind| is_reported(kind)));
     trial.each(is_of_webhooks, |permission| {
         let kind = kinds.iter().find(|kind| format!("{}s", kind.to_lowercase()) == permission.resource);
-        !told(kind.expect("a known kind"))
+        !is_reported(kind.expect("a known kind"))
     });
 }
 

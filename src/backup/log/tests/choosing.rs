@@ -15,7 +15,7 @@ use crate::{
             timeline::{Listed, Timeline, select_segment_chain},
             upkeep::outdated_hours,
         },
-        snapshot::Kept,
+        snapshot::StoredSnapshot,
     },
     value::{
         install::{Install, InstallMark},
@@ -42,15 +42,15 @@ pub fn segment(first: i64, last: i64, closed: i64) -> Listed {
 }
 
 /// Returns a proven snapshot that was saved at hour `hours`, with revision `100 * hours`.
-pub fn snapshot(cluster: u64, hours: i64) -> Kept {
-    Kept {
+pub fn snapshot(cluster: u64, hours: i64) -> StoredSnapshot {
+    StoredSnapshot {
         path: format!("{cluster}-{hours}").into(),
         saved_at: at(hours),
         revision: 100 * hours,
         cluster_id: Id(cluster).to_string(),
         bytes: 1,
         proven_at: Some(at(hours)),
-        ..Kept::default()
+        ..StoredSnapshot::default()
     }
 }
 
@@ -67,7 +67,7 @@ pub fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
 
-fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
+fn catalog(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Catalog {
     Catalog::new(snapshots.to_vec(), timelines.to_vec(), None)
 }
 
@@ -121,7 +121,7 @@ fn format_1_log_prefers_the_later_timeline_unless_its_cluster_started_empty() {
     let after = |cluster, jump| {
         let mut later = Timeline { newest: segment(jump + 900, jump + 900, 9), ..timeline(cluster, 8, 9) };
         later.name.start += jump;
-        let snapshots = [Kept { revision: jump + 800, ..snapshot(cluster, 8) }, snapshot(1, 2)];
+        let snapshots = [StoredSnapshot { revision: jump + 800, ..snapshot(cluster, 8) }, snapshot(1, 2)];
         catalog(&snapshots, &[later, timeline(1, 1, 5)]).end().ok().map(|(_, end)| end.revision)
     };
     assert_eq!([after(1, 0), after(2, JUMP), after(2, 0)], [Some(900), Some(JUMP + 900), None]);
@@ -155,24 +155,31 @@ fn change_log_is_proven_only_up_to_the_first_failed_or_missing_proof() {
 
 #[test]
 fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
-    let latest = |all: &[Kept]| {
+    let latest = |all: &[StoredSnapshot]| {
         catalog(all, &[]).resolve_latest().map(|latest| latest.map(|backup| backup.path)).map_err(drop)
     };
-    let unproven = Kept { proven_at: None, ..snapshot(1, 3) };
+    let unproven = StoredSnapshot { proven_at: None, ..snapshot(1, 3) };
     assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
-    assert_eq!(latest(&[Kept { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]), Ok(Some("1-2".into())));
+    assert_eq!(
+        latest(&[StoredSnapshot { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]),
+        Ok(Some("1-2".into()))
+    );
     assert_eq!(latest(std::slice::from_ref(&unproven)), Ok(None));
-    let unreadable = Kept { unreadable: Some("AccessDenied".into()), ..unproven };
+    let unreadable = StoredSnapshot { unreadable: Some("AccessDenied".into()), ..unproven };
     assert!(catalog(&[unreadable.clone(), snapshot(1, 2)], &[]).known.unread.is_some());
-    for newer in [snapshot(2, 3), Kept { revision: 50, ..snapshot(1, 3) }, unreadable] {
+    for newer in [snapshot(2, 3), StoredSnapshot { revision: 50, ..snapshot(1, 3) }, unreadable] {
         assert_eq!(latest(&[newer, snapshot(1, 2)]), Err(()));
     }
 }
 
 #[test]
 fn log_replay_prefers_a_proven_base_snapshot_to_a_newer_unproven_one() {
-    let snapshots =
-        [snapshot(1, 4), Kept { proven_at: None, ..snapshot(1, 3) }, snapshot(1, 2), snapshot(2, 3)];
+    let snapshots = [
+        snapshot(1, 4),
+        StoredSnapshot { proven_at: None, ..snapshot(1, 3) },
+        snapshot(1, 2),
+        snapshot(2, 3),
+    ];
     let all = catalog(&snapshots, &[timeline(1, 1, 5)]);
     assert_eq!(
         [350, 400].map(|revision| all.base_for(&all.timelines[0], Point::Revision(revision))),
@@ -197,7 +204,7 @@ fn overlapping_segments_form_one_chain_and_a_missing_revision_is_an_error() {
 
 #[test]
 fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since() {
-    let mut all: Vec<Kept> = [9, 7, 5, 3, 1].map(|hours| snapshot(1, hours)).into();
+    let mut all: Vec<StoredSnapshot> = [9, 7, 5, 3, 1].map(|hours| snapshot(1, hours)).into();
     all[2].proven_at = None;
     all.push(snapshot(2, 0));
     let gone = |keep, since: Option<i64>| -> Vec<i64> {
@@ -221,7 +228,7 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
 }
 
 /// Returns the `Choice` recorded by restoring snapshot `1-2` as cluster 2 at hour 6.
-fn choice_after_restore(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
+fn choice_after_restore(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Option<Choice> {
     let choice =
         Choice { at: at(6), cluster_id: Id(2), revision: 600, source: Some("1-2".into()), left: [].into() };
     Some(Judge::of(&catalog(snapshots, timelines).known).fill_in_abandoned_backups(choice))
@@ -253,7 +260,7 @@ fn cluster_that_keeps_running_after_a_drill_remains_a_restore_candidate() {
 fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
     let offered = |drill: Option<i64>, stack: Option<u64>| {
         let choice = choice_after_restore(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
-        let drill = drill.map(|writes| Kept { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
+        let drill = drill.map(|writes| StoredSnapshot { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
         let snapshots = drill.into_iter().chain([snapshot(1, 2)]).collect();
         let all = Catalog::new(snapshots, vec![timeline(1, 1, 9)], choice);
         let judge = Judge::with_journal_facts(&all.known, stack.map(Id), None);
@@ -266,7 +273,7 @@ fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
 #[test]
 fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
     let replacement = Timeline { name: TimelineName::new(Id(2), 100, at(7)), ..timeline(2, 1, 9) };
-    let snapshots = vec![Kept { revision: 100, ..snapshot(2, 7) }, snapshot(1, 2)];
+    let snapshots = vec![StoredSnapshot { revision: 100, ..snapshot(2, 7) }, snapshot(1, 2)];
     let timelines = vec![replacement, timeline(1, 1, 5)];
     let only_of = |all: &Catalog, revision| {
         all.require_unambiguous_revision(Id(2), revision).map_err(|error| format!("{error:?}"))
@@ -286,12 +293,12 @@ fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
 
 #[test]
 fn latest_of_a_running_stack_ignores_the_snapshots_and_choices_of_other_clusters() {
-    let marked = |snapshot: Kept, install: &str| {
+    let marked = |snapshot: StoredSnapshot, install: &str| {
         let mark = InstallMark { install: install.to_owned(), has_random_cluster_id: false };
-        Kept { marks: vec![mark], ..snapshot }
+        StoredSnapshot { marks: vec![mark], ..snapshot }
     };
     let own = OwnClusters::of(&Journal { cluster_id: Some(Id(1)), ..Journal::default() }, "ours").unwrap();
-    let latest = |snapshots: &[Kept]| {
+    let latest = |snapshots: &[StoredSnapshot]| {
         let left = [("1-1".to_owned(), 100)].into();
         let their_choice = Choice { at: at(2), cluster_id: Id(2), revision: 200, source: None, left };
         let catalog = Catalog::new(snapshots.to_vec(), Vec::new(), Some(their_choice));

@@ -8,7 +8,7 @@ use crate::{
             needed::{Deleter, Needed},
             retention::Retention,
         },
-        snapshot::Kept,
+        snapshot::StoredSnapshot,
     },
     value::member::Id,
     world::{observed::ancestry::Choice, rules::backup_choice::JUMP},
@@ -28,9 +28,11 @@ fn just_restored() -> Catalog {
 
 #[test]
 fn newest_proven_snapshot_of_the_location_and_of_the_install_cannot_be_deleted() {
-    let saved =
-        |id, hours| Kept { marks: Vec::from_iter(install(id, &[]).mark(Id(1))), ..snapshot(1, hours) };
-    let unproven = Kept { proven_at: None, ..saved("a", 5) };
+    let saved = |id, hours| StoredSnapshot {
+        marks: Vec::from_iter(install(id, &[]).mark(Id(1))),
+        ..snapshot(1, hours)
+    };
+    let unproven = StoredSnapshot { proven_at: None, ..saved("a", 5) };
     let all = Catalog::new(
         vec![unproven, saved("b", 4), saved("a", 3), saved("a", 2), saved("c", 1)],
         Vec::new(),
@@ -44,7 +46,7 @@ fn newest_proven_snapshot_of_the_location_and_of_the_install_cannot_be_deleted()
 
 #[test]
 fn snapshots_that_the_change_log_needs_cannot_be_deleted() {
-    let unproven = |hours| Kept { proven_at: None, ..snapshot(1, hours) };
+    let unproven = |hours| StoredSnapshot { proven_at: None, ..snapshot(1, hours) };
     let all = Catalog::new(
         vec![unproven(8), snapshot(1, 6), snapshot(1, 4), snapshot(1, 2)],
         vec![timeline(1, 1, 9)],
@@ -78,7 +80,7 @@ fn restored_snapshot_stays_until_the_restored_cluster_has_a_backup() {
 
 #[test]
 fn full_pvc_is_never_pruned_below_keep() {
-    let unproven = Kept { proven_at: None, ..snapshot(1, 4) };
+    let unproven = StoredSnapshot { proven_at: None, ..snapshot(1, 4) };
     let all = Catalog::new(vec![unproven, snapshot(1, 3), snapshot(1, 2), snapshot(1, 1)], Vec::new(), None);
     let deleted = |keep, random: &[u64]| {
         let retention = Retention { keep, ..Retention::default() };

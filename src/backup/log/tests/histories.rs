@@ -24,7 +24,7 @@ use crate::{
             timeline::Timeline,
             upkeep::outdated_hours,
         },
-        snapshot::Kept,
+        snapshot::StoredSnapshot,
     },
     value::{member::Id, point::Point},
     world::{
@@ -77,8 +77,8 @@ struct History {
     count: i64,
     running: Vec<Cluster>,
     copied: BTreeSet<Id>,
-    bucket: Vec<Kept>,
-    local_snapshots: Vec<Kept>,
+    bucket: Vec<StoredSnapshot>,
+    local_snapshots: Vec<StoredSnapshot>,
     timelines: Vec<Timeline>,
     /// The first revision in each hour of each timeline.
     firsts: BTreeMap<(TimelineName, String), i64>,
@@ -155,11 +155,16 @@ impl History {
         }
     }
 
-    fn save(&mut self, one: usize) -> Kept {
+    fn save(&mut self, one: usize) -> StoredSnapshot {
         let Cluster { id, data, .. } = &self.running[one];
         let path = format!("{id}-{}-{}", revision(data), self.story.len());
         self.record.insert(path.clone(), data.clone());
-        Kept { path: path.into(), saved_at: self.now, revision: revision(data), ..snapshot(id.0, 0) }
+        StoredSnapshot {
+            path: path.into(),
+            saved_at: self.now,
+            revision: revision(data),
+            ..snapshot(id.0, 0)
+        }
     }
 
     fn begin_timeline(&mut self, one: usize, origin: Origin, base: Base) {
@@ -167,7 +172,7 @@ impl History {
         let timeline = TimelineName::new(self.running[one].id, start, self.now);
         let mut notes = vec![Note::Began(origin)];
         if base == Base::Saved {
-            let saved = Kept { proven_at: None, ..self.save(one) };
+            let saved = StoredSnapshot { proven_at: None, ..self.save(one) };
             notes.push(Note::Saved(name(&saved).to_owned()));
             self.bucket.insert(0, saved);
         }
@@ -271,7 +276,7 @@ impl History {
         let retention = Retention { keep: Some(1), keep_daily, since: Some(since) };
         let id: Id = saved.cluster_id.parse().unwrap();
         let gone = retention.outdated(&catalog, name(&saved), &install("a", &[id.0]));
-        self.bucket.retain(|kept| !gone.contains(kept));
+        self.bucket.retain(|snapshot| !gone.contains(snapshot));
         let catalog = self.catalog();
         self.timelines.clone_from(&catalog.timelines);
         self.timelines.retain_mut(|timeline| {
@@ -318,14 +323,15 @@ impl History {
     /// Returns the data of every restorable backup: each snapshot, and each timeline that has a base.
     fn restorable_data(&self, catalog: &Catalog) -> Vec<Data> {
         let has_base = |timeline: &&Timeline| {
-            let is_own = |kept: &Kept| {
-                timeline.first - 1 <= kept.revision
-                    && timeline.notes.contains(&Note::Saved(name(kept).to_owned()))
+            let is_own = |snapshot: &StoredSnapshot| {
+                timeline.first - 1 <= snapshot.revision
+                    && timeline.notes.contains(&Note::Saved(name(snapshot).to_owned()))
             };
             !timeline.bases.is_empty() || self.bucket.iter().any(is_own)
         };
         let logs = catalog.timelines.iter().filter(has_base).map(|it| it.name.to_string());
-        let snapshots = self.bucket.iter().chain(&self.local_snapshots).map(|kept| name(kept).to_owned());
+        let snapshots =
+            self.bucket.iter().chain(&self.local_snapshots).map(|snapshot| name(snapshot).to_owned());
         logs.chain(snapshots).map(|name| self.record[&name].clone()).collect()
     }
 

@@ -11,7 +11,7 @@ use crate::{
             timeline::Timeline,
             upkeep::own_timelines,
         },
-        snapshot::Kept,
+        snapshot::StoredSnapshot,
     },
     value::{install::Install, member::Id},
     world::observed::ancestry::Origin,
@@ -20,8 +20,8 @@ use crate::{
 const KEEP_ONE: Retention = Retention { keep: Some(1), keep_daily: None, since: None };
 
 /// Returns a snapshot of cluster 1 that the install has saved.
-fn saved_by(install: &Install, hours: i64) -> Kept {
-    Kept { marks: Vec::from_iter(install.mark(Id(1))), ..snapshot(1, hours) }
+fn saved_by(install: &Install, hours: i64) -> StoredSnapshot {
+    StoredSnapshot { marks: Vec::from_iter(install.mark(Id(1))), ..snapshot(1, hours) }
 }
 
 fn streamed_by(install: &Install, from: i64, to: i64) -> Timeline {
@@ -30,12 +30,12 @@ fn streamed_by(install: &Install, from: i64, to: i64) -> Timeline {
 }
 
 /// Takes the snapshots oldest first.
-fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
+fn catalog(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Catalog {
     Catalog::new(snapshots.iter().rev().cloned().collect(), timelines.to_vec(), None)
 }
 
 /// Returns the snapshot that `latest` picks, or the snapshots that it offers.
-fn latest(snapshots: &[Kept]) -> Vec<String> {
+fn latest(snapshots: &[StoredSnapshot]) -> Vec<String> {
     match catalog(snapshots, &[]).resolve_latest() {
         Ok(chosen) => Vec::from_iter(chosen.map(|snapshot| snapshot.path)),
         Err(Error::Undecided { choices, .. }) => choices.into_iter().map(|(path, _)| path).collect(),
@@ -83,7 +83,7 @@ fn latest_offers_a_choice_only_if_installs_compete() {
 #[test]
 fn refusal_to_choose_between_installs_names_them_and_claims_no_lost_writes() {
     let [first, restored] = ["a", "b"].map(|id| install(id, &[]));
-    let refusal = |snapshots: &[Kept]| match catalog(snapshots, &[]).resolve_latest() {
+    let refusal = |snapshots: &[StoredSnapshot]| match catalog(snapshots, &[]).resolve_latest() {
         Err(Error::Undecided { what, choices }) => format!("{what} {choices:?}"),
         _ => panic!("a snapshot was chosen"),
     };
@@ -127,7 +127,7 @@ fn install_prunes_only_its_own_timelines() {
 
 #[test]
 fn latest_mentions_a_newer_unusable_file_and_an_install_that_it_takes_for_a_predecessor() {
-    let truncated = Kept { proven_at: None, unusable: Some("truncated".into()), ..snapshot(1, 3) };
+    let truncated = StoredSnapshot { proven_at: None, unusable: Some("truncated".into()), ..snapshot(1, 3) };
     let all = catalog(&[saved_by(&install("a", &[1]), 1), saved_by(&install("b", &[1]), 2), truncated], &[]);
     let latest = all.resolve_latest().unwrap().unwrap();
     let notes = all.describe_skipped_backups(Some(&latest));

@@ -13,7 +13,7 @@ use crate::{
             catalog::{Catalog, name},
             retention::{Reason, Retention},
         },
-        snapshot::{Decryption, Kept},
+        snapshot::{Decryption, StoredSnapshot},
     },
     value::{
         install::Install,
@@ -181,21 +181,26 @@ fn day(time: Timestamp) -> i64 {
     time.as_second().div_euclid(86_400)
 }
 
-fn catalog(bucket: &[Kept]) -> Catalog {
+fn catalog(bucket: &[StoredSnapshot]) -> Catalog {
     let mut snapshots = bucket.to_vec();
     snapshots.sort_by_key(|snapshot| Reverse(snapshot.saved_at));
     Catalog::new(snapshots, Vec::new(), None)
 }
 
 /// Stores a snapshot, and deletes what a scheduled backup would.
-fn back_up(bucket: &mut Vec<Kept>, newest: &Kept, retention: Retention) {
+fn back_up(bucket: &mut Vec<StoredSnapshot>, newest: &StoredSnapshot, retention: Retention) {
     bucket.push(newest.clone());
     let deleted = retention.outdated(&catalog(bucket), name(newest), &install("a", &[1, 2]));
     bucket.retain(|snapshot| !deleted.contains(snapshot));
 }
 
 /// Fails if the manual promises to keep `deleted`. `left` is the bucket after the deletion.
-fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Retention) {
+fn assert_expendable(
+    deleted: &StoredSnapshot,
+    left: &[StoredSnapshot],
+    newest: &StoredSnapshot,
+    retention: Retention,
+) {
     assert!(deleted != newest, "the newest snapshot was deleted");
     assert_eq!(deleted.cluster_id, newest.cluster_id);
     let later = Vec::from_iter(left.iter().filter(|snapshot| {
@@ -203,7 +208,7 @@ fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Re
             && snapshot.proven_at.is_some()
             && snapshot.saved_at > deleted.saved_at
     }));
-    let can_open = |snapshot: &Kept| snapshot.decryption != Some(Decryption::Failed);
+    let can_open = |snapshot: &StoredSnapshot| snapshot.decryption != Some(Decryption::Failed);
     let openable = Vec::from_iter(later.iter().copied().filter(|snapshot| can_open(snapshot)));
     assert!(!openable.is_empty(), "the last snapshot that can be opened was deleted");
     assert!(retention.keep.is_some_and(|keep| openable.len() >= keep), "too few snapshots can be opened");
@@ -225,7 +230,7 @@ fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Re
 
 /// Runs the jobs against one bucket, and checks every deletion.
 fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
-    let mut bucket: Vec<Kept> = Vec::new();
+    let mut bucket: Vec<StoredSnapshot> = Vec::new();
     let mut savers = BTreeMap::new();
     let mut recipients = BTreeMap::new();
     let mut revisions = [None; CLUSTERS.len()];
@@ -267,7 +272,7 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         let first_revision = original.and_then(|original| revisions[original]).unwrap_or(2);
         let revision = revisions[job.cluster].unwrap_or(first_revision) + job.writes;
         revisions[job.cluster] = Some(revision);
-        let newest = Kept {
+        let newest = StoredSnapshot {
             saved_at: now,
             revision,
             decryption: job.keys.try_on(job.keys.encrypt_to),
@@ -321,7 +326,7 @@ proptest! {
 #[test]
 fn snapshots_that_fail_to_decrypt_displace_none_and_expire_no_earlier_than_others() {
     let retention = Retention { keep: Some(2), keep_daily: Some(2), since: None };
-    let failed = |hours| Kept { decryption: Some(Decryption::Failed), ..snapshot(1, hours) };
+    let failed = |hours| StoredSnapshot { decryption: Some(Decryption::Failed), ..snapshot(1, hours) };
     let mut bucket = vec![snapshot(1, 1), snapshot(1, 2), failed(3), failed(25), failed(26)];
     back_up(&mut bucket, &snapshot(1, 49), retention);
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["1-2", "1-3", "1-25", "1-26", "1-49"]);

@@ -99,7 +99,7 @@ pub async fn is_named_for_deletion(arguments: &Backups, loaded: &StackFile, outp
     };
     arguments.delete.iter().any(|typed| {
         let is_local =
-            typed.contains('/') || local.iter().any(|kept| name(kept) == snapshot_base_name(typed));
+            typed.contains('/') || local.iter().any(|snapshot| name(snapshot) == snapshot_base_name(typed));
         Cloud::of(typed) == Some(Cloud::Pvc) || !is_local
     })
 }

@@ -9,7 +9,7 @@ use crate::{
             catalog::{Catalog, name},
             needed::{Deleter, Needed},
         },
-        snapshot::Kept,
+        snapshot::StoredSnapshot,
         store::Store,
     },
     cli::{
@@ -88,7 +88,7 @@ struct Selection<'a> {
 
 impl Selection<'_> {
     /// Returns the named snapshots. Fails if one of them does not exist or is needed.
-    async fn list_and_check(&self) -> Result<Vec<Kept>, Exit> {
+    async fn list_and_check(&self) -> Result<Vec<StoredSnapshot>, Exit> {
         let Selection { typed, store, loaded, global, output } = *self;
         let listed = with_progress(store.catalog(), output).await;
         let listed = listed.map_err(|error| report_store_error(&error, output))?;
@@ -128,10 +128,10 @@ impl Selection<'_> {
     ///
     /// The forms of a snapshot, such as `NAME.db` and `NAME.db.zst`, share their proof and their mark, so they are only
     /// deleted together.
-    fn find<'c>(&self, catalog: &'c Catalog, typed: &str) -> Result<&'c Kept, Exit> {
+    fn find<'c>(&self, catalog: &'c Catalog, typed: &str) -> Result<&'c StoredSnapshot, Exit> {
         let forms = catalog.snapshots.iter().filter(|snapshot| name(snapshot) == snapshot_base_name(typed));
         let forms = Vec::from_iter(forms);
-        let is_named = |snapshot: &Kept| match typed.contains('/') {
+        let is_named = |snapshot: &StoredSnapshot| match typed.contains('/') {
             true => absolute(&snapshot.path).ok() == absolute(typed).ok(),
             false => name(snapshot) == typed || snapshot.path.ends_with(typed),
         };

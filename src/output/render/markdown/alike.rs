@@ -6,7 +6,7 @@
 use serde_json::json;
 
 use super::{
-    Links, Told, headline,
+    Links, PlanWithStatus, headline,
     limit::Limit,
     page::{Page, render_to_fit},
 };
@@ -19,9 +19,9 @@ use crate::{
 pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and unchanged foreign fields";
 
 /// Groups equivalent plans. Groups are ordered by their first plan, and plans keep their order within a group.
-pub fn group_equivalent<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
-    let mut groups: Vec<(ComparablePlan, Vec<&Told<'_>>)> = Vec::new();
-    for plan in told {
+pub fn group_equivalent<'t, 'a>(plans: &'t [PlanWithStatus<'a>]) -> Vec<Vec<&'t PlanWithStatus<'a>>> {
+    let mut groups: Vec<(ComparablePlan, Vec<&PlanWithStatus<'_>>)> = Vec::new();
+    for plan in plans {
         let comparable = ComparablePlan::of(plan);
         match groups.iter_mut().find(|(first, _)| first.is_equivalent_to(&comparable)) {
             Some((_, group)) => group.push(plan),
@@ -40,8 +40,8 @@ struct ComparablePlan {
 }
 
 impl ComparablePlan {
-    fn of(told: &Told<'_>) -> Self {
-        let mut saved = told.saved.clone();
+    fn of(plan_with_status: &PlanWithStatus<'_>) -> Self {
+        let mut saved = plan_with_status.saved.clone();
         let mut names = [saved.file.clone(), String::new(), String::new()];
         if let Content::Plan(made) = &mut saved.content {
             made.plan = made.plan.for_comparison();
@@ -49,14 +49,19 @@ impl ComparablePlan {
             names[2] = made.plan.stack.clone();
         }
         let unmasked = saved.made().map(|made| unmasked_values(&made.plan)).unwrap_or_default();
-        let normalized = Told { saved: &saved, news: told.news.clone() };
+        let normalized = PlanWithStatus { saved: &saved, news: plan_with_status.news.clone() };
         let page = render_to_fit(
-            &Page { told: &normalized, links: &Links::default(), headline: true, shared_warnings: &[] },
+            &Page {
+                plan_with_status: &normalized,
+                links: &Links::default(),
+                headline: true,
+                shared_warnings: &[],
+            },
             Limit::NONE,
         );
         let text = format!(
             "{:?}{unmasked}{}",
-            headline::danger(told),
+            headline::danger(plan_with_status),
             page.map(|page| page.text).unwrap_or_default()
         );
         ComparablePlan { text, names }

@@ -2,7 +2,7 @@
 //! and the command that applies exactly this plan.
 
 use super::{
-    Links, Told,
+    Links, PlanWithStatus,
     escape::{code, fenced_block, link},
 };
 use crate::{
@@ -23,10 +23,10 @@ const SHORT_COMMIT_LENGTH: usize = 12;
 
 /// Renders the footer for a single plan. It includes the apply command if the plan is applicable and awaits
 /// approval.
-pub fn single_plan_footer(told: &Told<'_>, links: &Links<'_>) -> String {
-    let Some(made) = told.saved.made() else { return footer_summary_line(None, links) };
-    let command = match (&told.news, made.plan.is_applicable()) {
-        (None, true) => apply_instructions(&told.saved.file, made),
+pub fn single_plan_footer(plan_with_status: &PlanWithStatus<'_>, links: &Links<'_>) -> String {
+    let Some(made) = plan_with_status.saved.made() else { return footer_summary_line(None, links) };
+    let command = match (&plan_with_status.news, made.plan.is_applicable()) {
+        (None, true) => apply_instructions(&plan_with_status.saved.file, made),
         _ => None,
     };
     format!("{}{}", footer_summary_line(Some(&made.plan), links), command.unwrap_or_default())

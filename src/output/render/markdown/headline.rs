@@ -1,7 +1,7 @@
 //! Builds the parts of a plan's headline, and rates how dangerous the plan is so that plans can be sorted.
 
 use super::{
-    Told,
+    PlanWithStatus,
     escape::{code, words},
 };
 use crate::{
@@ -14,17 +14,17 @@ use crate::{
 };
 
 /// Rates how dangerous a plan is. A plan that failed to apply gets the highest level, whatever it changes.
-pub fn danger(told: &Told<'_>) -> Danger {
-    match &told.saved.content {
-        _ if told.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
+pub fn danger(plan_with_status: &PlanWithStatus<'_>) -> Danger {
+    match &plan_with_status.saved.content {
+        _ if plan_with_status.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
         Content::NoPlan(_) => Danger::Error,
         Content::Plan(made) => Danger::of(&made.plan),
     }
 }
 
 /// Returns the emoji for the plan's status update. Without a status update, returns the emoji for the danger level.
-pub fn symbol(told: &Told<'_>) -> &'static str {
-    match (&told.news, danger(told)) {
+pub fn symbol(plan_with_status: &PlanWithStatus<'_>) -> &'static str {
+    match (&plan_with_status.news, danger(plan_with_status)) {
         (Some(news), _) => news.symbol,
         (None, Danger::Stopped | Danger::Error | Danger::Blocked) => "⛔",
         (None, Danger::None) => "✅",
@@ -51,13 +51,13 @@ pub fn subject_escaped_with(saved: &Saved, escape: fn(&str) -> String) -> String
 }
 
 /// Formats the plan's status, such as "applied", followed by its change counts.
-pub fn status_and_counts(told: &Told<'_>) -> String {
-    let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
-    let numbers = match &told.saved.content {
+pub fn status_and_counts(plan_with_status: &PlanWithStatus<'_>) -> String {
+    let are_steps_counted = plan_with_status.news.as_ref().is_some_and(|news| news.counts_steps);
+    let numbers = match &plan_with_status.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),
         Content::Plan(made) => format_change_counts(&made.plan, are_steps_counted),
     };
-    match &told.news {
+    match &plan_with_status.news {
         None => numbers,
         Some(news) if numbers.is_empty() => words(&news.words),
         Some(news) => format!("{}: {numbers}", words(&news.words)),

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Links, Markdown, Told,
+    Links, Markdown, PlanWithStatus,
     alerts::{is_error, shared_warnings_alert},
     alike::{DIFFERENCES, group_equivalent},
     by_danger,
@@ -46,24 +46,24 @@ const MAX_NAMES_IN_ROW: usize = 3;
 const SHARED_WARNINGS_PARTS: usize = 4;
 
 /// A non-empty group of equivalent plans.
-type Group<'t, 'a> = Vec<&'t Told<'a>>;
+type Group<'t, 'a> = Vec<&'t PlanWithStatus<'a>>;
 
 /// Renders several plans as one text that fits within `limit`.
-pub fn render_multiple_plans(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
-    let told = by_danger(told);
-    let groups = group_equivalent(&told);
+pub fn render_multiple_plans(plans: &[PlanWithStatus<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
+    let plans = by_danger(plans);
+    let groups = group_equivalent(&plans);
     let header_and_footer =
-        |rows: usize, left_out: usize| header_and_footer(&told, &groups, links, rows, left_out);
+        |rows: usize, left_out: usize| header_and_footer(&plans, &groups, links, rows, left_out);
     // Assume that every plan is omitted, to reserve space for the longest possible "Shortened to fit" note.
     let rows = ROW_LIMITS.into_iter().find(|rows| {
-        let (before, after) = header_and_footer(*rows, told.len());
+        let (before, after) = header_and_footer(*rows, plans.len());
         limit.holds(&(before + &after))
     });
     let Some(rows) = rows else {
-        let text = format!("### ⛔ {}: too long to show here\n", count(told.len(), "stack"));
+        let text = format!("### ⛔ {}: too long to show here\n", count(plans.len(), "stack"));
         return Markdown { text, truncated: true };
     };
-    let (before, after) = header_and_footer(rows, told.len());
+    let (before, after) = header_and_footer(rows, plans.len());
     let room = limit.after(&(before + &after));
     let mut shared = find_shared_warnings(&groups);
     let mut warnings: String = shared.iter().map(|shared| shared_warnings_section(shared, &groups)).collect();
@@ -81,14 +81,14 @@ pub fn render_multiple_plans(told: &[Told<'_>], links: &Links<'_>, limit: Limit)
 /// Returns the text that surrounds the plan sections. The header has the headline and the table, and the footer
 /// includes the truncation note.
 fn header_and_footer(
-    told: &[Told<'_>],
+    plans: &[PlanWithStatus<'_>],
     groups: &[Group<'_, '_>],
     links: &Links<'_>,
     rows: usize,
     left_out: usize,
 ) -> (String, String) {
-    let symbol = told.first().map_or("✅", headline::symbol);
-    let head = format!("### {symbol} {}: {}\n\n", count(told.len(), "stack"), format_danger_counts(told));
+    let symbol = plans.first().map_or("✅", headline::symbol);
+    let head = format!("### {symbol} {}: {}\n\n", count(plans.len(), "stack"), format_danger_counts(plans));
     let mut table = "| | stack | plan | cost |\n|---|---|---|---|\n".to_owned();
     table.extend(groups.iter().take(rows).map(|group| overview_row(group)));
     let more: usize = groups.iter().skip(rows).map(Vec::len).sum();
@@ -107,8 +107,8 @@ fn header_and_footer(
 }
 
 /// Formats the number of plans at each danger level.
-fn format_danger_counts(told: &[Told<'_>]) -> String {
-    let dangers: Vec<Danger> = told.iter().map(danger).collect();
+fn format_danger_counts(plans: &[PlanWithStatus<'_>]) -> String {
+    let dangers: Vec<Danger> = plans.iter().map(danger).collect();
     let parts = count_by_level(&dangers).into_iter().map(|(danger, words)| match danger {
         Danger::Loss => format!("**{words}**"),
         _ => words,
@@ -116,25 +116,30 @@ fn format_danger_counts(told: &[Told<'_>]) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-fn overview_row(group: &[&Told<'_>]) -> String {
-    let told = group[0];
+fn overview_row(group: &[&PlanWithStatus<'_>]) -> String {
+    let plan_with_status = group[0];
     let named: Vec<String> =
-        group.iter().take(MAX_NAMES_IN_ROW).map(|told| code(told.saved.name())).collect();
+        group.iter().take(MAX_NAMES_IN_ROW).map(|entry| code(entry.saved.name())).collect();
     let subject = match group.len() {
-        1 => headline::subject(told.saved),
+        1 => headline::subject(plan_with_status.saved),
         all => format!(
             "**{all} stacks**: {}{}",
             named.join(", "),
             if all > MAX_NAMES_IN_ROW { ", …" } else { "" }
         ),
     };
-    table_row(&[headline::symbol(told), &subject, &headline::status_and_counts(told), &cost_cell(told)])
+    table_row(&[
+        headline::symbol(plan_with_status),
+        &subject,
+        &headline::status_and_counts(plan_with_status),
+        &cost_cell(plan_with_status),
+    ])
 }
 
 /// Fills the table's last column with a status update, an error, the first blocking reason, or the plan's cost.
-fn cost_cell(told: &Told<'_>) -> String {
+fn cost_cell(plan_with_status: &PlanWithStatus<'_>) -> String {
     const MAX_CELL_CHARS: usize = 160;
-    if let Some(news) = &told.news {
+    if let Some(news) = &plan_with_status.news {
         if let Some(detail) = &news.detail {
             return short_words(detail, MAX_CELL_CHARS);
         }
@@ -142,7 +147,7 @@ fn cost_cell(told: &Told<'_>) -> String {
             return short_words(Message::from_rendered(line), MAX_CELL_CHARS);
         }
     }
-    let made = match &told.saved.content {
+    let made = match &plan_with_status.saved.content {
         Content::NoPlan(diagnostics) => {
             let first = diagnostics
                 .iter()
@@ -157,7 +162,7 @@ fn cost_cell(told: &Told<'_>) -> String {
     match reasons(plan).into_iter().next() {
         Some(reason) => short_words(reason, MAX_CELL_CHARS),
         None if plan.is_empty() => String::new(),
-        None if danger(told) <= Danger::Restart => {
+        None if danger(plan_with_status) <= Danger::Restart => {
             format!("**{}**", summarize_impact(plan).trim_end_matches('.'))
         }
         None => summarize_impact(plan),
@@ -174,17 +179,18 @@ fn find_shared_warnings(groups: &[Group<'_, '_>]) -> Vec<SharedWarnings> {
 
 /// Returns the warnings that every plan of a group has. A warning that names its stack is not among them, and must
 /// stay in the section, where it stands for the other stacks' warnings too.
-fn common_warnings(group: &[&Told<'_>]) -> Vec<Warning> {
+fn common_warnings(group: &[&PlanWithStatus<'_>]) -> Vec<Warning> {
     let Some(first) = group[0].saved.made() else { return Vec::new() };
     let is_common = |warning: &&Warning| {
-        group.iter().all(|told| told.saved.made().is_some_and(|made| made.plan.warnings.contains(warning)))
+        group.iter().all(|entry| entry.saved.made().is_some_and(|made| made.plan.warnings.contains(warning)))
     };
     first.plan.warnings.iter().filter(is_common).cloned().collect()
 }
 
 /// Renders shared warnings, followed by their stacks unless they concern every stack.
 fn shared_warnings_section(shared: &SharedWarnings, groups: &[Group<'_, '_>]) -> String {
-    let concerned: Vec<&Told<'_>> = shared.plans.iter().flat_map(|index| &groups[*index]).copied().collect();
+    let concerned: Vec<&PlanWithStatus<'_>> =
+        shared.plans.iter().flat_map(|index| &groups[*index]).copied().collect();
     let stacks = count(concerned.len(), "stack");
     if shared.plans.len() == groups.len() {
         return shared_warnings_alert(format!("Warnings for all {stacks}:"), &shared.warnings);
@@ -194,7 +200,7 @@ fn shared_warnings_section(shared: &SharedWarnings, groups: &[Group<'_, '_>]) ->
 }
 
 /// Returns true if a group has changes, errors or a status update.
-fn has_section(group: &[&Told<'_>]) -> bool {
+fn has_section(group: &[&PlanWithStatus<'_>]) -> bool {
     danger(group[0]) != Danger::None || has_status_update(group[0])
 }
 
@@ -243,7 +249,7 @@ fn group_sections(
 
 /// Renders a group's first plan as a collapsible section. Returns `None` if it does not fit.
 fn group_section(
-    group: &[&Told<'_>],
+    group: &[&PlanWithStatus<'_>],
     shared_warnings: &[&Warning],
     links: &Links<'_>,
     limit: Limit,
@@ -262,7 +268,7 @@ fn group_section(
     if room.most < MIN_SECTION_LENGTH {
         return None;
     }
-    let page = Page { told: group[0], links, headline: false, shared_warnings };
+    let page = Page { plan_with_status: group[0], links, headline: false, shared_warnings };
     let Markdown { text, truncated } = render_to_fit(&page, room)?;
     Some(Markdown {
         text: collapsible(&summary, &(before + &text)),
@@ -271,9 +277,9 @@ fn group_section(
 }
 
 /// Lists a group's stacks, with one line per context. Stacks that share a name are identified by their files.
-fn list_stacks(group: &[&Told<'_>]) -> String {
+fn list_stacks(group: &[&PlanWithStatus<'_>]) -> String {
     let mut contexts: BTreeMap<Option<&str>, Vec<&Saved>> = BTreeMap::new();
-    for Told { saved, .. } in group {
+    for PlanWithStatus { saved, .. } in group {
         let live = saved.made().filter(|made| made.plan.against.is_none());
         contexts.entry(live.map(|made| made.plan.target.context.as_str())).or_default().push(saved);
     }
@@ -287,7 +293,7 @@ fn list_stacks(group: &[&Told<'_>]) -> String {
     contexts.into_iter().map(line).collect::<String>() + "\n"
 }
 
-fn introduce_representative_plan(first: &Told<'_>) -> String {
+fn introduce_representative_plan(first: &PlanWithStatus<'_>) -> String {
     match first.saved.made() {
         Some(_) => format!(
             "This is the plan of {}. The others differ only in {DIFFERENCES}.\n\n",
@@ -297,9 +303,9 @@ fn introduce_representative_plan(first: &Told<'_>) -> String {
     }
 }
 
-fn section_title(group: &[&Told<'_>]) -> String {
-    let told = group[0];
-    let outcome = match danger(told) {
+fn section_title(group: &[&PlanWithStatus<'_>]) -> String {
+    let plan_with_status = group[0];
+    let outcome = match danger(plan_with_status) {
         Danger::Stopped => "failed",
         Danger::Error => "no plan",
         Danger::Blocked => "blocked",
@@ -313,18 +319,19 @@ fn section_title(group: &[&Told<'_>]) -> String {
     let subject = if group.len() > 1 {
         count(group.len(), "stack")
     } else {
-        headline::subject_escaped_with(told.saved, html_code)
+        headline::subject_escaped_with(plan_with_status.saved, html_code)
     };
-    format!("{} {subject}: {outcome}", headline::symbol(told))
+    format!("{} {subject}: {outcome}", headline::symbol(plan_with_status))
 }
 
-fn has_status_update(told: &Told<'_>) -> bool {
-    told.news.is_some() && !matches!(told.saved, Saved { content: Content::NoPlan(_), .. })
+fn has_status_update(plan_with_status: &PlanWithStatus<'_>) -> bool {
+    plan_with_status.news.is_some()
+        && !matches!(plan_with_status.saved, Saved { content: Content::NoPlan(_), .. })
 }
 
 /// Returns a plan's relative share of the available space.
-fn space_weight(told: &Told<'_>) -> usize {
-    match danger(told) {
+fn space_weight(plan_with_status: &PlanWithStatus<'_>) -> usize {
+    match danger(plan_with_status) {
         Danger::Stopped | Danger::Error | Danger::Blocked | Danger::Loss => 6,
         Danger::Downtime | Danger::Restart => 3,
         Danger::Update => 2,

@@ -1,7 +1,7 @@
 //! Renders one plan as Markdown, and shortens it until it fits the length limit.
 
 use super::{
-    Links, Markdown, Told,
+    Links, Markdown, PlanWithStatus,
     alerts::{self, AlertStyle, MaxItems},
     changes::lines,
     escape::{code, fenced_block, truncate_chars, words},
@@ -33,7 +33,7 @@ const SHORTENED_ROW_COUNT: usize = 10;
 /// The inputs for rendering one plan.
 pub struct Page<'a> {
     /// The plan and its status.
-    pub told: &'a Told<'a>,
+    pub plan_with_status: &'a PlanWithStatus<'a>,
     /// The commits and CI pages to refer to.
     pub links: &'a Links<'a>,
     /// Whether to start with a headline. False when the plan is a section in a text about several plans.
@@ -43,8 +43,12 @@ pub struct Page<'a> {
 }
 
 /// Renders a single plan with its headline, or a short notice if the plan cannot be made to fit.
-pub fn render_single_plan(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
-    let page = Page { told, links, headline: true, shared_warnings: &[] };
+pub fn render_single_plan(
+    plan_with_status: &PlanWithStatus<'_>,
+    links: &Links<'_>,
+    limit: Limit,
+) -> Markdown {
+    let page = Page { plan_with_status, links, headline: true, shared_warnings: &[] };
     render_to_fit(&page, limit).unwrap_or_else(|| {
         let text = "### ⛔ This plan is too long to show here\n".to_owned();
         Markdown { text, truncated: true }
@@ -75,16 +79,16 @@ pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
 }
 
 /// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
-fn has_nothing_to_report(told: &Told<'_>, plan: &Plan) -> bool {
-    told.news.is_none() && plan.is_empty() && plan.unread.is_empty()
+fn has_nothing_to_report(plan_with_status: &PlanWithStatus<'_>, plan: &Plan) -> bool {
+    plan_with_status.news.is_none() && plan.is_empty() && plan.unread.is_empty()
 }
 
 impl Page<'_> {
     /// Renders the plan at the given levels of detail.
     fn render(&self, levels: &Levels) -> String {
-        let text = match &self.told.saved.content {
+        let text = match &self.plan_with_status.saved.content {
             Content::NoPlan(diagnostics) => self.render_failure(diagnostics, levels),
-            Content::Plan(made) if has_nothing_to_report(self.told, &made.plan) => {
+            Content::Plan(made) if has_nothing_to_report(self.plan_with_status, &made.plan) => {
                 self.render_no_changes(made, levels)
             }
             Content::Plan(made) => self.render_plan(made, levels),
@@ -110,7 +114,7 @@ impl Page<'_> {
                 plan.access.iter().map(|change| change.detail.len()).fold(plan.access.len(), usize::max);
             row_count(plan).max(access) > MAX_ROWS || plan.blocked.len() > MaxItems::ALL.0
         };
-        match &self.told.saved.content {
+        match &self.plan_with_status.saved.content {
             Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
             Content::Plan(made) => {
                 let own_warnings = made.plan.warnings.len() - self.shared_warnings.len();
@@ -120,14 +124,14 @@ impl Page<'_> {
     }
 
     fn plan(&self) -> Option<&Plan> {
-        self.told.saved.made().map(|made| &made.plan)
+        self.plan_with_status.saved.made().map(|made| &made.plan)
     }
 
     fn heading(&self) -> String {
-        let Page { told, headline: shown, .. } = self;
-        let symbol = headline::symbol(told);
-        let subject = headline::subject(told.saved);
-        let outcome = headline::status_and_counts(told);
+        let Page { plan_with_status, headline: shown, .. } = self;
+        let symbol = headline::symbol(plan_with_status);
+        let subject = headline::subject(plan_with_status.saved);
+        let outcome = headline::status_and_counts(plan_with_status);
         if *shown { format!("### {symbol} {subject} — {outcome}\n\n") } else { String::new() }
     }
 
@@ -138,7 +142,7 @@ impl Page<'_> {
     /// Renders the footer. When several plans are shown, the links appear only in their shared footer.
     fn footer(&self) -> String {
         let links = if self.headline { *self.links } else { Links::default() };
-        footer::single_plan_footer(self.told, &links)
+        footer::single_plan_footer(self.plan_with_status, &links)
     }
 
     fn render_failure(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {
@@ -158,19 +162,20 @@ impl Page<'_> {
         let plan = &made.plan;
         let objects = count(plan.unchanged.len(), "object");
         let voters = count(plan.voters.after, "voter");
-        let file = code(&self.told.saved.file);
+        let file = code(&self.plan_with_status.saved.file);
         let all = match plan.resolved_intent.end {
             Some(Ending::Destroy | Ending::Release) => String::new(),
             None => format!(": {objects} and {voters} match {file}"),
         };
         let about =
             footer::format_commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
-        let subject = headline::subject(self.told.saved);
-        let outcome = headline::status_and_counts(self.told);
+        let subject = headline::subject(self.plan_with_status.saved);
+        let outcome = headline::status_and_counts(self.plan_with_status);
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
         let warnings = (levels.sections < Sections::Minimal).then(|| self.warnings(plan, levels));
         // A Helm release may need a digest even if nothing changes.
-        let instructions = footer::apply_instructions(&self.told.saved.file, made).unwrap_or_default();
+        let instructions =
+            footer::apply_instructions(&self.plan_with_status.saved.file, made).unwrap_or_default();
         [line, warnings.unwrap_or_default(), instructions, self.truncation_note(levels)].concat()
     }
 
@@ -194,8 +199,11 @@ impl Page<'_> {
             Sections::Whole | Sections::NoChecks | Sections::FewSteps | Sections::NoSteps => MAX_ROWS,
         };
         let table = table(plan, rows);
-        let costs =
-            if self.told.news.is_none() { cost_section(plan, self.alert_style()) } else { String::new() };
+        let costs = if self.plan_with_status.news.is_none() {
+            cost_section(plan, self.alert_style())
+        } else {
+            String::new()
+        };
         let blocked = alerts::blocked_alert(plan, self.alert_style(), list_limit(levels));
         let access = access_section(plan, rows);
         [table, access, costs, blocked, self.warnings(plan, levels)].concat()
@@ -220,7 +228,7 @@ impl Page<'_> {
     }
 
     fn status_update(&self, levels: &Levels) -> String {
-        let Some(news) = &self.told.news else { return String::new() };
+        let Some(news) = &self.plan_with_status.news else { return String::new() };
         let max_items = if levels.sections < Sections::FewRows { MaxItems(40) } else { MaxItems::FEW };
         alerts::status_update(news.detail.as_deref(), &news.lines, max_items)
     }

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     desired::{Window, with_replicas},
     plan::{
-        Action, Cost, Fill, Precondition, Step, Wait,
+        Action, Cost, Placeholder, Precondition, Step, Wait,
         actions::{Inputs, apply, no_new_foreign_fields, pvc_uid, stateful_set, uid, window},
     },
 };
@@ -146,7 +146,7 @@ fn record_cluster_step(inputs: &Inputs<'_>, before: &State) -> Step {
     // not report downgrades, so on 3.5 the downgrade is cancelled when the first learner is added.
     let cancel = before.has_data.then_some(Action::Downgrade { to: None });
     let single_replica = with_replicas(&stateful_set(inputs, before.recreate.is_due), 1);
-    let actions = [Action::RecordCluster, apply(inputs, &single_replica, vec![Fill::ClusterId])];
+    let actions = [Action::RecordCluster, apply(inputs, &single_replica, vec![Placeholder::ClusterId])];
     let title = "record the cluster ID; from now on it can never be bootstrapped again";
     Step::new(title, actions.into_iter().chain(cancel).collect())
         .requires([Precondition::Replicas { one_of: vec![1] }, Precondition::SameBootstrapPvc])

@@ -270,7 +270,7 @@ fn switch_to_previous_directory_step(
         let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);
         object.body["metadata"]["annotations"][DATA_DIR] = inputs.data_dir.as_deref().into();
         let expects = Expects::Uid(pvc_uid(inputs, *ordinal));
-        Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() }
+        Action::Apply { object, expects, placeholders: Vec::new(), take: Vec::new() }
     };
     let title = "switch the members back to the data from before the last restore";
     switch_directory_step(inputs, remaining, title, members.iter().map(annotate))

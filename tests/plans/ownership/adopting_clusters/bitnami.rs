@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::{
     INHERITED,
-    former_owners::{owned_by, parent, told},
+    former_owners::{blocked_facts, owned_by, parent},
     hook, interrupted, theirs,
 };
 use crate::harness::{
@@ -48,7 +48,7 @@ fn known_parent_chart_gets_the_same_values_under_helm_and_argo_cd_and_flux() {
         assert!(warnings.contains(&values) && warnings.contains("upgrade shop CHART"), "{warnings}");
         for label in ["argocd.argoproj.io/instance", "helm.toolkit.fluxcd.io/name"] {
             let world = owned_by(Some(label), Some(GitOps::Applies("git/shop".into())), Some(parent(true)));
-            let steps = told(&subchart_of(chart, world));
+            let steps = blocked_facts(&subchart_of(chart, world));
             assert!(steps.contains(&values), "{steps}");
         }
     }
@@ -94,9 +94,9 @@ fn external_etcd_values_are_not_suggested_if_two_known_charts_could_be_the_paren
 fn adoption_steps_protect_network_policies_from_pruning_or_say_that_listing_failed() {
     let mut world =
         owned_by(Some("argocd.argoproj.io/instance"), Some(GitOps::Applies("git/shop".into())), None);
-    assert!(told(&world).contains("NetworkPolicies could not be listed"));
+    assert!(blocked_facts(&world).contains("NetworkPolicies could not be listed"));
     former(&mut world).policies = Some(["members".to_owned()].into());
-    let steps = told(&world);
+    let steps = blocked_facts(&world);
     assert!(steps.contains(" networkpolicy/members ") && !steps.contains("could not be listed"), "{steps}");
 }
 

@@ -40,7 +40,7 @@ fn kept(mut world: World) -> World {
 }
 
 /// The steps and commands that the plan asks people for.
-pub fn told(world: &World) -> String {
+pub fn blocked_facts(world: &World) -> String {
     let plan = world.plan();
     plan.blocked.iter().flat_map(|stop| &stop.facts).map(|fact| format!("{}\n", fact.text.text())).collect()
 }
@@ -75,12 +75,12 @@ fn user_must_remove_a_gitops_label_only_if_its_controller_cannot_be_queried() {
         ("helm.toolkit.fluxcd.io/name", "resource-policy=keep", "helm.toolkit.fluxcd.io/name-"),
     ] {
         let with = |response: GitOps| owned_by(Some(label), Some(response), Some(parent(true)));
-        let applied = told(&with(GitOps::Applies("git/shop".into())));
+        let applied = blocked_facts(&with(GitOps::Applies("git/shop".into())));
         assert!(applied.contains("statefulset/orders service/orders") && applied.contains(keep), "{applied}");
         assert!(!applied.contains(unmark), "{applied}");
-        assert!(told(&with(GitOps::Unknown("it is elsewhere".into()))).contains(unmark));
+        assert!(blocked_facts(&with(GitOps::Unknown("it is elsewhere".into()))).contains(unmark));
         // Without step 1, the Secrets of the members could still be pruned.
-        assert!(told(&with(GitOps::HasLetGo)).contains(keep));
+        assert!(blocked_facts(&with(GitOps::HasLetGo)).contains(keep));
         assert_eq!(reasons(&kept(with(GitOps::HasLetGo)).plan()), []);
     }
 }
@@ -91,7 +91,7 @@ fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
         owned_by(Some("helm.toolkit.fluxcd.io/name"), Some(GitOps::Applies("git/shop".into())), Some(release))
     };
     assert_eq!(reasons(&kept(with(parent(false))).plan()), []);
-    assert!(told(&with(parent(true))).contains("`kv.enabled`"));
+    assert!(blocked_facts(&with(parent(true))).contains("`kv.enabled`"));
     let alone = HelmRelease { part: None, runs: Default::default(), ..parent(true) };
     let jobs = ["CronJob/snapshots".to_owned()].into();
     let with_jobs = HelmRelease {
@@ -100,7 +100,9 @@ fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
         ..parent(true)
     };
     assert!(
-        [alone, with_jobs].into_iter().all(|release| told(&with(release)).contains("patch helmrelease shop"))
+        [alone, with_jobs]
+            .into_iter()
+            .all(|release| blocked_facts(&with(release)).contains("patch helmrelease shop"))
     );
 }
 
@@ -124,7 +126,7 @@ fn format_1_3_plan_and_recording_of_a_subchart_adoption_remain_readable() {
 #[test]
 fn flux_annotation_with_another_value_is_no_protection_from_pruning() {
     let mut world = kept(owned_by(Some("kustomize.toolkit.fluxcd.io/name"), Some(GitOps::HasLetGo), None));
-    let asks_for_protection = |world: &World| told(world).contains("prune=disabled");
+    let asks_for_protection = |world: &World| blocked_facts(world).contains("prune=disabled");
     assert!(!asks_for_protection(&world));
     world.stateful_set()["metadata"]["annotations"]["kustomize.toolkit.fluxcd.io/prune"] = json!("enabled");
     assert!(asks_for_protection(&world));

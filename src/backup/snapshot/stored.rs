@@ -21,7 +21,7 @@ use crate::{
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Kept {
+pub struct StoredSnapshot {
     /// The file's path, or its address in a bucket.
     pub path: PathBuf,
     /// When the snapshot was saved.
@@ -72,7 +72,7 @@ pub enum Decryption {
     Failed,
 }
 
-impl Kept {
+impl StoredSnapshot {
     /// Whether the snapshot may take the place of older ones: it is proven, and has not failed to decrypt.
     pub(crate) fn is_dependable(&self) -> bool {
         self.proven_at.is_some() && self.decryption != Some(Decryption::Failed)
@@ -88,7 +88,7 @@ impl Kept {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
         let decryption = proof.as_ref().map(|proof| proof.decryption.unwrap_or(Decryption::NotRecorded));
         let decryption = decryption.filter(|_| is_encrypted(&self.path));
-        Kept { proven_at: proof.map(|proof| proof.proven_at), decryption, proves_log, ..self }
+        StoredSnapshot { proven_at: proof.map(|proof| proof.proven_at), decryption, proves_log, ..self }
     }
 }
 
@@ -124,8 +124,8 @@ pub(crate) const TIME: &str = "%Y%m%dT%H%M%SZ";
 
 /// Returns the snapshots that are older than the `keep` newest dependable snapshots. Snapshots of an earlier cluster
 /// with the same name are never returned, because they cannot be taken again.
-pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
-    let mut same_cluster: Vec<&Kept> =
+pub fn outdated<'a>(all: &'a [StoredSnapshot], cluster_id: &str, keep: usize) -> Vec<&'a StoredSnapshot> {
+    let mut same_cluster: Vec<&StoredSnapshot> =
         all.iter().filter(|snapshot| snapshot.cluster_id == cluster_id).collect();
     same_cluster.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
     // With a Helm chart, a new cluster can get the old cluster's ID, but its revisions start over. Keep the old
@@ -181,16 +181,16 @@ pub(crate) fn stack_of_snapshot(name: &str) -> Option<(&str, &str)> {
 
 /// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name has another format or
 /// belongs to another stack.
-pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
+pub fn named(namespace: &str, stack: &str, name: &str) -> Option<StoredSnapshot> {
     let rest = name.strip_suffix(".db")?.strip_prefix(&file_name_prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
     let time = DateTime::strptime(TIME, time).ok()?;
-    Some(Kept {
+    Some(StoredSnapshot {
         path: PathBuf::from(name),
         saved_at: time.to_zoned(TimeZone::UTC).ok()?.timestamp(),
         revision: revision.parse().ok()?,
         cluster_id: cluster_id.to_owned(),
-        ..Kept::default()
+        ..StoredSnapshot::default()
     })
 }
 
@@ -211,18 +211,18 @@ pub fn tail(path: &Path) -> io::Result<[u8; TRAILER]> {
 mod tests {
     use super::*;
 
-    fn proven(cluster_id: &str, day: i64) -> Kept {
-        Kept { proven_at: Some(Timestamp::UNIX_EPOCH), ..unproven(cluster_id, day) }
+    fn proven(cluster_id: &str, day: i64) -> StoredSnapshot {
+        StoredSnapshot { proven_at: Some(Timestamp::UNIX_EPOCH), ..unproven(cluster_id, day) }
     }
 
-    fn unproven(cluster_id: &str, day: i64) -> Kept {
-        Kept {
+    fn unproven(cluster_id: &str, day: i64) -> StoredSnapshot {
+        StoredSnapshot {
             path: PathBuf::from(format!("{cluster_id}-{day}")),
             saved_at: Timestamp::from_second(day * 86_400).unwrap(),
             revision: day,
             cluster_id: cluster_id.to_owned(),
             bytes: 1,
-            ..Kept::default()
+            ..StoredSnapshot::default()
         }
     }
 
@@ -258,9 +258,9 @@ mod tests {
     #[test]
     fn snapshots_of_an_earlier_cluster_with_the_same_id_stay() {
         let outdated_revisions = |revisions: &[(i64, i64)]| {
-            let all: Vec<Kept> = revisions
+            let all: Vec<StoredSnapshot> = revisions
                 .iter()
-                .map(|(day, revision)| Kept { revision: *revision, ..proven("a", *day) })
+                .map(|(day, revision)| StoredSnapshot { revision: *revision, ..proven("a", *day) })
                 .collect();
             outdated(&all, "a", 1).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
@@ -278,9 +278,13 @@ mod tests {
             (2, "a.db", None),
         ] {
             let json = fs::read(format!("tests/fixtures/proofs/{format}.json")).unwrap();
-            let kept = Kept { path: path.into(), ..Kept::default() };
-            let kept = kept.with_proof(Proof::of(&json, &"5a".repeat(32)));
-            assert_eq!((kept.is_dependable(), kept.decryption), (true, decryption), "{format} {path}");
+            let snapshot = StoredSnapshot { path: path.into(), ..StoredSnapshot::default() };
+            let snapshot = snapshot.with_proof(Proof::of(&json, &"5a".repeat(32)));
+            assert_eq!(
+                (snapshot.is_dependable(), snapshot.decryption),
+                (true, decryption),
+                "{format} {path}"
+            );
         }
     }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use etcdctl_stack::{
     output::{
         plan_file::{Content, Made, Saved},
-        render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
+        render::{self, About, Detail, Hint, Limit, Links, PlanWithStatus, Style, View},
     },
     plan::{self, Allowances, Intent, Plan, PlanInputs},
 };
@@ -47,11 +47,11 @@ fn every_form_has_the_same_changes(plan: &Plan, about: About<'_>, json: &Value) 
     let changed: BTreeSet<&str> = changed.filter_map(|one| one["address"].as_str()).collect();
     let text = text(plan, about, None, 1000);
     let objects = text.lines().skip_while(|line| *line != "Objects").take_while(|line| !line.is_empty());
-    let told = objects.filter_map(|line| {
+    let shown = objects.filter_map(|line| {
         let (symbol, rest) = line.strip_prefix("  ")?.split_once(' ')?;
         ["+", "~", "^", "±", "-"].contains(&symbol).then(|| rest.split(' ').next())?
     });
-    assert_eq!(told.collect::<BTreeSet<&str>>(), changed, "{text}");
+    assert_eq!(shown.collect::<BTreeSet<&str>>(), changed, "{text}");
     let lines = render::planned_json(plan, about, Timestamp::UNIX_EPOCH);
     let planned = lines.iter().filter(|line| line["type"] == "planned_change");
     let planned = planned.filter_map(|line| line["change"]["resource"]["addr"].as_str());
@@ -75,7 +75,7 @@ fn comment(plan: Plan) -> String {
         Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
     let content = Content::Plan(Box::new(made));
     let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
-    render::markdown(&[Told { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text
+    render::markdown(&[PlanWithStatus { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text
 }
 
 #[test]
