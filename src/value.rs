@@ -1,7 +1,7 @@
 //! Plain data types that all other modules share. Nothing here accesses files, the clock or the network.
 
 pub mod access;
-pub(crate) mod backup_trouble;
+pub(crate) mod backup_problem;
 pub mod binding;
 pub mod canonical;
 pub mod certificate;

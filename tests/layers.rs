@@ -12,7 +12,7 @@ use std::{
 
 const VALUES: &[&str] = &[
     "access",
-    "backup_trouble",
+    "backup_problem",
     "binding",
     "canonical",
     "certificate",
@@ -272,7 +272,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
 /// The modules that may only import some of `VALUES`.
 const MAY_IMPORT_VALUES: &[(&str, &[&str])] = &[
     ("access", &[]),
-    ("backup_trouble", &["command", "message"]),
+    ("backup_problem", &["command", "message"]),
     ("object", &["shell"]),
     ("options", &["command", "message", "object", "shell", "version"]),
     ("member", &[]),

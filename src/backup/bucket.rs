@@ -34,7 +34,7 @@ use crate::{
     clients::new_pod::{FailedAttempt, retry_until_admitted},
     stack::{Address, Backup},
     value::{
-        backup_trouble::full_pvc_advice,
+        backup_problem::full_pvc_advice,
         limit,
         message::{Message, message},
         recipient::VARIABLE,

@@ -10,7 +10,7 @@ use crate::{
     clients::etcd,
     desired::{DISK, SHARED},
     value::{
-        backup_trouble::KeptForever,
+        backup_problem::KeptForever,
         command::Command,
         message::{Message, message},
         recipient::VARIABLE,

@@ -34,7 +34,7 @@ const MAX_HEADER_BYTES: usize = 16 << 10;
 pub struct Served {
     pub samples: Vec<Sample>,
     /// Why the process is not ready, or `None` if it is.
-    pub trouble: Option<&'static str>,
+    pub problem: Option<&'static str>,
     /// The guard's obstacles, which `status` fetches through a port-forward.
     pub obstacles: Vec<Obstacle>,
     /// The gaps in the streamer's change log, which `status` fetches in the same way.
@@ -85,12 +85,12 @@ async fn accept_connections(
 fn handle_request(
     request: &Request<Incoming>,
     from: IpAddr,
-    Served { samples, trouble, obstacles, gaps }: Served,
+    Served { samples, problem, obstacles, gaps }: Served,
 ) -> Response<String> {
     // Obstacles quote servers' error messages, so only serve obstacles to loopback clients. Port-forwards connect
     // over loopback.
     let is_forwarded = from.to_canonical() == Ipv4Addr::LOCALHOST || from == Ipv6Addr::LOCALHOST;
-    let (code, text) = match (request.uri().path(), trouble) {
+    let (code, text) = match (request.uri().path(), problem) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),
         (OBSTACLES_PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(obstacles).to_string()),
         (Gap::PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(gaps).to_string()),
@@ -129,7 +129,7 @@ mod tests {
         let address = listener.local_addr().unwrap();
         tokio::spawn(accept_connections(listener, || Served {
             samples: Vec::new(),
-            trouble: None,
+            problem: None,
             obstacles: Vec::new(),
             gaps: Vec::new(),
         }));

@@ -284,7 +284,7 @@ fn restarting_member<'a>(
             // A pod's creation time has a resolution of one second.
             let is_new = |at: Timestamp| at.as_second() >= run.changing_since().as_second() && is_recent(at);
             pod.created.is_some_and(is_new)
-                && pod.trouble.is_none()
+                && pod.problem.is_none()
                 && !is_failing(pod, live)
                 && pod.restarts == 0
                 && !pod.was_ready()

@@ -28,7 +28,7 @@ use super::{
         vanished,
     },
     ending::end_of_stack,
-    members::mixups,
+    members::wrong_volumes,
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
     trust::access,
@@ -117,7 +117,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     }
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(plan, desired, observed, &roster, now);
-    mixups::check(plan, &desired.names, &roster);
+    wrong_volumes::check(plan, &desired.names, &roster);
     restore::rebuild::add_findings(plan, desired, &observed.live);
     super::failed_start::add_advice(plan, desired, &observed.live, &roster, now);
     if let Some(warning) = super::rollback::repeated_failure_warning(plan, desired, &observed.live) {

@@ -231,8 +231,8 @@ pub(crate) fn missing_reads(
     }
     let is_unhealthy = matches!(&observed.members, Members::Read(etcd_state)
         if etcd_state.is_anybody_silent() || !etcd_state.alarms.is_empty() || links::responding_voters(etcd_state).any(|(_, status)| status.leader.0 == 0));
-    let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
-    let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
+    let mut problems = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.problem);
+    let is_stranded = problems.any(|problem| problem.is_volume_affinity_conflict());
     // A suggested command, such as a restore, might stop all pods. An autoscaler could then remove the emptied nodes,
     // so the command's `--allow` flags depend on whether the volumes are local.
     let has_messages = !plan.blocked.is_empty() || !plan.warnings.is_empty() && !has_nothing_to_check;
@@ -333,7 +333,7 @@ pub(crate) fn for_status_after_nodes(desired: &Desired, live: &Live) -> Reads {
 pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
     let replaces =
         desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
-    let may_be_replaced = |pod: &Pod| pod.trouble.is_some() && (replaces || pod.node.is_none());
+    let may_be_replaced = |pod: &Pod| pod.problem.is_some() && (replaces || pod.node.is_none());
     let may_replace = desired.pvc.is_some() && live.pods.found().into_iter().flatten().any(may_be_replaced);
     select_reads([(Nodes, may_replace), (Volumes, may_replace)])
 }

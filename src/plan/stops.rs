@@ -316,7 +316,7 @@ fn shared_evidence<'a>(
         pvc: None,
         admission: None,
         mounted: Vec::new(),
-        misfit: None,
+        trust_mismatch: None,
         trusted_finalizers: &desired.names.trusted_finalizers,
         now,
     };
@@ -324,7 +324,7 @@ fn shared_evidence<'a>(
         evidence.admission = dry_run;
     }
     if !is_blocked_by(plan, Code::ExistingCertificate) {
-        evidence.misfit = fit::find_trust_mismatch(desired, observed);
+        evidence.trust_mismatch = fit::find_trust_mismatch(desired, observed);
         let reissued = secrets_issued_by(plan);
         for key in Side::BOTH.map(|side| desired.names.mounted(side)) {
             // Skip a Secret that the plan overwrites anyway, or that we failed to read.
@@ -434,7 +434,7 @@ fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blo
         Obstacle::Cut(_) => Code::MembersCut,
         Obstacle::Refused(_) => Code::PodRefused,
         Obstacle::Held(_) => Code::Finalizer,
-        Obstacle::Flawed(..) | Obstacle::Misfit(_) => Code::ExistingCertificate,
+        Obstacle::Flawed(..) | Obstacle::TrustMismatch(_) => Code::ExistingCertificate,
     };
     let reason = format!("{}: {obstacle}", obstacle.describe_consequence(&stop.name));
     let command = obstacle.command(namespace).map(Fact::command);

@@ -160,7 +160,7 @@ pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -
     result.extend(
         bindings::written_secret_states(desired, live)
             .into_iter()
-            .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with_label("secret", key)),
+            .map(|(key, problem)| flag(BOUND, problem.is_none()).with_label("secret", key)),
     );
     result.extend(last_backup_time(desired, live).map(|time| sample(BACKUP, to_unix_seconds(time))));
     let drift = changed::by_others(desired, observed);

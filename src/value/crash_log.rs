@@ -7,9 +7,9 @@ use serde_json::Value;
 
 use crate::value::data_directory::has_met_shared_data;
 
-mod hindrance;
+mod os_error;
 
-pub(crate) use hindrance::Hindrance;
+pub(crate) use os_error::OsError;
 
 /// A kind of data loss that a crash log proves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,7 +146,7 @@ pub fn meaning(log: &str) -> Option<&'static str> {
         return Some(SHARED_DATA);
     }
     find_os_error(log)
-        .map(Hindrance::explanation_text)
+        .map(OsError::explanation_text)
         .or_else(|| find_known_error_pattern(log).map(|(_, meaning, _)| *meaning))
 }
 
@@ -160,19 +160,19 @@ pub(crate) fn explain_fault(log: &str) -> Option<&'static str> {
 /// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
 /// are root causes, and any network errors in the log are their symptoms.
 pub(crate) fn reports_root_cause(line: &str) -> bool {
-    Hindrance::find_non_fatal(line).is_some() || line.contains(ID_MISMATCH)
+    OsError::find_non_fatal(line).is_some() || line.contains(ID_MISMATCH)
 }
 
 /// Finds an operating system error in a crash log. Tries the most informative line, then all warnings and errors.
-pub(crate) fn find_os_error(log: &str) -> Option<Hindrance> {
-    let found = Hindrance::find_in_text(&said(log))
-        .or_else(|| Hindrance::find_in_text(&warnings_and_errors(log).join("\n")));
-    found.map(|(_, hindrance)| hindrance)
+pub(crate) fn find_os_error(log: &str) -> Option<OsError> {
+    let found = OsError::find_in_text(&said(log))
+        .or_else(|| OsError::find_in_text(&warnings_and_errors(log).join("\n")));
+    found.map(|(_, os_error)| os_error)
 }
 
 /// Returns the message of a known operating system error, such as `no space left on device`, if `text` contains one.
 pub(crate) fn find_os_error_message(text: &str) -> Option<&'static str> {
-    Hindrance::find_in_text(text).map(|(message, _)| message)
+    OsError::find_in_text(text).map(|(message, _)| message)
 }
 
 /// Returns the most informative line of a crash log. A JSON line is reduced to its message and error.

@@ -5,9 +5,9 @@ use std::{borrow::Cow, fmt, time::Duration};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-mod ailment;
+mod problem;
 
-pub use ailment::Ailment;
+pub use problem::MemberProblem;
 
 /// An ID that etcd assigned to a member or cluster, printed as by `etcdctl`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -223,7 +223,7 @@ pub struct DataHash {
 /// `leader` is the leader that the other members report. `due` is the Raft index that the member must have applied: see
 /// [`Membership::lags`].
 pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, due: u64) -> Option<String> {
-    Ailment::from_status(status, membership, id, leader, due).as_ref().map(Ailment::to_string)
+    MemberProblem::from_status(status, membership, id, leader, due).as_ref().map(MemberProblem::to_string)
 }
 
 /// An active alarm.

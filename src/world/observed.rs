@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::{
     access::SecretVersion,
-    backup_trouble::BackupTrouble,
+    backup_problem::BackupProblem,
     certificate::{Ca, Facts, Handshake, Side, Usage},
     key_restore::{KeyChanges, NotCompared},
     object::{Kind, Object, ObjectKey},
@@ -30,15 +30,16 @@ mod exit;
 mod expansion;
 mod former;
 pub mod guard;
+mod identity_mismatch;
 mod inventory;
 mod jobs;
 pub mod journal;
 mod members;
-mod mixup;
 mod neighbours;
 mod network;
 mod placing;
 mod pod;
+mod pod_problem;
 mod prometheus;
 mod pvc;
 mod quota;
@@ -46,7 +47,6 @@ mod served;
 mod snapshots;
 mod stop_hook;
 pub(crate) mod template_record;
-mod trouble;
 mod unread;
 mod volume_record;
 
@@ -56,23 +56,23 @@ pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
 pub use expansion::{ExpansionCause, ExpansionFailure};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
+pub use identity_mismatch::IdentityMismatch;
 pub use inventory::Inventory;
 pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
 pub use journal::{Journal, ResolvedIntent};
 pub use members::{EtcdState, Members};
-pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
 pub use placing::{Budget, Node, Traits, Volume};
 pub use pod::{ForeignPod, Pod, Revision};
+pub use pod_problem::PodProblem;
 pub use prometheus::{Prometheus, Selection};
 pub use pvc::{Pvc, StorageClass};
 pub use quota::{Quota, Scope};
 pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
-pub use trouble::Trouble;
 pub use unread::{Tried, Unread, each_once, without_names};
 pub(crate) use volume_record::VolumeRecord;
 
@@ -195,7 +195,7 @@ pub struct Live {
     pub pause: Option<guard::Pause>,
     /// The pods whose cluster ID or member ID contradicts the journal, by name. Not serialized.
     #[serde(skip)]
-    pub mixups: BTreeMap<String, Mixup>,
+    pub identity_mismatches: BTreeMap<String, IdentityMismatch>,
     /// The state of a move's source cluster, if it was queried. Not serialized.
     #[serde(skip)]
     pub source: Option<Result<SourceState, SourceError>>,
@@ -224,7 +224,7 @@ pub struct Live {
     pub failed_backup_test: Option<FailedTest>,
     /// The problem that the last scheduled backup reported. Only read by `status`. Not serialized.
     #[serde(skip)]
-    pub backup_trouble: Option<BackupTrouble>,
+    pub backup_problem: Option<BackupProblem>,
     /// The Jobs of the stack's CronJobs. Only read by `status`. Not serialized.
     #[serde(skip)]
     pub jobs: Jobs,
@@ -299,10 +299,10 @@ impl Live {
             lease: unread(),
             pause: None,
             failed_backup_test: None,
-            backup_trouble: None,
+            backup_problem: None,
             jobs: Jobs::default(),
             log_gaps: Vec::new(),
-            mixups: [].into(),
+            identity_mismatches: [].into(),
             source: None,
             snapshot_auth: None,
             lacks_backup_pvc: false,

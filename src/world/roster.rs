@@ -9,9 +9,11 @@
 
 use crate::{
     desired::{Names, ORDINALS},
-    value::member::{Ailment, Alarm, Id, Member, Role, Status, quorum, same_address},
+    value::member::{Alarm, Id, Member, MemberProblem, Role, Status, quorum, same_address},
     world::{
-        observed::{DryRun, EtcdState, Members, Node, Observed, Pod, Pvc, Trouble, journal::RecordedMember},
+        observed::{
+            DryRun, EtcdState, Members, Node, Observed, Pod, PodProblem, Pvc, journal::RecordedMember,
+        },
         rules::{health, links},
     },
 };
@@ -207,13 +209,13 @@ impl<'a> Roster<'a> {
     /// Returns `None` if the member is healthy. Also returns `None` if etcd does not list the member, or the member
     /// list was not read.
     pub fn complaint(&self, member: &MemberFacts<'_>) -> Option<String> {
-        self.ailment(member).as_ref().map(Ailment::to_string)
+        self.member_problem(member).as_ref().map(MemberProblem::to_string)
     }
 
     /// Returns the member's health problem as a value. `complaint` returns it as text.
-    pub(crate) fn ailment(&self, member: &MemberFacts<'_>) -> Option<Ailment> {
-        let shown = health::ailment(self.etcd_state?, member.listed?, &member.name)?;
-        Some(member.describe_mixup().map_or(shown, Ailment::Mixup))
+    pub(crate) fn member_problem(&self, member: &MemberFacts<'_>) -> Option<MemberProblem> {
+        let shown = health::member_problem(self.etcd_state?, member.listed?, &member.name)?;
+        Some(member.describe_identity_mismatch().map_or(shown, MemberProblem::IdentityMismatch))
     }
 }
 
@@ -255,13 +257,13 @@ impl MemberFacts<'_> {
     }
 
     /// Why the member's pod is not running. `None` if there is no pod, or nothing is wrong with it.
-    pub(crate) fn trouble(&self) -> Option<&Trouble> {
-        self.pod?.trouble.as_ref()
+    pub(crate) fn pod_problem(&self) -> Option<&PodProblem> {
+        self.pod?.problem.as_ref()
     }
 
     /// Returns the last output of the member's crashed process, if its pod is currently not running.
     pub(crate) fn crash_output(&self) -> Option<&str> {
-        self.trouble()?.last_words.as_deref()
+        self.pod_problem()?.last_words.as_deref()
     }
 
     /// Returns the member's etcd status, or `None` if it did not respond or was not queried.

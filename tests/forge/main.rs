@@ -15,13 +15,13 @@
 
 mod approvals;
 mod comments;
+mod failed_requests;
 mod following;
 mod github;
 mod gitlab;
 mod merge_requests;
 mod queues;
 mod server;
-mod troubles;
 mod world;
 
 #[path = "../drafts/blank.rs"]

@@ -33,9 +33,9 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    ailments::Damage,
     drive::{Goal, bootstrapped, nothing_wrong, stack, stride, titles},
     incidents::{self, Incident, Part},
+    problems::Damage,
     simulator::{Ended, Simulator},
 };
 
@@ -164,10 +164,10 @@ impl OnCall {
         .map(|name| ordinal(name));
         Ok(match step {
             _ if says("never come back") || says("switched off") => {
-                named.all(|node| !state.ailments.without_kubelet.contains(&node))
+                named.all(|node| !state.problems.without_kubelet.contains(&node))
             }
             _ if says("no node will ever") || says("gone for good") => {
-                state.ailments.repelled.iter().all(|ordinal| state.is_stranded(*ordinal))
+                state.problems.repelled.iter().all(|ordinal| state.is_stranded(*ordinal))
             }
             _ if says("PVC is empty") => named.all(|pvc| state.pvcs[&pvc].data.is_none()),
             // The user first repairs a cut that `status` points out. Any other cut only counts if it causes the outage.
@@ -178,7 +178,7 @@ impl OnCall {
                 !repairs_cut && !heals_with_new_pods(reconnected)
             }
             _ if says("no cause outside its volume") => {
-                !state.ailments.hung.is_empty() || !state.ailments.damaged.is_empty()
+                !state.problems.hung.is_empty() || !state.problems.damaged.is_empty()
             }
             _ if says("backup has succeeded") => self.most == BY_HAND,
             _ if says("cannot be copied") => false,
@@ -231,13 +231,13 @@ impl OnCall {
                 }
                 // Nor is moving other pods away.
                 ["Next:", "get", "the", "pod", ..] => {
-                    self.world.by_hand(|state| state.ailments.repelled.clear());
+                    self.world.by_hand(|state| state.problems.repelled.clear());
                     continue;
                 }
                 // Nor is stopping the process that kills members. They then wait out their back-off, and must stay up
                 // for a while.
                 ["Next:", "find", "out", "what", "stops", ..] => {
-                    self.world.by_hand(|state| state.ailments.killed.clear());
+                    self.world.by_hand(|state| state.problems.killed.clear());
                     self.world.let_time_pass(480);
                     continue;
                 }
@@ -251,7 +251,7 @@ impl OnCall {
                     self.world.by_hand(|state| {
                         for pod in pods {
                             state
-                                .ailments
+                                .problems
                                 .images
                                 .insert(state.pods[&ordinal(pod)].uid.clone(), image.replace("etcd=", ""));
                         }
@@ -311,18 +311,18 @@ impl OnCall {
 
     /// Whoever is sent to a node sees whether its machine still runs. `false` if none of them does.
     fn restart_kubelets(&self, line: &str) -> bool {
-        let mut named = self.world.read().ailments.without_kubelet.clone();
+        let mut named = self.world.read().problems.without_kubelet.clone();
         named.retain(|one| line.contains(&format!("node-{one}")));
-        let ailments = &mut self.world.state.borrow_mut().ailments;
-        ailments.silent.retain(|one| !named.contains(one));
-        ailments.without_kubelet.retain(|one| !named.contains(one));
+        let problems = &mut self.world.state.borrow_mut().problems;
+        problems.silent.retain(|one| !named.contains(one));
+        problems.without_kubelet.retain(|one| !named.contains(one));
         !named.is_empty()
     }
 
     fn give_volumes_back(&self, line: &str) {
         self.world.by_hand(|state| {
-            for id in std::mem::take(&mut state.ailments.foreign) {
-                state.ailments.hung.remove(&id);
+            for id in std::mem::take(&mut state.problems.foreign) {
+                state.problems.hung.remove(&id);
             }
         });
         self.delete_pods(line);
@@ -335,9 +335,9 @@ impl OnCall {
 
     fn delete_node(&self, node: &str) {
         self.world.by_hand(|state| {
-            state.ailments.silent.remove(&ordinal(node));
+            state.problems.silent.remove(&ordinal(node));
             state.pods.remove(&ordinal(node));
-            state.ailments.stranded.extend(state.pvcs.get(&ordinal(node)).map(|pvc| pvc.uid.clone()));
+            state.problems.stranded.extend(state.pvcs.get(&ordinal(node)).map(|pvc| pvc.uid.clone()));
         });
     }
 

@@ -338,13 +338,13 @@ impl State {
             }
             Change::Compact => {
                 self.served_by(via)?;
-                self.ailments.size.1 -= std::mem::take(&mut self.ailments.history);
+                self.problems.size.1 -= std::mem::take(&mut self.problems.history);
                 Ok(())
             }
             Change::Defragment => {
                 self.judge_stop(via);
                 self.served_by(via)?;
-                self.ailments.size.0 = self.ailments.size.1;
+                self.problems.size.0 = self.problems.size.1;
                 Ok(())
             }
             Change::WriteEntry => {

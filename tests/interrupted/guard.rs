@@ -81,7 +81,7 @@ fn later(world: &Simulator, hours: i64) {
 fn delete_node(world: &Simulator, ordinal: usize) {
     world.by_hand(|state| {
         state.pods.remove(&ordinal);
-        state.ailments.stranded.insert(state.pvcs[&ordinal].uid.clone());
+        state.problems.stranded.insert(state.pvcs[&ordinal].uid.clone());
     });
 }
 

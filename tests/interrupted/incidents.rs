@@ -7,8 +7,8 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    ailments::Damage,
     kills::BREAKS_PROBE,
+    problems::Damage,
     simulator::{Phase, Simulator, State},
 };
 
@@ -151,7 +151,7 @@ impl Incident {
         let members = usize::from(world.desired.stack.members);
         let has_set = world.read().objects.contains_key(&world.desired.names.stateful_set());
         let is_in_reach = |ordinal: &usize| {
-            world.pvc_of(*ordinal).is_some() && !world.read().ailments.silent.contains(ordinal)
+            world.pvc_of(*ordinal).is_some() && !world.read().problems.silent.contains(ordinal)
         };
         match self {
             Incident::Wiped(ordinal) if is_in_reach(ordinal) => world.wipe(*ordinal),
@@ -165,16 +165,16 @@ impl Incident {
             Incident::AllHung => (0..members).for_each(|one| Incident::Hung(one).befalls(world)),
             Incident::Repelled(count) => {
                 for ordinal in (members - count..members).filter(is_in_reach) {
-                    world.by_hand(|state| state.ailments.repelled.insert(ordinal));
+                    world.by_hand(|state| state.problems.repelled.insert(ordinal));
                     world.delete_pod(ordinal);
                 }
             }
             Incident::Killed(count) => {
-                world.by_hand(|state| state.ailments.killed.extend(0..*count));
+                world.by_hand(|state| state.problems.killed.extend(0..*count));
                 world.let_time_pass(THREE_KILLS_SECONDS);
             }
             Incident::BrokenProbe => {
-                world.by_hand(|state| state.ailments.was_probe_broken = true);
+                world.by_hand(|state| state.problems.was_probe_broken = true);
                 world.add_variable(BREAKS_PROBE);
                 for ordinal in 0..members {
                     world.let_time_pass(5);
@@ -189,7 +189,7 @@ impl Incident {
                 world.by_hand(|state| {
                     let retry = state.now + jiff::SignedDuration::from_secs(170);
                     state
-                        .ailments
+                        .problems
                         .mount_retries
                         .extend(state.pods.range(members / 2..).map(|(_, pod)| (pod.uid.clone(), retry)));
                 });
@@ -218,7 +218,7 @@ impl Incident {
             Incident::PvcDeleted(ordinal) => state.pvcs.get_mut(&ordinal)?.terminating = true,
             Incident::Damaged(ordinal, how) => {
                 let worst =
-                    state.ailments.damaged.entry(state.pvcs.get(&ordinal)?.data.as_ref()?.id).or_insert(how);
+                    state.problems.damaged.entry(state.pvcs.get(&ordinal)?.data.as_ref()?.id).or_insert(how);
                 *worst = if how == Damage::Database { how } else { *worst };
                 kill(state, ordinal);
             }
@@ -231,30 +231,30 @@ impl Incident {
                 state.alarms.push(Alarm { member_id, name: "CORRUPT".into() });
             }
             Incident::OutOfMemory(ordinal) => {
-                state.ailments.hungry.insert(ordinal, limit + Quantity::mebi(1));
+                state.problems.hungry.insert(ordinal, limit + Quantity::mebi(1));
                 kill(state, ordinal);
             }
             Incident::Hung(ordinal) => {
-                state.ailments.hung.insert(state.data(ordinal)?.id);
+                state.problems.hung.insert(state.data(ordinal)?.id);
                 kill(state, ordinal);
             }
             Incident::Foreign(ordinal) => {
-                state.ailments.foreign.insert(state.data(ordinal)?.id);
+                state.problems.foreign.insert(state.data(ordinal)?.id);
                 Incident::Hung(ordinal).changes(state, quota, limit);
             }
             Incident::OnlyReady(ordinal) => {
-                state.ailments.only_ready.insert(state.data(ordinal)?.id);
+                state.problems.only_ready.insert(state.data(ordinal)?.id);
                 Incident::Hung(ordinal).changes(state, quota, limit);
             }
             Incident::KubeletDead(ordinal) => {
-                let was_heard = state.ailments.silent.insert(ordinal);
-                state.ailments.without_kubelet.extend(was_heard.then_some(ordinal));
+                let was_heard = state.problems.silent.insert(ordinal);
+                state.problems.without_kubelet.extend(was_heard.then_some(ordinal));
             }
             Incident::NodeLost(ordinal) => {
                 let pod = state.pods.get_mut(&ordinal)?;
                 (pod.phase, pod.served) = (Phase::Waiting(state.now), false);
-                state.ailments.without_kubelet.remove(&ordinal);
-                state.ailments.silent.insert(ordinal);
+                state.problems.without_kubelet.remove(&ordinal);
+                state.problems.silent.insert(ordinal);
             }
             Incident::Removed(ordinal) => {
                 let via =
@@ -266,7 +266,7 @@ impl Incident {
             }
             Incident::Full | Incident::Bloated => {
                 state.leader.as_ref()?;
-                state.ailments.size = (quota, if *self == Incident::Full { quota } else { quota / 10 });
+                state.problems.size = (quota, if *self == Incident::Full { quota } else { quota / 10 });
                 drop(state.takes_a_write());
             }
             _ => {}
@@ -298,7 +298,7 @@ fn delete(world: &Simulator, part: Part) {
         Part::Operator => names.operator_secret(),
     };
     world.by_hand(|state| {
-        state.ailments.pruned = true;
+        state.problems.pruned = true;
         state.objects.remove(&key);
         state.secrets.remove(&key);
     });

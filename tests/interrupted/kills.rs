@@ -12,9 +12,9 @@ use etcdctl_stack::{
 use jiff::{SignedDuration, Timestamp};
 
 use crate::{
-    ailments::OUT_OF_MEMORY,
     drive::bootstrapped,
     incidents::Incident,
+    problems::OUT_OF_MEMORY,
     simulator::{Pod, Simulator, State},
     texts::Texts as _,
 };
@@ -62,14 +62,14 @@ impl State {
     }
 
     pub fn kill_periodically(&mut self) {
-        if self.ailments.killed.is_empty() && !self.ailments.was_probe_broken {
+        if self.problems.killed.is_empty() && !self.problems.was_probe_broken {
             return;
         }
         for ordinal in 0..self.urls.len() {
             let is_due = self.runs(ordinal)
-                && !self.ailments.silent.contains(&ordinal)
+                && !self.problems.silent.contains(&ordinal)
                 && self.pods[&ordinal].started_at.is_some_and(|at| at + LIFETIME <= self.now);
-            let words = if is_due && self.ailments.killed.contains(&ordinal) {
+            let words = if is_due && self.problems.killed.contains(&ordinal) {
                 STOPPED_BY_OTHER
             } else if is_due && self.has_broken_probe(ordinal) {
                 STOPPED_BY_KUBELET

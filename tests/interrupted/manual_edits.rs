@@ -219,7 +219,7 @@ impl Simulator {
             journal.and_then(|journal| journal.unfinished()).is_some_and(|run| run.snapshot.is_some());
         if !resumes {
             state.snapshots.clear();
-            state.ailments.known.clear();
+            state.problems.known.clear();
         }
         state.log.clear();
         state.rules.lost_before = state.lost_keys().len();

@@ -81,8 +81,8 @@ impl State {
     pub fn evidence(&self, ordinal: usize) -> Evidence {
         let cut = self.peers(ordinal).filter(|(other, _)| self.obstacles.is_severed(ordinal, *other));
         let errors = cut.map(|(other, _)| format!("dial tcp 10.0.0.{other}:2380: i/o timeout"));
-        let is_full = self.ailments.are_full
-            && self.data(ordinal).is_some_and(|it| self.ailments.hung.contains(&it.id));
+        let is_full = self.problems.are_full
+            && self.data(ordinal).is_some_and(|it| self.problems.hung.contains(&it.id));
         let errors = errors.chain(is_full.then(|| "no space left on device".to_owned()));
         let line = |error| {
             format!(
@@ -99,7 +99,7 @@ impl State {
         evidence.events.extend(self.mount_event(ordinal));
         evidence.is_unpublished = self.is_only_ready(ordinal);
         // Without Nodes, only the kubelet's response shows that the pod's status is current.
-        let scheduled = self.pod(ordinal).filter(|pod| self.ailments.hides_nodes && pod.node.is_some());
+        let scheduled = self.pod(ordinal).filter(|pod| self.problems.hides_nodes && pod.node.is_some());
         evidence.is_waiting_to_start = scheduled.as_ref().is_some_and(|pod| pod.phase == "Pending");
         let has_started = scheduled.is_some() && !evidence.is_waiting_to_start;
         evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal) || has_started)

@@ -79,7 +79,7 @@ impl State {
         let lost = self.pods.iter().filter(|(_, pod)| is_gone(pod) && pod.without_volume);
         lost.for_each(|(ordinal, _)| drop(self.pvcs.remove(ordinal)));
         let stays =
-            |ordinal| self.ailments.silent.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal);
+            |ordinal| self.problems.silent.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal);
         self.pods.retain(|ordinal, pod| !is_gone(pod) || stays(*ordinal));
         let stays = |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_pvcs.contains(&ordinal);
         self.pvcs.retain(|ordinal, pvc| !pvc.terminating || stays(*ordinal));

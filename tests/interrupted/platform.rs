@@ -9,7 +9,7 @@ use jiff::SignedDuration;
 use serde_json::Value;
 
 use crate::{
-    ailments::OUT_OF_MEMORY,
+    problems::OUT_OF_MEMORY,
     simulator::{Pvc, State},
 };
 
@@ -58,7 +58,7 @@ impl State {
     /// The provisioners: bind each PVC whose pod has a node.
     pub fn provision(&mut self) {
         let can_bind = |ordinal: &usize| {
-            self.platform_trouble(*ordinal).is_none_or(|(reason, _)| reason != "Unschedulable")
+            self.platform_problem(*ordinal).is_none_or(|(reason, _)| reason != "Unschedulable")
                 && self.provisioning_event(*ordinal).is_none()
         };
         for ordinal in Vec::from_iter(self.pods.keys().copied().filter(can_bind)) {
@@ -84,7 +84,7 @@ impl State {
     }
 
     /// The reason and the message for a pod whose template does not work on the platform.
-    pub fn platform_trouble(&self, ordinal: usize) -> Option<(&'static str, &'static str)> {
+    pub fn platform_problem(&self, ordinal: usize) -> Option<(&'static str, &'static str)> {
         self.platform.as_ref()?;
         let pod = self.pods.get(&ordinal)?;
         let (_, template) = self.revisions.iter().find(|(name, _)| *name == pod.revision)?;
@@ -96,7 +96,7 @@ impl State {
         } else if cpu == "64" || cpu == "32" && ordinal == SMALL_NODE {
             Some(("Unschedulable", "3 Insufficient cpu"))
         } else if image.starts_with("missing.invalid/")
-            || image.ends_with(".99") && !self.ailments.has_late_image
+            || image.ends_with(".99") && !self.problems.has_late_image
         {
             Some(("ImagePullBackOff", "Back-off pulling image"))
         } else {
@@ -146,7 +146,7 @@ impl State {
     }
 
     pub fn is_held_by_platform(&self, ordinal: usize) -> bool {
-        self.platform_trouble(ordinal).is_some()
+        self.platform_problem(ordinal).is_some()
             || self.mount_event(ordinal).is_some()
             || self.pvcs.get(&ordinal).is_some_and(|pvc| !pvc.is_bound)
     }

@@ -7,11 +7,11 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    ailments::Damage,
     combined::{half_restored, interrupted_after},
     drafts::finished,
     drive::{Goal, bootstrapped, survives_faults},
     incidents::Incident,
+    problems::Damage,
     restoring::{restoring, save, snapshot},
     simulator::{Ended, Fault, Simulator},
 };

@@ -11,10 +11,10 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    ailments::Damage,
     drive::{Goal, bootstrapped, stack, survives_faults},
     ending::{destroy, ended},
     incidents::{Incident, Part},
+    problems::Damage,
     simulator::{Fault, Simulator},
 };
 
@@ -146,13 +146,13 @@ fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
 
     // If they come back after the plan, they keep running.
     let (revived, plan) = (world.clone(), world.plan_with(&goal.intent));
-    revived.by_hand(|state| state.ailments.hung.clear());
+    revived.by_hand(|state| state.problems.hung.clear());
     revived.let_time_pass(10);
     let pods = revived.pods();
     revived.run(&plan);
     assert_eq!((revived.pods(), revived.leader().is_some()), (pods, true));
 
-    world.state.borrow_mut().ailments.are_full = true;
+    world.state.borrow_mut().problems.are_full = true;
     world.desired = stack(3, "[storage]\nsize = \"16Gi\"\n");
     assert_eq!(world.plan_with(&goal.intent).blocked, []);
     let recovered = all("recover onto larger volumes", &world, &Goal { data_loss: true, ..goal });
@@ -166,7 +166,7 @@ fn recovery_onto_larger_volumes_resumes_even_if_the_volumes_now_look_expandable(
     let mut world = bootstrapped(3);
     [0, 1].into_iter().for_each(|ordinal| Incident::Hung(ordinal).befalls(&world));
     world.let_time_pass(130);
-    world.state.borrow_mut().ailments.are_full = true;
+    world.state.borrow_mut().problems.are_full = true;
     world.desired = stack(3, LARGER);
     world.begin();
     let intent = restoring(Restore::Survivors, 3).intent;

@@ -78,11 +78,11 @@ fn history(seed: usize, clusters: &[User]) -> History {
     }
     user.world.let_time_pass(2);
     if dice.percent(30) {
-        user.world.state.borrow_mut().ailments.hides_nodes = true;
+        user.world.state.borrow_mut().problems.hides_nodes = true;
         name += ", the permissions of the chart";
     }
     if dice.percent(20) {
-        user.world.state.borrow_mut().ailments.hides_events = true;
+        user.world.state.borrow_mut().problems.hides_events = true;
         name += ", no permission to list Events";
     }
     let mut groups = SETTINGS.to_vec();
@@ -129,7 +129,7 @@ fn apply_and_check_promise(user: &mut User, version: &str) -> Promise {
     let Some(report) = user.apply() else { return Promise::NotDue };
     let state = user.world.read();
     let cannot_start = |ordinal: usize| {
-        let is_held = state.platform_trouble(ordinal).is_some() || state.mount_event(ordinal).is_some();
+        let is_held = state.platform_problem(ordinal).is_some() || state.mount_event(ordinal).is_some();
         let crashes = state.has_rejected_flag(ordinal) || user.file.contains(CRASHES_ONCE_READY);
         is_held || crashes && state.pods[&ordinal].restarts > 0
     };

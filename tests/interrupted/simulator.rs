@@ -224,7 +224,7 @@ pub struct State {
     pub format: crate::versions::Format,
     pub data_dirs: crate::data_dirs::DataDirs,
     pub source: Option<crate::source::Source>,
-    pub ailments: crate::ailments::Ailments,
+    pub problems: crate::problems::SimulatedProblems,
     /// `None` if every PVC is bound at once and every pod template works.
     pub platform: Option<crate::platform::Platform>,
     pub obstacles: crate::obstacles::Obstacles,
@@ -308,7 +308,7 @@ impl Simulator {
             clients: Default::default(),
             bound: BTreeSet::new(),
             former: None,
-            ailments: Default::default(),
+            problems: Default::default(),
             platform: None,
             obstacles: Default::default(),
             before_step: None,

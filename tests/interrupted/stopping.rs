@@ -85,7 +85,7 @@ fn leader_replacement_stops_if_a_partition_or_webhook_or_finalizer_makes_it_unsa
 #[test]
 fn rolling_restart_that_becomes_unsafe_stops_with_all_members_serving() {
     let secret_gone: Fault = |state| {
-        state.ailments.pruned = true;
+        state.problems.pruned = true;
         state.secrets.remove(&state.names.peer_secret());
     };
     let (healthy, mut wrong) = (three(), Vec::new());

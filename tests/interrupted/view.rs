@@ -16,8 +16,8 @@ use etcdctl_stack::{
         object::Object,
     },
     world::observed::{
-        DryRun, EtcdState, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
-        Pvc, Revision, StopHook, StorageClass, Target, Traits, Trouble,
+        DryRun, EtcdState, Handshakes, IdentityMismatch, Live, Lookup, Members, Needs, Node, Observed,
+        Permission, Pod, PodProblem, Pvc, Revision, StopHook, StorageClass, Target, Traits,
     },
 };
 
@@ -96,7 +96,7 @@ impl Simulator {
         let class = StorageClass {
             name: "local".into(),
             is_default: true,
-            expandable: !state.ailments.are_full,
+            expandable: !state.problems.are_full,
             binding_mode: "Immediate".into(),
             provisioner: None,
         };
@@ -110,8 +110,8 @@ impl Simulator {
         let live = Live {
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
             source: state.source.as_ref().map(|source| source.source_state().map_err(SourceError::Failed)),
-            mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
-                .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
+            identity_mismatches: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
+                .map(|ordinal| (state.names.member(*ordinal), IdentityMismatch::Foreign(Id(0xf0))))
                 .collect(),
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))
@@ -291,8 +291,8 @@ impl State {
             version: self.version(ordinal).to_string(),
             storage_version: if says { minor(self.format.minor) } else { String::new() },
             downgrade: self.format.downgrade.filter(|_| says).map(minor),
-            db_size: self.ailments.size.0,
-            db_size_in_use: self.ailments.size.1,
+            db_size: self.problems.size.0,
+            db_size_in_use: self.problems.size.1,
             db_size_quota: self.quota(ordinal),
             raft_index: data.log.index,
             raft_applied_index: data.log.index,
@@ -318,7 +318,7 @@ impl State {
         let ready =
             self.is_ready(ordinal) || self.is_only_ready(ordinal) || self.serves_foreign_data(ordinal);
         let held = self.held.contains(&ordinal) && !self.runs(ordinal) || self.is_unschedulable(ordinal);
-        let trouble = match &pod.words {
+        let problem = match &pod.words {
             _ if held => Some(("Unschedulable", "no node is available", None)),
             Some(words) if !self.runs(ordinal) && !self.hangs(ordinal) => {
                 Some(("CrashLoopBackOff", "back-off restarting failed container", Some(words.clone())))
@@ -336,7 +336,7 @@ impl State {
             ready,
             terminating: pod.leaves.is_some(),
             image: self
-                .ailments
+                .problems
                 .images
                 .get(&pod.uid)
                 .cloned()
@@ -358,8 +358,8 @@ impl State {
             restarts: pod.restarts,
             revision: Some(pod.revision.clone()),
             owner: pod.owner.clone(),
-            trouble: self.ailment(ordinal).or_else(|| {
-                trouble.map(|(reason, message, last_words)| Trouble {
+            problem: self.pod_problem(ordinal).or_else(|| {
+                problem.map(|(reason, message, last_words)| PodProblem {
                     reason: reason.to_owned(),
                     message: message.to_owned(),
                     last_words,
@@ -373,7 +373,7 @@ impl State {
     pub fn node(&self, name: &str) -> Node {
         Node {
             name: name.to_owned(),
-            ready: !self.ailments.silent.iter().any(|ordinal| name == format!("node-{ordinal}")),
+            ready: !self.problems.silent.iter().any(|ordinal| name == format!("node-{ordinal}")),
             schedulable: true,
             traits: Some(Traits::default()),
             zone: None,

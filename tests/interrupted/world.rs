@@ -150,7 +150,7 @@ impl World for Simulator {
 
     async fn node(&self, name: &str) -> Lookup<Node> {
         let state = self.read();
-        if state.ailments.hides_nodes {
+        if state.problems.hides_nodes {
             Lookup::Failed("forbidden".into())
         } else {
             Lookup::Found(state.node(name))
@@ -159,7 +159,7 @@ impl World for Simulator {
 
     async fn events(&self, ordinal: usize) -> Option<Vec<Event>> {
         let state = self.read();
-        if state.ailments.hides_events {
+        if state.problems.hides_events {
             return None;
         }
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
@@ -519,7 +519,7 @@ impl World for Simulator {
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         self.call("snapshot", |state| {
             state.lets_the_tool_in(via)?;
-            if state.ailments.bucket_is_down {
+            if state.problems.bucket_is_down {
                 return Err(Failure::Refused("the bucket does not answer".into()));
             }
             let keys = match confirmed {
@@ -536,7 +536,7 @@ impl World for Simulator {
     }
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
-        let read = |state: &mut State| match state.ailments.bucket_is_down {
+        let read = |state: &mut State| match state.problems.bucket_is_down {
             true => Err(Failure::Refused(format!("`{}` cannot be read", file.path).into())),
             false => Ok(()),
         };

@@ -94,28 +94,28 @@ impl State {
     pub fn listed_snapshots(&self) -> Snapshots {
         let found = self.advised_snapshots();
         let mut listed = Snapshots { found, places: vec!["/snapshots".into()], ..Snapshots::default() };
-        listed.ancestry.destroyed.clone_from(&self.ailments.destroyed);
+        listed.ancestry.destroyed.clone_from(&self.problems.destroyed);
         listed
     }
 
     /// Once the chosen cluster has a snapshot of its own, those from before it are no longer advised.
     pub fn advised_snapshots(&self) -> Vec<KnownSnapshot> {
-        let known = &self.ailments.known;
-        let first = known.iter().position(|one| Some(one.cluster_id) == self.ailments.chosen);
+        let known = &self.problems.known;
+        let first = known.iter().position(|one| Some(one.cluster_id) == self.problems.chosen);
         known[first.unwrap_or(0)..].to_vec()
     }
 
     pub fn mark_snapshots_destroyed(&mut self) -> Result<(), Failure> {
         assert!(self.pvcs.is_empty() && self.pods.is_empty(), "the data still exists");
         let names =
-            self.ailments.known.iter().filter_map(|known| Path::new(&known.path).file_stem()?.to_str());
-        self.ailments.destroyed = names.map(str::to_owned).collect();
+            self.problems.known.iter().filter_map(|known| Path::new(&known.path).file_stem()?.to_str());
+        self.problems.destroyed = names.map(str::to_owned).collect();
         Ok(())
     }
 
     pub fn give_up_other_snapshots(&mut self, via: usize) -> Result<(), Failure> {
         self.served_by(via)?;
-        self.ailments.chosen = self.data(via).map(|data| data.cluster);
+        self.problems.chosen = self.data(via).map(|data| data.cluster);
         Ok(())
     }
 }

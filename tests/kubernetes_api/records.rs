@@ -258,10 +258,10 @@ async fn image_pull_failure_is_read_from_pod_events_and_status() {
     };
     let events = eventually("a warning", warning_events).await;
     assert!(events.len() <= 3, "{events:?}");
-    let trouble = async || {
+    let problem = async || {
         let found = reader.pod(&space.stack().names, 0).await;
-        found.found().and_then(|pod| pod.trouble.clone())
+        found.found().and_then(|pod| pod.problem.clone())
     };
-    let trouble = eventually("trouble", trouble).await;
-    assert!(trouble.reason.contains("Image"), "{trouble:?}");
+    let problem = eventually("trouble", problem).await;
+    assert!(problem.reason.contains("Image"), "{problem:?}");
 }

@@ -3,7 +3,9 @@
 use etcdctl_stack::{
     engine::stack_file::StackFile,
     value::member_log::{self, Line},
-    world::observed::{Event, Eviction, Evidence, Live, Lookup, Members, Observed, Pod, Rejection, Trouble},
+    world::observed::{
+        Event, Eviction, Evidence, Live, Lookup, Members, Observed, Pod, PodProblem, Rejection,
+    },
 };
 use jiff::Timestamp;
 use serde::de::DeserializeOwned;
@@ -30,7 +32,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
         live.failed_backup_test = parsed(json!({ "why": text, "at": FUTURE }));
     }),
     ("a backup's termination message", |live, text| {
-        live.backup_trouble = parsed(json!({ "not_pruned": text }));
+        live.backup_problem = parsed(json!({ "not_pruned": text }));
     }),
     ("the guard's obstacle", |live, text| {
         live.guard_obstacles = Lookup::Found(parsed(json!([{ "text": text, "is_of_access": true }])));
@@ -62,7 +64,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
     ("the log of a member that has crashed", |live, text| {
         let Some(pod) = first_pod(live) else { return };
         pod.ready = false;
-        pod.trouble = Some(Trouble {
+        pod.problem = Some(PodProblem {
             reason: "CrashLoopBackOff".into(),
             message: "back-off 20s".into(),
             last_words: Some(json!({ "level": "fatal", "msg": text }).to_string()),

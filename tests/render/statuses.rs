@@ -14,8 +14,8 @@ use etcdctl_stack::{
         member::{Alarm, Id, Member, Membership, Role, Status},
     },
     world::observed::{
-        EtcdState, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target as ClusterTarget,
-        Trouble, each_once,
+        EtcdState, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, PodProblem,
+        Target as ClusterTarget, each_once,
         journal::{Ending, Journal, Run},
     },
 };
@@ -278,7 +278,7 @@ fn status_reports_crash_looping_pods_as_down_when_etcd_is_unreachable() {
     let mut observed = running();
     observed.members = Members::Failed("orders-0: cannot be reached: refused".into());
     for pod in pods(&mut observed) {
-        pod.trouble = Some(Trouble {
+        pod.problem = Some(PodProblem {
             reason: "CrashLoopBackOff".into(),
             message: "back-off".into(),
             last_words: None,
@@ -447,12 +447,12 @@ fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
     };
     let completed = |pod: &mut Pod| {
         let (reason, message) = ("Completed".into(), "exit code 0".into());
-        pod.trouble = Some(Trouble { reason, message, last_words: None, exit_code: None });
+        pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
     };
     assert_eq!(problem(completed), "has exited and is being restarted");
     let deleted = problem(|pod| {
         let (reason, message) = ("Completed".into(), "exit code 0".into());
-        pod.trouble = Some(Trouble { reason, message, last_words: None, exit_code: None });
+        pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
         pod.terminating = true;
     });
     assert_eq!(deleted, "is being deleted; the StatefulSet will recreate it");

@@ -15,7 +15,7 @@ use crate::{
         snapshot::{self, StoredSnapshot, marks},
     },
     stack::{Address, Cloud},
-    value::{backup_trouble::KeptForever, install::Install, message::Message, quantity::count},
+    value::{backup_problem::KeptForever, install::Install, message::Message, quantity::count},
 };
 
 const UNKNOWN_INSTALL: &str = "an earlier release created the CronJob, so the Job cannot tell which backups are \

@@ -46,10 +46,10 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
     let clock = global.connection.clock.clone();
     let served = move || {
         let status = shared.get();
-        let trouble = (!status.is_ready()).then_some("the guard is not making repairs");
+        let problem = (!status.is_ready()).then_some("the guard is not making repairs");
         Served {
             samples: status.samples(clock.now()),
-            trouble,
+            problem,
             obstacles: status.obstacles(),
             gaps: Vec::new(),
         }

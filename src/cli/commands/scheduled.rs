@@ -33,7 +33,7 @@ use crate::{
     desired::SHARED,
     output::render,
     value::{
-        backup_trouble::{BackupTrouble, describe_unadopted},
+        backup_problem::{BackupProblem, describe_unadopted},
         certificate::Credentials,
         command::Target,
         message::{Message, message},
@@ -166,7 +166,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             if let Err(Failure::PvcFull(_, kept)) = &stored
                 && !of.report
             {
-                reporting::report_to_status(&BackupTrouble::PvcFull(kept.clone()), output);
+                reporting::report_to_status(&BackupProblem::PvcFull(kept.clone()), output);
             }
             let stored = stored.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
@@ -174,7 +174,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             // The change log may be the original's, so a copy must not record a verdict on it either.
             if let Some(service_ip) = unconfirmed_ip {
                 say(&format!("No old backups were deleted, because {}", describe_unadopted(service_ip)));
-                reporting::report_to_status(&BackupTrouble::Unadopted { service_ip }, output);
+                reporting::report_to_status(&BackupProblem::Unadopted { service_ip }, output);
                 return Ok(Reported { stored: Some(stored), ..Reported::default() });
             }
             if continuous.is_some() {
@@ -184,7 +184,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             if let Err(why) = store.prune(&stored.location, retention, &install, say).await {
                 let why = why.with_target(&Target::named(&of.namespace, &of.stack));
                 output.say(message!("Not all old backups were deleted: {why}", why));
-                reporting::report_to_status(&BackupTrouble::NotPruned(why.text()), output);
+                reporting::report_to_status(&BackupProblem::NotPruned(why.text()), output);
             }
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }

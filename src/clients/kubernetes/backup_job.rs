@@ -7,7 +7,7 @@ use super::{Reader, parse::metadata_field, path, secret};
 use crate::{
     desired::{Names, job_pod_labels},
     value::{
-        backup_trouble::BackupTrouble,
+        backup_problem::BackupProblem,
         object::{Kind, Object, ObjectKey, items},
     },
     world::observed::{FailedJob, Jobs},
@@ -16,7 +16,7 @@ use crate::{
 impl Reader {
     /// Reads the stack's Jobs, and the problem that the last scheduled backup reported. Whatever cannot be read is left
     /// out. The roles in `deploy/` allow listing the pods, but not the Jobs.
-    pub(crate) async fn scheduled_jobs(&self, names: &Names) -> (Jobs, Option<BackupTrouble>) {
+    pub(crate) async fn scheduled_jobs(&self, names: &Names) -> (Jobs, Option<BackupProblem>) {
         let list = async |path: String| match self.http.list_items(&path).await {
             Ok(listed) => listed.found().cloned().unwrap_or_default(),
             Err(_) => Vec::new(),
@@ -28,7 +28,7 @@ impl Reader {
             list(path::pods_with_labels(&names.namespace, &labels)),
             list(path::with_labels(&all_jobs, &labels))
         );
-        let trouble = last_trouble(&pods);
+        let problem = last_problem(&pods);
         let redacted = |pod: Value| {
             let key = ObjectKey::new(Kind::Pod, &names.namespace, metadata_field(&pod, "name"));
             secret::object(&key, pod, &Value::Null)
@@ -37,7 +37,7 @@ impl Reader {
         let events_of = async |pod: &Object| (pod.key.name.clone(), self.pod_and_pvc_events(pod).await);
         let start_events = join_all(pods.iter().filter(|pod| may_wait_for_volumes(pod)).map(events_of)).await;
         let failed = jobs.iter().filter_map(failed_job).collect();
-        (Jobs { pods, failed, start_events: start_events.into_iter().collect() }, trouble)
+        (Jobs { pods, failed, start_events: start_events.into_iter().collect() }, problem)
     }
 }
 
@@ -69,7 +69,7 @@ fn failed_job(job: &Value) -> Option<FailedJob> {
     })
 }
 
-fn last_trouble(pods: &[Value]) -> Option<BackupTrouble> {
+fn last_problem(pods: &[Value]) -> Option<BackupProblem> {
     let of_jobs = pods
         .iter()
         .filter(|pod| items(&pod["metadata"]["ownerReferences"]).any(|owner| owner["kind"] == "Job"));
@@ -97,7 +97,7 @@ mod tests {
             |at: &str, message: &str| pod(json!({ "terminated": { "finishedAt": at, "message": message } }));
         let refused = ended("2027-01-02T03:00:09Z", r#"{"not_pruned":"AccessDenied"}"#);
         let earlier = [refused.clone(), ended("2027-01-01T03:00:09Z", ""), pod(json!({ "running": {} }))];
-        assert_eq!(last_trouble(&earlier), Some(BackupTrouble::NotPruned("AccessDenied".into())));
-        assert_eq!(last_trouble(&[ended("2027-01-03T03:00:09Z", ""), refused]), None);
+        assert_eq!(last_problem(&earlier), Some(BackupProblem::NotPruned("AccessDenied".into())));
+        assert_eq!(last_problem(&[ended("2027-01-03T03:00:09Z", ""), refused]), None);
     }
 }

@@ -16,7 +16,7 @@ use crate::{
         pvc_metadata::PvcMetadata,
         quantity::Quantity,
     },
-    world::observed::{LastExit, Needs, Node, Pod, Pvc, Revision, StopHook, Traits, Trouble, Volume},
+    world::observed::{LastExit, Needs, Node, Pod, PodProblem, Pvc, Revision, StopHook, Traits, Volume},
 };
 
 /// The termination reason of a container that exceeded its memory limit.
@@ -82,7 +82,7 @@ pub fn pod(value: &Value) -> Pod {
         finalizers: foreign_finalizers(value),
         revision: string_at(value, "/metadata/labels/controller-revision-hash"),
         owner: controller_uid(value),
-        trouble: why_not_running(value),
+        problem: why_not_running(value),
     }
 }
 
@@ -271,7 +271,7 @@ fn last_termination(status: &Value) -> Option<&Value> {
 
 /// Why a pod is not running, as reported by the scheduler, the kubelet or the
 /// process itself.
-fn why_not_running(value: &Value) -> Option<Trouble> {
+fn why_not_running(value: &Value) -> Option<PodProblem> {
     if let Some(scheduled) =
         condition(value, "PodScheduled").filter(|condition| condition["status"] == "False")
     {
@@ -296,8 +296,8 @@ fn why_not_running(value: &Value) -> Option<Trouble> {
     let restarting = || {
         let reason = "Restarting".to_owned();
         let message = "it has not passed its startup probe".to_owned();
-        let trouble = Trouble { reason, message, last_words: last_words.clone(), exit_code };
-        Some(trouble).filter(|trouble| status["started"] == false && trouble.shows_data_loss())
+        let problem = PodProblem { reason, message, last_words: last_words.clone(), exit_code };
+        Some(problem).filter(|problem| status["started"] == false && problem.shows_data_loss())
     };
     if let Some(waiting) = status.pointer("/state/waiting") {
         let reason = string_at(waiting, "/reason").unwrap_or_default();
@@ -308,7 +308,7 @@ fn why_not_running(value: &Value) -> Option<Trouble> {
         let oom_killed = terminated.is_some_and(|terminated| terminated["reason"] == OUT_OF_MEMORY);
         let reason = if oom_killed { OUT_OF_MEMORY.to_owned() } else { reason };
         let message = string_at(waiting, "/message").unwrap_or_default();
-        return Some(Trouble { reason, message, last_words, exit_code });
+        return Some(PodProblem { reason, message, last_words, exit_code });
     }
     let Some(ended) = now else { return restarting() };
     // A deleted pod gets SIGKILL (exit code 137) if it is slow to stop. That is not a failure.
@@ -317,12 +317,17 @@ fn why_not_running(value: &Value) -> Option<Trouble> {
         return None;
     }
     let message = format!("exit code {}", ended["exitCode"]);
-    Some(Trouble { reason: string_at(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
+    Some(PodProblem {
+        reason: string_at(ended, "/reason").unwrap_or_default(),
+        message,
+        last_words,
+        exit_code,
+    })
 }
 
-/// Builds a `Trouble` from a pod's status or condition, neither of which has an exit code.
-fn parse_reason_and_message(value: &Value) -> Trouble {
-    Trouble {
+/// Builds a `PodProblem` from a pod's status or condition, neither of which has an exit code.
+fn parse_reason_and_message(value: &Value) -> PodProblem {
+    PodProblem {
         reason: string_at(value, "/reason").unwrap_or_default(),
         message: string_at(value, "/message").unwrap_or_default(),
         last_words: None,
@@ -411,15 +416,20 @@ pub fn volume(value: &Value) -> Volume {
 mod tests {
     use super::*;
 
-    fn trouble_of(state: Value, last: Value) -> Option<Trouble> {
+    fn pod_problem_of(state: Value, last: Value) -> Option<PodProblem> {
         let status = json!({ "name": "etcd", "state": state, "lastState": last, "restartCount": 3 });
-        pod(&json!({ "status": { "phase": "Running", "containerStatuses": [status] } })).trouble
+        pod(&json!({ "status": { "phase": "Running", "containerStatuses": [status] } })).problem
     }
 
-    fn trouble(reason: &str, message: &str, last_words: Option<&str>, exit_code: Option<i64>) -> Trouble {
+    fn pod_problem(
+        reason: &str,
+        message: &str,
+        last_words: Option<&str>,
+        exit_code: Option<i64>,
+    ) -> PodProblem {
         let reason = reason.to_owned();
         let message = message.to_owned();
-        Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code }
+        PodProblem { reason, message, last_words: last_words.map(str::to_owned), exit_code }
     }
 
     #[test]
@@ -438,24 +448,27 @@ mod tests {
         let waits = json!({ "waiting": { "reason": "CrashLoopBackOff", "message": "back-off 10s" } });
         let terminated =
             json!({ "terminated": { "reason": "Error", "exitCode": 2, "message": "bad flag\n" } });
-        let crashing = trouble("CrashLoopBackOff", "back-off 10s", Some("bad flag"), Some(2));
-        assert_eq!(trouble_of(waits.clone(), terminated.clone()), Some(crashing));
-        let dead = trouble("Error", "exit code 2", Some("bad flag"), Some(2));
-        assert_eq!(trouble_of(terminated.clone(), json!({})), Some(dead));
-        assert_eq!(trouble_of(json!({ "running": {} }), terminated), None);
+        let crashing = pod_problem("CrashLoopBackOff", "back-off 10s", Some("bad flag"), Some(2));
+        assert_eq!(pod_problem_of(waits.clone(), terminated.clone()), Some(crashing));
+        let dead = pod_problem("Error", "exit code 2", Some("bad flag"), Some(2));
+        assert_eq!(pod_problem_of(terminated.clone(), json!({})), Some(dead));
+        assert_eq!(pod_problem_of(json!({ "running": {} }), terminated), None);
         let oom_killed = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
-        let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
-        assert_eq!(trouble_of(waits, oom_killed), Some(killed));
+        let killed = pod_problem("OOMKilled", "back-off 10s", None, Some(137));
+        assert_eq!(pod_problem_of(waits, oom_killed), Some(killed));
     }
 
     #[test]
     fn only_the_reason_of_a_failed_hook_is_kept() {
         let message = "Exec lifecycle hook ([sh -c PIN=hunter2; exit 1]) for Container \"etcd\" failed";
         let waits = json!({ "waiting": { "reason": "PostStartHookError", "message": message } });
-        let hidden = trouble("PostStartHookError", "(not shown)", None, None);
-        assert_eq!(trouble_of(waits.clone(), json!({})), Some(hidden));
+        let hidden = pod_problem("PostStartHookError", "(not shown)", None, None);
+        assert_eq!(pod_problem_of(waits.clone(), json!({})), Some(hidden));
         let oom_killed = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
-        assert_eq!(trouble_of(waits, oom_killed), Some(trouble("OOMKilled", "(not shown)", None, Some(137))));
+        assert_eq!(
+            pod_problem_of(waits, oom_killed),
+            Some(pod_problem("OOMKilled", "(not shown)", None, Some(137)))
+        );
     }
 
     #[test]
@@ -465,8 +478,8 @@ mod tests {
         let last = json!({ "terminated": { "reason": "StartError", "exitCode": 128, "message": message } });
         let shown = "runc: exec: /start (not shown)";
         assert_eq!(
-            trouble_of(waits, last),
-            Some(trouble("RunContainerError", shown, Some(shown), Some(128)))
+            pod_problem_of(waits, last),
+            Some(pod_problem("RunContainerError", shown, Some(shown), Some(128)))
         );
     }
 
@@ -504,8 +517,8 @@ mod tests {
             json!({ "name": "etcd", "state": { "terminated": { "reason": "Error", "exitCode": 137 } } });
         let with =
             |metadata| pod(&json!({ "metadata": metadata, "status": { "containerStatuses": [status] } }));
-        assert_eq!(with(json!({ "deletionTimestamp": "2027-01-01T00:00:00Z" })).trouble, None);
-        assert!(with(json!({})).trouble.is_some());
+        assert_eq!(with(json!({ "deletionTimestamp": "2027-01-01T00:00:00Z" })).problem, None);
+        assert!(with(json!({})).problem.is_some());
     }
 
     #[test]
@@ -531,8 +544,8 @@ mod tests {
             let last = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": words } });
             let status = json!({ "name": "etcd", "state": state, "lastState": last, "started": started });
             pod(&json!({ "status": { "containerStatuses": [status] } }))
-                .trouble
-                .map(|trouble| trouble.shows_data_loss())
+                .problem
+                .map(|problem| problem.shows_data_loss())
         };
         let runs = json!({ "running": {} });
         let empty = "couldn't find local name";
@@ -573,7 +586,7 @@ mod tests {
                 { "name": "etcd", "restartCount": 1, "state": { "running": {} } },
             ] },
         }));
-        assert_eq!((found.client_port, found.restarts, found.trouble), (Some(2), 1, None));
+        assert_eq!((found.client_port, found.restarts, found.problem), (Some(2), 1, None));
     }
 
     #[test]
@@ -602,7 +615,7 @@ mod tests {
     #[test]
     fn evicted_pod_reports_the_eviction_message() {
         let status = json!({ "phase": "Failed", "reason": "Evicted", "message": "low on memory" });
-        let found = pod(&json!({ "status": status })).trouble;
-        assert_eq!(found, Some(trouble("Evicted", "low on memory", None, None)));
+        let found = pod(&json!({ "status": status })).problem;
+        assert_eq!(found, Some(pod_problem("Evicted", "low on memory", None, None)));
     }
 }

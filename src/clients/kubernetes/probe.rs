@@ -176,8 +176,8 @@ impl Reader {
 
 /// Returns the scheduler's reason for not giving the pod a node, if there is one.
 fn why_unscheduled(pod: &Value) -> Option<String> {
-    let trouble = parse::pod(pod).trouble.filter(|trouble| trouble.reason == "Unschedulable")?;
-    Some(redact_and_shorten(trouble.essence()))
+    let problem = parse::pod(pod).problem.filter(|problem| problem.reason == "Unschedulable")?;
+    Some(redact_and_shorten(problem.essence()))
 }
 
 /// Returns the status of the delay init container. It starts first, so image pull errors appear there.

@@ -17,7 +17,7 @@ use super::{
 use crate::{
     clients::etcd::Change,
     value::member::{Id, KEEPS_UP, Member, Membership, Role, Status},
-    world::observed::Trouble,
+    world::observed::PodProblem,
 };
 
 /// A learner that applies no Raft entries for this long is considered stuck.
@@ -90,7 +90,7 @@ impl<W: World> Run<'_, W> {
         }
         let has_lost_data = async |run: &Self| {
             let pod = run.world.pod(ordinal).await;
-            pod.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_data_loss)
+            pod.found().and_then(|pod| pod.problem.as_ref()).is_some_and(PodProblem::shows_data_loss)
         };
         if !has_lost_data(self).await {
             return Ok(());

@@ -46,15 +46,15 @@ impl<W: World> Run<'_, W> {
         }
         let is_pending = pod.phase == "Pending";
         // Once a pod is on a node, an error in its status is about a container, so its volumes are mounted.
-        let may_wait_for_volume = is_pending && (pod.node.is_none() || pod.trouble.is_none());
+        let may_wait_for_volume = is_pending && (pod.node.is_none() || pod.problem.is_none());
         let events = if may_wait_for_volume {
             self.world.events(ordinal).await.unwrap_or_default()
         } else {
             Vec::new()
         };
         let disk_event = find_disk_event(&events);
-        match &pod.trouble {
-            Some(trouble) => disk_event.map_or_else(|| trouble.describe(), ToString::to_string),
+        match &pod.problem {
+            Some(problem) => disk_event.map_or_else(|| problem.describe(), ToString::to_string),
             None if is_pending => {
                 // The PVC's other Events are about an expansion, which does not keep a pod from starting.
                 let mut of_pod = events.iter().filter(|event| event.pvc.is_none());
@@ -98,7 +98,7 @@ impl<W: World> Run<'_, W> {
                 details.extend(pod_details(pod));
                 details
                     .extend(self.diagnose_node(pod).await.map(|problem| format!("pod {name} is {problem}")));
-                if pod.trouble.is_none()
+                if pod.problem.is_none()
                     && let Err(failure) = self.world.status(ordinal).await
                 {
                     details.push(format!("etcd on {name}: {failure}"));
@@ -224,25 +224,25 @@ fn describe_restarts(restarts: i32) -> String {
 fn pod_details(pod: &Pod) -> Vec<String> {
     let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
     let subject = format!("pod {}{node}", pod.name);
-    let Some(trouble) = &pod.trouble else {
+    let Some(problem) = &pod.problem else {
         let ready = if pod.ready { "Ready" } else { "not Ready" };
         return vec![format!("{subject}: {}, {ready}", describe_phase(pod))];
     };
     let mut lines = Vec::new();
-    lines.push(match trouble.exit_code {
+    lines.push(match problem.exit_code {
         Some(code) => {
-            format!("{subject}: {}, exit code {code}, {}", trouble.reason, describe_restarts(pod.restarts))
+            format!("{subject}: {}, exit code {code}, {}", problem.reason, describe_restarts(pod.restarts))
         }
-        None => format!("{subject}: {}: {}", trouble.reason, trouble.essence()),
+        None => format!("{subject}: {}: {}", problem.reason, problem.essence()),
     });
-    lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
-    lines.extend(trouble.meaning().map(|meaning| format!("meaning: {meaning}")));
+    lines.extend(problem.said().map(|said| format!("last log message: {said}")));
+    lines.extend(problem.meaning().map(|meaning| format!("meaning: {meaning}")));
     lines
 }
 
 /// Suggests the command that prints the previous container's log, if the pod's status does not show why etcd exits.
 fn previous_log_hint(namespace: &str, pod: &Pod) -> Option<Message> {
-    if !pod.trouble.as_ref()?.is_unexplained_crash_loop() {
+    if !pod.problem.as_ref()?.is_unexplained_crash_loop() {
         return None;
     }
     let logs = Command::kubectl(["-n", namespace, "logs", &pod.name, "--previous"]).bare();
@@ -265,7 +265,7 @@ mod tests {
     use super::*;
     use crate::{
         engine::execute::fake::Fake,
-        world::observed::{Event, Trouble},
+        world::observed::{Event, PodProblem},
     };
 
     fn pod() -> Pod {
@@ -277,7 +277,7 @@ mod tests {
         let reason = reason.to_owned();
         let message = "back-off 40s restarting failed container".to_owned();
         let last_words = last_words.map(str::to_owned);
-        Pod { trouble: Some(Trouble { reason, message, last_words, exit_code }), ..pod() }
+        Pod { problem: Some(PodProblem { reason, message, last_words, exit_code }), ..pod() }
     }
 
     #[test]

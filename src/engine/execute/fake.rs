@@ -32,8 +32,8 @@ use crate::{
     },
     world::{
         observed::{
-            self, Conflict, DryRun, Evidence, Journal, Lookup, Neighbours, Node, Pod, Pvc, SecretFacts,
-            Trouble,
+            self, Conflict, DryRun, Evidence, Journal, Lookup, Neighbours, Node, Pod, PodProblem, Pvc,
+            SecretFacts,
             journal::{self, RecordedMember, Snapshot},
         },
         rules::pvcs::disk_waits::PvcUser,
@@ -175,8 +175,8 @@ fn learner(ordinal: usize, peer_url: String) -> Member {
 }
 
 /// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
-pub fn pod_error(reason: &str) -> Trouble {
-    Trouble { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
+pub fn pod_error(reason: &str) -> PodProblem {
+    PodProblem { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
 }
 
 fn pod(name: &str, ordinal: usize) -> Pod {

@@ -17,10 +17,10 @@ use super::{
     until::{Deadline, HALF_A_SECOND, Probe, Retryable},
 };
 use crate::{
-    value::member::{Ailment, Alarm, Membership, Role, Status, committed},
+    value::member::{Alarm, MemberProblem, Membership, Role, Status, committed},
     world::{
-        observed::{EtcdState, Lookup, Mixup, Node, Pod},
-        rules::health::{Health, TooFew, Voter, ailment},
+        observed::{EtcdState, IdentityMismatch, Lookup, Node, Pod},
+        rules::health::{Health, TooFew, Voter, member_problem},
         step::Precondition,
     },
 };
@@ -156,14 +156,15 @@ impl<W: World> Run<'_, W> {
         for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
             let ordinal = self.names.ordinal(member);
             let name = ordinal.map(|ordinal| self.names.member(ordinal));
-            let ailment =
-                name.as_ref().map_or(Some(Ailment::Unknown), |name| ailment(&etcd_state, member, name));
+            let problem = name
+                .as_ref()
+                .map_or(Some(MemberProblem::Unknown), |name| member_problem(&etcd_state, member, name));
             voters.push(Voter {
                 id: member.id,
                 ordinal,
                 peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-                complaint: ailment.as_ref().map(Ailment::to_string),
-                ailment,
+                complaint: problem.as_ref().map(MemberProblem::to_string),
+                problem,
                 is_done_without: match ordinal {
                     Some(ordinal) => self.cluster_works_without(&etcd_state, ordinal).await,
                     None => false,
@@ -192,16 +193,16 @@ impl<W: World> Run<'_, W> {
     /// A voter that is behind gets a moment to catch up, so that a recent write does not make it look slow. A voter
     /// that runs on the data of another member or cluster is treated as unresponsive.
     pub(super) async fn read_voter_health(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdState {
-        let reject_mixup = |ordinal: usize, status: Status| match Mixup::detect(
+        let reject_mismatch = |ordinal: usize, status: Status| match IdentityMismatch::detect(
             &self.names.member(ordinal),
             &status,
             &self.journal,
         ) {
-            Some(mixup) => Err(Failure::NotNow(format!("its pod runs on {mixup}"))),
+            Some(mismatch) => Err(Failure::NotNow(format!("its pod runs on {mismatch}"))),
             None => Ok(status),
         };
         let ask = async |ordinal: usize| {
-            (ordinal, self.world.status(ordinal).await.and_then(|status| reject_mixup(ordinal, status)))
+            (ordinal, self.world.status(ordinal).await.and_then(|status| reject_mismatch(ordinal, status)))
         };
         let first_responses = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;
         let due = committed(first_responses.iter().filter_map(|(_, status)| status.as_ref().ok()));

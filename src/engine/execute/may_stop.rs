@@ -94,7 +94,7 @@ impl<W: World> Run<'_, W> {
         };
         let secret_at = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
-        let misfit = secret_at(0).zip(secret_at(2)).and_then(|(server, operator)| {
+        let trust_mismatch = secret_at(0).zip(secret_at(2)).and_then(|(server, operator)| {
             certificates::find_trust_mismatch(server, operator, certificates::Verification::Mutual)
         });
         let mounted =
@@ -105,7 +105,7 @@ impl<W: World> Run<'_, W> {
             pvc: None,
             admission: admission.as_ref(),
             mounted: mounted.map(|(key, secret)| (key.clone(), secret.found())).collect(),
-            misfit: misfit.filter(|misfit| misfit.is_certain && uses_tls),
+            trust_mismatch: trust_mismatch.filter(|mismatch| mismatch.is_certain && uses_tls),
             trusted_finalizers: &self.names.trusted_finalizers,
             now: self.world.now(),
         };

@@ -30,7 +30,7 @@ impl<W: World> Run<'_, W> {
         *last_check = self.world.now();
         let pod = self.world.pod(ordinal).await;
         let is_stuck_starting = pod.found().is_some_and(|pod| {
-            pod.phase == "Running" && !pod.ready && !pod.terminating && pod.trouble.is_none()
+            pod.phase == "Running" && !pod.ready && !pod.terminating && pod.problem.is_none()
         });
         if !is_stuck_starting {
             return Ok(());

@@ -13,7 +13,7 @@ use crate::{
     plan::{Action, Plan, Step},
     report::{Event, RecoveryHint},
     world::{
-        observed::{Lookup, Pod, Trouble},
+        observed::{Lookup, Pod, PodProblem},
         rules::outage::{ExistingData, Outage, infer_outage},
     },
 };
@@ -91,7 +91,7 @@ impl<W: World> Run<'_, W> {
     /// restarting if this run deleted the previous pod (`is_deleted`).
     async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
         match self.world.pod(ordinal).await {
-            Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
+            Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.problem.is_none(),
             Lookup::Absent => !self
                 .world
                 .events(ordinal)
@@ -105,15 +105,15 @@ impl<W: World> Run<'_, W> {
 
     /// Returns advice for the first pod, if any, that cannot pull its image.
     async fn image_pull_advice(&self) -> Option<String> {
-        let lacks_image = |trouble: &Trouble| {
-            trouble.is_of_image()
-                || ["ErrImageNeverPull", "InvalidImageName"].contains(&trouble.reason.as_str())
+        let lacks_image = |problem: &PodProblem| {
+            problem.is_of_image()
+                || ["ErrImageNeverPull", "InvalidImageName"].contains(&problem.reason.as_str())
         };
         let pods = futures::future::join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pod = pods
             .iter()
             .filter_map(Lookup::found)
-            .find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
+            .find(|pod| pod.problem.as_ref().is_some_and(lacks_image))?;
         Some(format!(
             "{} cannot pull its image. If the stack file or a shared file names the wrong image, \
              correct or revert that file before you apply again",
@@ -166,7 +166,7 @@ mod tests {
             if let Some(pod) = fake.state().pods.get_mut(&0) {
                 pod.ready = false;
                 pod.terminating = terminating;
-                pod.trouble = reason.map(pod_error);
+                pod.problem = reason.map(pod_error);
             }
             fake.run(async |run| {
                 run.acted.push(0);

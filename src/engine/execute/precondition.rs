@@ -91,7 +91,7 @@ impl<W: World> Run<'_, W> {
         if self.world.status(ordinal).await.is_ok() {
             return Err(Halt::because(format!("{name} answers again")));
         }
-        if !self.names.data_in_pods && self.pod(ordinal).await?.is_some_and(|pod| pod.trouble.is_none()) {
+        if !self.names.data_in_pods && self.pod(ordinal).await?.is_some_and(|pod| pod.problem.is_none()) {
             return Err(Halt::because(format!("{name} is starting again")));
         }
         Ok(())

@@ -272,7 +272,7 @@ impl<W: World> Run<'_, W> {
 
 /// Returns true if the pod's process has exited and the kubelet has not restarted it yet.
 pub(super) fn has_exited(pod: &Pod) -> bool {
-    let ended = pod.trouble.as_ref().is_some_and(|trouble| EXIT_REASONS.contains(&trouble.reason.as_str()));
+    let ended = pod.problem.as_ref().is_some_and(|problem| EXIT_REASONS.contains(&problem.reason.as_str()));
     ended && !pod.terminating && !pod.ready
 }
 
@@ -351,10 +351,10 @@ mod tests {
     /// A pod whose image cannot be pulled would never run, and nothing else recreates it.
     #[test]
     fn outdated_pod_is_deleted_if_it_is_not_running() {
-        let is_deleted = |phase: &str, trouble: Option<&str>, revision: &str| {
+        let is_deleted = |phase: &str, problem: Option<&str>, revision: &str| {
             let fake = Fake::of(3);
             fake.set_observed_template(2, "new");
-            let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
+            let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(problem) };
             fake.state().pods.insert(1, changed);
             fake.run(async |run| run.delete_outdated_pod(1).await).unwrap();
             !fake.state().log.is_empty()
@@ -385,7 +385,7 @@ mod tests {
         Pod {
             ready: false,
             restarts: 3,
-            trouble: reason.map(pod_error),
+            problem: reason.map(pod_error),
             ..Fake::of(2).state().pods[&1].clone()
         }
     }

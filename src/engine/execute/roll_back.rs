@@ -194,7 +194,7 @@ impl<W: World> Run<'_, W> {
         for member in members {
             let Some(pod) = member.pod.as_ref().filter(|pod| !pod.terminating) else { continue };
             let start = self.judge_start(member).await;
-            if has_never_started(pod) || start != Start::Steady && !pod.ready && pod.trouble.is_some() {
+            if has_never_started(pod) || start != Start::Steady && !pod.ready && pod.problem.is_some() {
                 match self.require_data_survives(member.ordinal).await {
                     Err(Halt::Stopped { reason, .. }) => {
                         if !refusals.contains(&reason) {

@@ -225,7 +225,7 @@ impl<W: World> Run<'_, W> {
 
     /// Judges a member's pod. Events are only read if the pod's status leaves open why it has not started.
     pub(super) async fn judge_start(&self, Member { ordinal, pod }: &Member) -> Start {
-        let is_unexplained = pod.as_ref().is_none_or(|pod| has_never_started(pod) && pod.trouble.is_none());
+        let is_unexplained = pod.as_ref().is_none_or(|pod| has_never_started(pod) && pod.problem.is_none());
         let events = if is_unexplained { self.world.events(*ordinal).await } else { Some(Vec::new()) };
         match events {
             Some(events) => Start::of(pod.as_ref(), &events, self.world.now()),

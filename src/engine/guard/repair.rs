@@ -16,7 +16,7 @@ use crate::{
         message::{Message, message},
     },
     world::observed::{
-        Journal, Lookup, Pod, Trouble,
+        Journal, Lookup, Pod, PodProblem,
         guard::{Breaker, Proofs},
     },
 };
@@ -218,7 +218,7 @@ async fn was_pod_deleted_externally<W: World>(
             now.is_absent() || now.found().is_some_and(|now| now.uid != before.uid || now.terminating)
         };
         let has_lost_data =
-            now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_data_loss);
+            now.found().and_then(|pod| pod.problem.as_ref()).is_some_and(PodProblem::shows_data_loss);
         // The run itself deletes the pod of a member that it replaces.
         let is_replaced = plan.resolved_intent.replace.contains_key(&names.member(*ordinal));
         if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && has_lost_data) {

@@ -18,7 +18,9 @@ use crate::{
         member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
         version::Version,
     },
-    world::observed::{EtcdState, Handshakes, Journal, Lookup, Members, Mixup, Observed, Pod, each_once},
+    world::observed::{
+        EtcdState, Handshakes, IdentityMismatch, Journal, Lookup, Members, Observed, Pod, each_once,
+    },
 };
 
 /// The etcd clients, keyed by member name.
@@ -107,7 +109,7 @@ pub struct ClientResponses {
     pub said: HandshakeResults,
     /// Clients that later requests can reuse.
     pub clients: Clients,
-    pub mixups: BTreeMap<String, Mixup>,
+    pub identity_mismatches: BTreeMap<String, IdentityMismatch>,
 }
 
 /// Queries every pod's client port concurrently for its status, member list and loaded CAs.
@@ -124,7 +126,7 @@ pub async fn query_client_ports(
         members,
         said: Vec::new(),
         clients: Clients::new(),
-        mixups: BTreeMap::new(),
+        identity_mismatches: BTreeMap::new(),
     };
     let pods = match pods.await {
         Ok(Lookup::Found(pods)) if pods.is_empty() => return without_responses(Members::NotRunning),
@@ -146,11 +148,11 @@ pub async fn query_client_ports(
     let ask_all = || join_all(clients.iter().map(|(ordinal, client)| query_member(*ordinal, client)));
     let began = tokio::time::Instant::now();
     let (mut responses, journal) = tokio::join!(ask_all(), journal);
-    let mut mixups = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
+    let mut identity_mismatches = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
     while began.elapsed() < ELECTION_TIMEOUT && is_electing(&responses) {
         tokio::time::sleep(Duration::from_millis(250)).await;
         responses = ask_all().await;
-        mixups = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
+        identity_mismatches = reject_mismatched_members(&mut responses, &desired.names, journal.as_ref());
     }
     let alarms = read_alarms(&clients, &responses).await;
     let said =
@@ -174,7 +176,7 @@ pub async fn query_client_ports(
     if let Members::Read(etcd_state) = &mut members {
         wait_for_lagging_voters(etcd_state, &clients).await;
     }
-    ClientResponses { members, said, clients, mixups }
+    ClientResponses { members, said, clients, identity_mismatches }
 }
 
 /// Creates a client for each pod, without connecting yet.
@@ -250,7 +252,7 @@ fn reject_mismatched_members(
     responses: &mut [MemberResponse],
     names: &Names,
     journal: Option<&Journal>,
-) -> BTreeMap<String, Mixup> {
+) -> BTreeMap<String, IdentityMismatch> {
     // If an entirely different cluster has replaced the recorded one, the fault could lie with the journal rather
     // than the pods. Keep the responses, and let the plan report the conflict.
     let is_successor = |response: &MemberResponse| {
@@ -267,11 +269,11 @@ fn reject_mismatched_members(
     let journal = if has_majority && responses.iter().all(is_successor) { None } else { journal };
     let identified = responses.iter_mut().filter_map(|response| {
         let name = names.member(response.ordinal);
-        let mixup = Mixup::detect(&name, response.status.as_ref().ok()?, journal?)?;
-        let why = format!("its pod runs on {mixup}");
+        let mismatch = IdentityMismatch::detect(&name, response.status.as_ref().ok()?, journal?)?;
+        let why = format!("its pod runs on {mismatch}");
         response.status = Err(why.clone());
         response.list = Err(why);
-        Some((name, mixup))
+        Some((name, mismatch))
     });
     identified.collect()
 }
@@ -425,8 +427,8 @@ mod tests {
             vec![voter_response(1, Confirmed), MemberResponse { ordinal: 1, ..voter_response(0, Local) }];
         responses[0].status.as_mut().unwrap().cluster_id = Id(7);
         let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
-        let mixups = reject_mismatched_members(&mut responses, &desired.names, Some(&journal));
-        assert_eq!(mixups, [("s-0".to_owned(), Mixup::Foreign(Id(7)))].into());
+        let identity_mismatches = reject_mismatched_members(&mut responses, &desired.names, Some(&journal));
+        assert_eq!(identity_mismatches, [("s-0".to_owned(), IdentityMismatch::Foreign(Id(7)))].into());
         let Members::Read(read) = combine_responses(&desired, responses, Ok(Vec::new())) else {
             panic!("s-1 answers")
         };

@@ -69,10 +69,10 @@ pub async fn evidence(
     let Some(pods) = live.pods.found() else { return BTreeMap::new() };
     let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
     let is_down = |member: &&MemberFacts<'_>| match member.pod {
-        _ if member.mixup().is_some() => false,
+        _ if member.identity_mismatch().is_some() => false,
         Some(pod) => {
             member.response().is_none()
-                || roster.ailment(member).is_some()
+                || roster.member_problem(member).is_some()
                 || member.is_voter() && pod.is_unready_too_long(now)
         }
         None => member.ordinal < replicas,

@@ -137,7 +137,7 @@ impl<'a> Survey<'a> {
             self.read(select_reads(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };
-        let (objects, ClientResponses { members, said, clients, mixups }) = join(
+        let (objects, ClientResponses { members, said, clients, identity_mismatches }) = join(
             Box::pin(objects),
             Box::pin(members::query_client_ports(reader, wanted, pods.clone(), async {
                 journal.await.ok()?
@@ -146,7 +146,7 @@ impl<'a> Survey<'a> {
         .await;
         let (desired, mut observed) = objects?;
         observed.members = members;
-        observed.live.mixups = mixups;
+        observed.live.identity_mismatches = identity_mismatches;
         self.clients = clients;
         add_handshakes(&mut observed.handshakes, said);
         self.read(
@@ -253,9 +253,9 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::Jobs => {
-                let (jobs, trouble) = reader.scheduled_jobs(names).await;
+                let (jobs, problem) = reader.scheduled_jobs(names).await;
                 Box::new(move |observed: &mut Observed| {
-                    observed.live.backup_trouble = trouble;
+                    observed.live.backup_problem = problem;
                     observed.live.jobs = jobs;
                 })
             }

@@ -35,8 +35,9 @@ pub fn cancel_replacements(
     }
     let is_needless = |member: &&MemberFacts<'_>| {
         let (Some(old), Some(pvc)) = (replace.get(&member.name), member.pvc) else { return false };
-        let is_sound =
-            member.is_voter() && roster.ailment(member).is_none() && member.recorded_pvc_problem().is_none();
+        let is_sound = member.is_voter()
+            && roster.member_problem(member).is_none()
+            && member.recorded_pvc_problem().is_none();
         is_sound
             && old.id == member.id()
             && !intent.replace.contains(&member.name)

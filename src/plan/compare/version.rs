@@ -152,7 +152,7 @@ fn would_skip_upgrade_checks(
 ) -> bool {
     let fails_since = |start| {
         let mut pods = roster.members().filter_map(|member| member.pod);
-        pods.any(|pod| pod.trouble.is_some() || pod.created > Some(start))
+        pods.any(|pod| pod.problem.is_some() || pod.created > Some(start))
     };
     let is_rollback = observed.live.journal.found().is_some_and(|journal| {
         let applied = journal.version.as_deref().and_then(|version| version.parse::<Version>().ok());

@@ -192,7 +192,7 @@ fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
 fn health_obstacle(context: GuardContext<'_>, except: Option<&MemberFacts<'_>>) -> Option<String> {
     let is_other = |member: &&MemberFacts<'_>| except.is_none_or(|except| except.ordinal != member.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|member| member.is_voter());
-    let unhealthy = || others().find(|member| context.roster.ailment(member).is_some());
+    let unhealthy = || others().find(|member| context.roster.member_problem(member).is_some());
     quorum_obstacle(context)
         .or_else(|| unhealthy().map(|member| format!("{} is not healthy", member.name)))
         .or_else(|| {
@@ -242,8 +242,8 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
     concerns.extend(
         alarms.map(|alarm| concern(alarm.clone(), message!("the {alarm} must be resolved manually", alarm))),
     );
-    for (key, trouble) in bindings::written_secret_states(desired, live) {
-        let Some(trouble) = trouble else { continue };
+    for (key, problem) in bindings::written_secret_states(desired, live) {
+        let Some(problem) = problem else { continue };
         concerns.push(match bindings::guard_rbac_commands(desired, &key) {
             Some(grant) if bindings::lacks_permission(live, &key) => {
                 let message = message!(
@@ -253,7 +253,7 @@ pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
                 );
                 Concern { is_of_access: true, ..concern(key.to_string(), message) }
             }
-            _ => concern(key.to_string(), trouble),
+            _ => concern(key.to_string(), problem),
         });
     }
     let renewed = leaves_to_renew(desired, live, now);

@@ -57,7 +57,7 @@ fn stuck_bootstrap(context: PlanContext<'_>) -> Option<&BootstrapRecord> {
     let live = &context.observed.live;
     let journal = live.journal.found()?;
     let cannot_start =
-        |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.trouble.is_some());
+        |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.problem.is_some());
     let is_down = context.roster.etcd_state.is_none() && live.pods.found()?.iter().all(cannot_start);
     let is_first_cluster = context.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
     let has_pvcs = !context.desired.names.data_in_pods && live.pvcs.found().is_some();

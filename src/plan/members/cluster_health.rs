@@ -19,13 +19,13 @@ use crate::{
     },
     value::{
         command::Command,
-        member::{Ailment, Alarm, Id, Member, Role, Status, can_lose},
+        member::{Alarm, Id, Member, MemberProblem, Role, Status, can_lose},
         message::{Message, message},
         quantity::Quantity,
         version::Version,
     },
     world::{
-        observed::{EtcdState, Observed, Pod, Trouble},
+        observed::{EtcdState, Observed, Pod, PodProblem},
         roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
@@ -249,7 +249,7 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
             ordinal: Some(*ordinal),
             peer_url: desired.names.peer_url(*ordinal),
             complaint: sick.and_then(|member| roster.complaint(member)),
-            ailment: sick.and_then(|member| roster.ailment(member)),
+            problem: sick.and_then(|member| roster.member_problem(member)),
             is_done_without: state.behind.contains(ordinal),
         }
     });
@@ -259,8 +259,8 @@ fn predict_health(context: PlanContext<'_>, state: &State) -> Health {
         id: member.id,
         ordinal: None,
         peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-        complaint: Some(Ailment::Unknown.to_string()),
-        ailment: Some(Ailment::Unknown),
+        complaint: Some(MemberProblem::Unknown.to_string()),
+        problem: Some(MemberProblem::Unknown),
         is_done_without: false,
     });
     let has_left = |alarm: &&Alarm| {
@@ -332,7 +332,7 @@ fn blocked_by_unhealthy_voters(
         "check the pods named here. Revert the stack file if a recent edit broke them, or use `--replace` \
          to replace a member that is lost"
             .to_owned()
-    } else if sick.iter().any(|member| member.trouble().is_some_and(Trouble::is_of_image)) {
+    } else if sick.iter().any(|member| member.pod_problem().is_some_and(PodProblem::is_of_image)) {
         format!("if the stack file names the wrong image, correct or revert it ({})", pod_problems.join("; "))
     } else {
         // The data of these members is intact, and a replacement would not start either.
@@ -353,21 +353,21 @@ pub fn warnings(context: PlanContext<'_>, state: &State) -> Vec<Warning> {
     };
     let describe_member = |member: &MemberFacts<'_>| {
         let name = &member.name;
-        let what = roster.ailment(member)?;
-        if member.mixup().is_some() {
+        let what = roster.member_problem(member)?;
+        if member.identity_mismatch().is_some() {
             return None;
         }
         if let Some(cause) = member.describe_cause_beyond_pod_status() {
             return Some(message!("{name} {what}: {cause}", name, what, cause));
         }
-        Some(match member.trouble() {
-            Some(trouble) => message!(
-                "{name} {what}: its pod is not running ({trouble})",
+        Some(match member.pod_problem() {
+            Some(problem) => message!(
+                "{name} {what}: its pod is not running ({problem})",
                 name,
                 what,
-                trouble = trouble.describe()
+                problem = problem.describe()
             ),
-            None if what == Ailment::Corrupt => {
+            None if what == MemberProblem::Corrupt => {
                 message!(
                     "{name} {what}; {replace} rebuilds it from the other members",
                     name,
@@ -405,7 +405,7 @@ pub fn first_member_down_warning(context: PlanContext<'_>) -> Option<Warning> {
     (!context.bootstrapped).then_some(WarningCode::FirstMemberDown.warning(format!(
         "{} is not running: {}",
         first_member.name,
-        first_member.trouble()?.describe()
+        first_member.pod_problem()?.describe()
     )))
 }
 
@@ -484,7 +484,8 @@ pub fn unhealthy_voters(
         matches!(members.get(&member.ordinal), Some(Listed::Voter | Listed::Unstarted))
     };
     // Without a member list, every voter counts as unhealthy.
-    let is_sick = |member: &&MemberFacts<'_>| roster.etcd_state.is_none() || roster.ailment(member).is_some();
+    let is_sick =
+        |member: &&MemberFacts<'_>| roster.etcd_state.is_none() || roster.member_problem(member).is_some();
     let sick: Vec<&MemberFacts<'_>> = roster.members().filter(votes).filter(is_sick).collect();
     let silent = sick.iter().filter(|member| !member.may_be_serving()).map(|member| member.ordinal).collect();
     (sick.iter().map(|member| member.ordinal).collect(), silent)

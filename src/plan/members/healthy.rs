@@ -30,8 +30,8 @@ pub fn members<'a>(
     let refusing = outlived(desired, observed, &Default::default(), now).refusing;
     let if_healthy = |facts: &MemberFacts<'a>| {
         let member = roster.entry_by_url_or_name(facts)?;
-        let is_healthy = facts.mixup().is_none()
-            && health::ailment(etcd_state, member, &facts.name).is_none()
+        let is_healthy = facts.identity_mismatch().is_none()
+            && health::member_problem(etcd_state, member, &facts.name).is_none()
             && !refusing.contains(&facts.ordinal);
         is_healthy.then_some(member)
     };

@@ -246,7 +246,7 @@ fn pending_rollout(
         grows_first: BTreeSet::new(),
         unbound: volumes::unbound_pvcs_to_recreate(context, state),
         crashing: context
-            .ordinals_where(|member| member.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
+            .ordinals_where(|member| member.pod_problem().is_some_and(|problem| problem.exit_code.is_some())),
     }
 }
 

@@ -54,7 +54,7 @@ pub fn revert_advice(context: PlanContext<'_>, restarted: &BTreeSet<usize>) -> O
 /// because learners are not restarted until they are promoted.
 pub fn unresponsive_learner_warning(context: PlanContext<'_>, state: &State) -> Option<Warning> {
     let is_stuck_learner = |member: &&MemberFacts<'_>| {
-        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
+        let runs = member.pod.is_some_and(|pod| pod.phase == "Running" && pod.problem.is_none());
         let stays = member.ordinal < state.wanted && !state.replace.contains_key(&member.ordinal);
         let is_learner = state.members.get(&member.ordinal) == Some(&Listed::Learner);
         is_learner

@@ -19,14 +19,14 @@ use crate::{
     },
     value::{
         command::Command,
-        crash_log::Hindrance,
+        crash_log::OsError,
         field::Owned,
         member::{Alarm, Role},
         message::{Message, message},
         quantity::Quantity,
     },
     world::{
-        observed::{Pod, Trouble},
+        observed::{Pod, PodProblem},
         roster::{MemberFacts, pvc_names_of},
         rules::{restarts, space},
     },
@@ -141,7 +141,7 @@ pub fn abort_stalled_snapshot(
     let name = member.name.as_str();
     let reader = "stop the process that is downloading the snapshot, such as a suspended `backup`";
     let can_be_spared =
-        roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
+        roster.voters() > 2 && roster.members().all(|member| roster.member_problem(member).is_none());
     if can_be_spared
         && roster.oversized_databases().contains_key(name)
         && !desired.names.data_in_pods
@@ -210,7 +210,7 @@ pub fn raise_limits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advic
     let as_wanted = || down().filter(|member| member.pod.iter().any(keeps_its_template));
     if let Some(MemberFacts { name, .. }) = as_wanted().find(|member| member.lacks_write_permission()) {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
-        let how = Hindrance::VolumeUnwritable.explanation_text();
+        let how = OsError::VolumeUnwritable.explanation_text();
         let offer = suggest_recreating_pods(context);
         return Some(
             Remedy::ByHand { what: message!("let {name} write: {how}{offer}", name, how, offer) }.into(),
@@ -221,7 +221,7 @@ pub fn raise_limits(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advic
         .into_iter()
         .filter(|restart| restart.exit.is_out_of_memory_kill() && keeps_its_template(&restart.pod));
     let killed_now =
-        as_wanted().filter(|member| member.trouble().is_some_and(Trouble::is_out_of_memory_kill));
+        as_wanted().filter(|member| member.pod_problem().is_some_and(PodProblem::is_out_of_memory_kill));
     let lacks_memory =
         killed_repeatedly.map(|restart| &restart.pod.name).chain(killed_now.map(|member| &member.name)).min();
     let mut set: BTreeMap<&str, Quantity> = BTreeMap::new();

@@ -14,7 +14,7 @@ use crate::{
         object::{Kind, Object},
         quantity::Quantity,
     },
-    world::{observed::Trouble, roster::MemberFacts, rules::starting::StartFailure},
+    world::{observed::PodProblem, roster::MemberFacts, rules::starting::StartFailure},
 };
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
@@ -73,7 +73,7 @@ pub fn revert_suspect_edits(context: PlanContext<'_>, plain_plan: &Plan) -> Opti
 pub fn revert_lowered_memory_limit(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let mut pods = context.roster.members().filter_map(|member| member.pod);
     if !pods.any(|pod| {
-        pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
+        pod.killed_for_memory.is_some() || pod.problem.as_ref().is_some_and(PodProblem::is_out_of_memory_kill)
     }) {
         return None;
     }

@@ -36,15 +36,15 @@ fn describe_fix(first: &MemberFacts<'_>) -> Option<Message> {
     if let Some(cause) = first.certain_cause() {
         return Some(cause.suggest_fix(name).into());
     }
-    let trouble = first.trouble()?;
-    Some(if trouble.is_of_image() {
+    let problem = first.pod_problem()?;
+    Some(if problem.is_of_image() {
         message!("let the nodes pull the image of {name}, or correct `[image]`", name)
-    } else if trouble.reason == "Unschedulable" {
+    } else if problem.reason == "Unschedulable" {
         message!(
             "provide a node and a volume for {name}, or correct `[placement]`, `[resources]` or `[storage]`",
             name
         )
     } else {
-        message!("fix what keeps {name} from starting: {trouble}", name, trouble = trouble.describe())
+        message!("fix what keeps {name} from starting: {problem}", name, problem = problem.describe())
     })
 }

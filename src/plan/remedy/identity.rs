@@ -15,34 +15,34 @@ use crate::{
         message::{Message, message},
         object::CONTAINER,
     },
-    world::{observed::Mixup, roster::MemberFacts},
+    world::{observed::IdentityMismatch, roster::MemberFacts},
 };
 
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
 /// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup, or if
 /// another fault has to be fixed first.
-pub fn advise_on_mixups(context: PlanContext<'_>) -> Option<Advice> {
-    let mut mixed_up: Vec<&MemberFacts<'_>> =
-        context.roster.members().filter(|member| member.mixup().is_some()).collect();
-    mixed_up.sort_by_key(|member| !member.has_other_cluster_data());
-    if mixed_up.is_empty() {
+pub fn advise_on_identity_mismatches(context: PlanContext<'_>) -> Option<Advice> {
+    let mut mismatched: Vec<&MemberFacts<'_>> =
+        context.roster.members().filter(|member| member.identity_mismatch().is_some()).collect();
+    mismatched.sort_by_key(|member| !member.has_other_cluster_data());
+    if mismatched.is_empty() {
         return None;
     }
-    advise_stopping_mixed_up_pods(context, &mixed_up).map(Advice::from).or_else(|| {
-        let (fallback, what_it_does) = plan_fallback_for_lost_volumes(context, &mixed_up);
-        if !fallback.plan.is_applicable() && may_wait_for_other_fault(context, &mixed_up) {
+    advise_stopping_mismatched_pods(context, &mismatched).map(Advice::from).or_else(|| {
+        let (fallback, what_it_does) = plan_fallback_for_lost_volumes(context, &mismatched);
+        if !fallback.plan.is_applicable() && may_wait_for_other_fault(context, &mismatched) {
             return None;
         }
-        let pods = member_names(&mixed_up);
+        let pods = member_names(&mismatched);
         let namespace = &context.desired.names.namespace;
-        let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
+        let whose = if mismatched.len() == 1 { "its" } else { "each its" };
         let what = message!(
             "give {members} {whose} own volume back, and only then run {delete}",
             members = pods.join(" and "),
             whose,
             delete = Command::kubectl(["-n", namespace, "delete", "pod"]).args(&pods),
         );
-        let step = Remedy::ByHand { what: describe_fallback(context, &mixed_up, fallback, &what_it_does) };
+        let step = Remedy::ByHand { what: describe_fallback(context, &mismatched, fallback, &what_it_does) };
         Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
     })
 }
@@ -54,17 +54,17 @@ pub fn advise_on_mixups(context: PlanContext<'_>) -> Option<Advice> {
 /// fault. Otherwise the other rules would advise a restore although all data is there.
 fn may_wait_for_other_fault(
     PlanContext { desired, roster, .. }: PlanContext<'_>,
-    mixed_up: &[&MemberFacts<'_>],
+    mismatched: &[&MemberFacts<'_>],
 ) -> bool {
     let is_down = |member: &MemberFacts<'_>| {
-        member.record.is_some() && member.mixup().is_none() && member.response().is_none()
+        member.record.is_some() && member.identity_mismatch().is_none() && member.response().is_none()
     };
-    mixed_up.iter().all(|member| member.mixup() == Some(&Mixup::Unseen))
+    mismatched.iter().all(|member| member.identity_mismatch() == Some(&IdentityMismatch::Unseen))
         && (desired.names.data_dir_prefix.is_none() || roster.has_quorum() || roster.members().any(is_down))
 }
 
-fn member_names<'a>(mixed_up: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
-    mixed_up.iter().map(|member| member.name.as_str()).collect()
+fn member_names<'a>(mismatched: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
+    mismatched.iter().map(|member| member.name.as_str()).collect()
 }
 
 /// Advises stopping the first mixed-up member that still runs, and every other member with the same mixup. Returns
@@ -72,14 +72,19 @@ fn member_names<'a>(mixed_up: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
 ///
 /// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
 /// connections open, and deleting a pod would make the StatefulSet recreate it.
-fn advise_stopping_mixed_up_pods(
+fn advise_stopping_mismatched_pods(
     PlanContext { desired, roster, .. }: PlanContext<'_>,
-    mixed_up: &[&MemberFacts<'_>],
+    mismatched: &[&MemberFacts<'_>],
 ) -> Option<Remedy> {
-    let running = mixed_up.iter().copied().filter(|member| member.mixup_that_caused_stop().is_none());
+    let running = mismatched.iter().copied().filter(|member| member.mismatch_that_caused_stop().is_none());
     let first = running.clone().next()?;
-    let pods = member_names(&running.filter(|member| member.mixup() == first.mixup()).collect::<Vec<_>>());
-    let image = format!("{CONTAINER}={}", first.mixup()?.image_to_stop_pod(first.pod?.image.as_deref()?)?);
+    let pods = member_names(
+        &running.filter(|member| member.identity_mismatch() == first.identity_mismatch()).collect::<Vec<_>>(),
+    );
+    let image = format!(
+        "{CONTAINER}={}",
+        first.identity_mismatch()?.image_to_stop_pod(first.pod?.image.as_deref()?)?
+    );
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.has_other_cluster_data() && roster.relies_on_unresponsive_voters();
     let downtime = ". Stopping these members breaks the quorum, so expect downtime until their original \
@@ -100,10 +105,10 @@ fn advise_stopping_mixed_up_pods(
 /// recover otherwise. Also returns a phrase that says what the plan does.
 fn plan_fallback_for_lost_volumes(
     context: PlanContext<'_>,
-    mixed_up: &[&MemberFacts<'_>],
+    mismatched: &[&MemberFacts<'_>],
 ) -> (PlannedAdvice, String) {
     let (intent, what) = if context.roster.has_quorum() {
-        let replace = mixed_up
+        let replace = mismatched
             .iter()
             .map(|member| member.name.clone())
             .chain(causes::members_to_replace(context))
@@ -112,7 +117,7 @@ fn plan_fallback_for_lost_volumes(
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
             "rebuilds {} from the other members, and deletes the PVC{space}",
-            member_names(mixed_up).join(" and ")
+            member_names(mismatched).join(" and ")
         );
         (Intent { replace, maintain, ..Intent::default() }, what)
     } else {
@@ -129,12 +134,12 @@ fn plan_fallback_for_lost_volumes(
 /// volumes. If the plan is blocked, the text suggests an alternative.
 fn describe_fallback(
     context: PlanContext<'_>,
-    mixed_up: &[&MemberFacts<'_>],
+    mismatched: &[&MemberFacts<'_>],
     fallback: PlannedAdvice,
     what: &str,
 ) -> Message {
     let PlannedAdvice { intent, plan, .. } = fallback;
-    let replaced: &[&MemberFacts<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
+    let replaced: &[&MemberFacts<'_>] = if intent.restore.is_none() { mismatched } else { &[] };
     let volumes: Vec<&str> = replaced.iter().filter_map(|member| member.pvc?.volume.as_deref()).collect();
     let keep = if volumes.is_empty() {
         Message::default()
@@ -147,7 +152,7 @@ fn describe_fallback(
     }
     // Only a member that etcd lists can be replaced.
     if context.roster.has_quorum()
-        && let Some(member) = mixed_up.iter().find(|member| member.listed.is_none())
+        && let Some(member) = mismatched.iter().find(|member| member.listed.is_none())
         && let Some(pvc) = member.pvc
     {
         let namespace = &context.desired.names.namespace;

@@ -21,7 +21,7 @@ use crate::{
         message::{Message, message},
     },
     world::{
-        observed::{Node, Trouble},
+        observed::{Node, PodProblem},
         roster::MemberFacts,
         rules::placement,
     },
@@ -97,14 +97,14 @@ fn advise_rescheduling_on_volume_node(
     member: &MemberFacts<'_>,
 ) -> Option<Advice> {
     let name = &member.name;
-    let trouble = member.trouble()?;
+    let problem = member.pod_problem()?;
     let node = node_of_volume(context, member);
-    if !trouble.may_be_temporary() && !node.is_some_and(|node| node.ready) {
+    if !problem.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
     let replace = Remedy::ByHand { what: message!("run {replace}", replace = Command::replace(name)) };
     if let Some(node) = node
-        && trouble.is_anti_affinity_conflict()
+        && problem.is_anti_affinity_conflict()
         && let Some(other) =
             roster.members().find(|other| other.pod.is_some_and(|pod| pod.node.as_ref() == Some(&node.name)))
     {
@@ -130,11 +130,11 @@ fn advise_rescheduling_on_volume_node(
     }
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
     let what = message!(
-        "get the pod of {name} onto {place} with its volume{hint}: {trouble}",
+        "get the pod of {name} onto {place} with its volume{hint}: {problem}",
         name,
         place,
-        hint = scheduling_hint(node, trouble),
-        trouble = trouble.essence()
+        hint = scheduling_hint(node, problem),
+        problem = problem.essence()
     );
     let step = match node {
         // A Ready node still exists. A cordoned node may be about to be removed, but we only offer to discard its
@@ -156,15 +156,15 @@ fn advise_rescheduling_on_volume_node(
 }
 
 /// Says what would make the node accept the pod, as a clause that begins with a comma. Empty if that is not known.
-fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> Message {
-    let message = trouble.essence();
+fn scheduling_hint(node: Option<&Node>, problem: &PodProblem) -> Message {
+    let message = problem.essence();
     match node {
         Some(Node { schedulable: false, name, .. }) => {
             message!(", with {uncordon}", uncordon = Command::kubectl(["uncordon", name]))
         }
         None if message.contains("were unschedulable") => message!(", for example with `kubectl uncordon`"),
         Some(Node { ready: false, .. }) => ", by bringing it back".into(),
-        _ if trouble.is_anti_affinity_conflict() => {
+        _ if problem.is_anti_affinity_conflict() => {
             ", by moving away the pods that cause the anti-affinity conflict, unless they are members".into()
         }
         _ if message.contains("Insufficient") || message.contains("Too many pods") => {

@@ -43,7 +43,7 @@ const RULES: &[Rule] = &[
     // The `apply` that a later rule advises would let clients into a cluster that is still missing keys.
     Plain(advise_restoring_missing_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
-    Conditional(advise_on_mixed_up_volumes),
+    Conditional(advise_on_wrong_volumes),
     // Any later advice that starts the members would serve the older data.
     Plain(|context, plan| unless_restoring(context, || choices::choose_data_directory(context, plan))),
     // The advice to remove a finalizer would delete the last copy of the data.
@@ -168,12 +168,12 @@ fn advise_restoring_missing_keys(context: PlanContext<'_>, plain_plan: &Plan) ->
 
 /// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
 /// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
-fn advise_on_mixed_up_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
+fn advise_on_wrong_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let PlanContext { roster, resolved_intent, .. } = context;
     let is_at_rest =
         roster.has_quorum() && resolved_intent.replace.is_empty() && resolved_intent.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
-    if is_at_rest || blocks { identity::advise_on_mixups(context) } else { None }
+    if is_at_rest || blocks { identity::advise_on_identity_mismatches(context) } else { None }
 }
 
 fn advise_restoring_vanished_stack(context: PlanContext<'_>, _: &Plan) -> Option<Advice> {

@@ -16,7 +16,7 @@ use crate::{
     },
     value::{command::Command, member::quorum, message::message, object::CONTAINER, quantity::join_with_and},
     world::{
-        observed::{LastExit, Live, ProbeKind, Trouble},
+        observed::{LastExit, Live, PodProblem, ProbeKind},
         roster::MemberFacts,
         rules::restarts::{self, Restart},
     },
@@ -69,7 +69,7 @@ fn is_intact_but_killed(
         && !is_removed
         && !member.should_be_replaced()
         && !member.has_recoverable_os_error()
-        && member.trouble().is_none_or(Trouble::is_unexplained_exit)
+        && member.pod_problem().is_none_or(PodProblem::is_unexplained_exit)
 }
 
 /// Plans a plain `apply`, if the stack file has a pod template that may stop the kills.

@@ -10,7 +10,7 @@ use super::{Advice, Remedy, blocker_help, edits};
 use crate::{
     plan::{Code, Plan, model::context::PlanContext, trust::fit},
     value::{member::quorum, message::message, object::ObjectKey, quantity::join_with_and},
-    world::rules::certificates::Misfit,
+    world::rules::certificates::TrustMismatch,
 };
 
 /// Advises fixing a trust mismatch that prevents this tool from connecting and so hides all other faults. Either
@@ -23,8 +23,9 @@ pub fn fix_trust_mismatch(
     if roster.etcd_state.is_some() {
         return None;
     }
-    if let Some(misfit) = fit::find_trust_mismatch(desired, observed) {
-        let what = message!("{misfit}, so this tool cannot connect: {help}", misfit, help = Misfit::HELP);
+    if let Some(mismatch) = fit::find_trust_mismatch(desired, observed) {
+        let what =
+            message!("{mismatch}, so this tool cannot connect: {help}", mismatch, help = TrustMismatch::HELP);
         return Some(Remedy::ByHand { what }.into());
     }
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::CaReplaced))?;

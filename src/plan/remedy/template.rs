@@ -68,7 +68,8 @@ pub fn revert_if_dialing_fails(
 /// The difference need not be the cause. A member that is down restarts first, so it may be alone on the new
 /// template even if its fault is unrelated.
 pub fn describe_difference(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
-    let (names, fields) = template_difference(observed, roster, |member| roster.ailment(member).is_some())?;
+    let (names, fields) =
+        template_difference(observed, roster, |member| roster.member_problem(member).is_some())?;
     Some(format!("the pod of {names} differs from the healthy pods in {fields}"))
 }
 

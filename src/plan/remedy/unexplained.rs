@@ -108,7 +108,7 @@ fn advice_with_quorum(
     let member = explained.or(stuck.iter().copied().min_by_key(|member| lost.contains(&member.name)))?;
     let names = &context.desired.names;
     let is_down = |member: &MemberFacts<'_>| {
-        context.roster.ailment(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
+        context.roster.member_problem(member).is_some() && member.pod.is_some() && !member.seems_to_serve()
     };
     let down = || stuck.iter().filter(|member| is_down(member));
     // If the pod was never Ready, a new pod would fail in the same way.

@@ -7,13 +7,13 @@ use crate::{
     world::{
         observed::Observed,
         roster::Roster,
-        rules::certificates::{self, Misfit, Verification},
+        rules::certificates::{self, TrustMismatch, Verification},
     },
 };
 
 /// Returns the trust mismatch between this tool's certificate and the members' certificate, if any. An unconfirmed
 /// mismatch is only returned if the members appear to serve clients but this tool cannot query them.
-pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Misfit> {
+pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<TrustMismatch> {
     let names = &desired.names;
     let server = names.server_secret();
     let operator = names.operator_secret();
@@ -25,8 +25,8 @@ pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Mis
     let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
     let verification =
         if desired.checks_certificates() { Verification::Mutual } else { Verification::ServerOnly };
-    let misfit = certificates::find_trust_mismatch(held(&server)?, held(&operator)?, verification)?;
-    (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
+    let mismatch = certificates::find_trust_mismatch(held(&server)?, held(&operator)?, verification)?;
+    (mismatch.is_certain || Roster::of(names, observed).serves_unseen()).then_some(mismatch)
 }
 
 /// Returns a reason to block the plan if no member responds and a certificate trust mismatch explains why.
@@ -36,7 +36,10 @@ pub fn trust_mismatch_blocker(
     if roster.etcd_state.is_some() {
         return None;
     }
-    let misfit = find_trust_mismatch(desired, observed)?;
-    let reason = format!("this tool cannot connect to the members: {misfit}");
-    Some(Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP).with_stack_key("tls.existing"))
+    let mismatch = find_trust_mismatch(desired, observed)?;
+    let reason = format!("this tool cannot connect to the members: {mismatch}");
+    Some(
+        Blocked::because(Code::ExistingCertificate, reason, TrustMismatch::HELP)
+            .with_stack_key("tls.existing"),
+    )
 }

@@ -98,7 +98,7 @@ fn add_auxiliary_findings(
     now: Timestamp,
 ) {
     let live = &observed.live;
-    for (key, trouble) in plan::bindings::written_secret_states(desired, live) {
+    for (key, problem) in plan::bindings::written_secret_states(desired, live) {
         let is_current = live.bound[&key].as_ref().ok().map(|bound| bound.is_current);
         let state = match is_current {
             Some(true) => "current",
@@ -106,13 +106,13 @@ fn add_auxiliary_findings(
             None => "unreadable",
         };
         if is_current != Some(true) {
-            status.add_attention(trouble);
+            status.add_attention(problem);
         }
         status.application_secrets.insert(key, state);
     }
     let streamer = streamer::state(desired, live, now);
     status.continuous_backup = streamer.is_ready;
-    status.add_attention(streamer.trouble);
+    status.add_attention(streamer.problem);
     status.add_notes(streamer::gap_note(desired, live, now));
     status.add_attention(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)

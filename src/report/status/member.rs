@@ -56,8 +56,9 @@ fn member_status(
     let leads = |member: &Member| etcd_state.and_then(EtcdState::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
     let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| facts.ordinal < all);
-    let problem =
-        facts.describe_mixup().or_else(|| describe_problem(etcd_state, facts, listed, will_be_recreated));
+    let problem = facts
+        .describe_identity_mismatch()
+        .or_else(|| describe_problem(etcd_state, facts, listed, will_be_recreated));
     MemberStatus {
         name: facts.name.clone(),
         id: listed.map(|member| member.id),
@@ -148,13 +149,13 @@ fn describe_stopped_pod(facts: &MemberFacts<'_>, will_be_recreated: bool) -> Opt
     if let Some(reason) = pod.describe_stop_by_kubelet() {
         return Some(format!("is not running: {reason}"));
     }
-    match &pod.trouble {
+    match &pod.problem {
         // etcd exited cleanly on request, and the kubelet will restart it.
-        Some(trouble) if trouble.reason == "Completed" => {
+        Some(problem) if problem.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
-        Some(trouble)
-            if pod.mounts_no_pvc && trouble.shows_data_loss() && facts.has_logged_empty_volume() =>
+        Some(problem)
+            if pod.mounts_no_pvc && problem.shows_data_loss() && facts.has_logged_empty_volume() =>
         {
             Some(
                 "is not running: its data was lost when its previous pod was deleted, and the member cannot \
@@ -162,7 +163,7 @@ fn describe_stopped_pod(facts: &MemberFacts<'_>, will_be_recreated: bool) -> Opt
                     .to_owned(),
             )
         }
-        Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
+        Some(problem) => Some(format!("is not running: {}", problem.describe())),
         None if pod.phase == "Pending" && facts.clues().is_empty() => Some("is starting".to_owned()),
         None if pod.phase == "Pending" => Some("has not started".to_owned()),
         None => None,

@@ -13,7 +13,7 @@ use crate::{
     plan::{Intent, Remedy},
     stack::Stack,
     value::{
-        backup_trouble::{BackupTrouble, describe_unadopted, full_pvc_advice},
+        backup_problem::{BackupProblem, describe_unadopted, full_pvc_advice},
         command::Command,
         message::{Message, message},
         object::{Object, items},
@@ -46,9 +46,9 @@ const DEFRAGMENTATION: Task = Task { what: "defragmentation", last_container: "d
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, jobs: &Jobs, now: Timestamp) {
     let Desired { stack, names, .. } = desired;
     disk_waits::add(status, jobs, now);
-    let trouble = live.backup_trouble.as_ref();
+    let problem = live.backup_problem.as_ref();
     let backup = live.object(&names.backup());
-    status.attention.extend(trouble.and_then(|trouble| describe_backup_trouble(trouble, stack, backup)));
+    status.attention.extend(problem.and_then(|problem| describe_backup_problem(problem, stack, backup)));
     for (task, key) in [(BACKUP, names.backup()), (DEFRAGMENTATION, names.defragment())] {
         let Some(cron_job) = live.object(&key) else { continue };
         let runs = Runs { task, cron_job, jobs, now };
@@ -171,14 +171,14 @@ impl<'a> Runs<'a> {
 }
 
 fn evidence_of_pod(pod: JobPod<'_>) -> Evidence {
-    // A `BackupTrouble` takes the place of the container's error message, and is reported separately.
-    let reason = if has_reported_trouble(pod.pod) { None } else { pod.reason() };
+    // A `BackupProblem` takes the place of the container's error message, and is reported separately.
+    let reason = if has_reported_problem(pod.pod) { None } else { pod.reason() };
     let detail = reason.map(|reason| describe_reason(pod.job, &reason) + &permission_hint(pod.pod, &reason));
     Evidence::new(detail.unwrap_or_default(), &["pod", &pod.pod.key.name])
 }
 
-fn has_reported_trouble(pod: &Object) -> bool {
-    restorer::result(pod).is_some_and(|message| serde_json::from_str::<BackupTrouble>(message).is_ok())
+fn has_reported_problem(pod: &Object) -> bool {
+    restorer::result(pod).is_some_and(|message| serde_json::from_str::<BackupProblem>(message).is_ok())
 }
 
 fn describe_reason(job: &str, reason: &str) -> String {
@@ -223,14 +223,14 @@ fn describe_stuck_job(Task { what, .. }: Task, pod: JobPod<'_>, cure: &Command, 
 
 /// Describes the problem that the last scheduled backup reported. Returns `None` if the stack file or the CronJob has
 /// changed so that the problem no longer applies.
-fn describe_backup_trouble(
-    trouble: &BackupTrouble,
+fn describe_backup_problem(
+    problem: &BackupProblem,
     stack: &Stack,
     cron_job: Option<&Object>,
 ) -> Option<Message> {
     let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
-    match trouble {
-        BackupTrouble::PvcFull(kept_forever) => {
+    match problem {
+        BackupProblem::PvcFull(kept_forever) => {
             let pvc = stack.backup_pvc_name()?;
             let kept = match schedule.keep {
                 Some(_) => kept_forever.to_string(),
@@ -243,12 +243,12 @@ fn describe_backup_trouble(
                 kept
             ))
         }
-        BackupTrouble::NotPruned(_) if schedule.keep.is_none() && schedule.continuous.is_none() => None,
-        BackupTrouble::NotPruned(why) => Some(message!(
+        BackupProblem::NotPruned(_) if schedule.keep.is_none() && schedule.continuous.is_none() => None,
+        BackupProblem::NotPruned(why) => Some(message!(
             "the last scheduled backup was stored, but could not delete expired backups: {why}",
             why
         )),
-        BackupTrouble::Unadopted { service_ip } => {
+        BackupProblem::Unadopted { service_ip } => {
             // The value is redacted for as long as the backup tool owns it.
             let recorded = install::service_ip_in(&cron_job?.body)?.parse::<IpAddr>();
             let is_updated = recorded.is_ok_and(|recorded| recorded != *service_ip);
@@ -353,11 +353,11 @@ mod tests {
                     schedule = '@daily'\nkeep = 2";
         let Desired { stack, mut schedules, mut client_service, .. } =
             desired(&parse_applied_stack(file).unwrap());
-        let trouble = serde_json::from_str(r#"{"unadopted":{"service_ip":"10.96.0.7"}}"#).unwrap();
+        let problem = serde_json::from_str(r#"{"unadopted":{"service_ip":"10.96.0.7"}}"#).unwrap();
         let mut warning_after_applying = |ip: &str| {
             client_service.body["spec"]["clusterIP"] = json!(ip);
             install::set_service_ip(&mut schedules[0].body, Some(&client_service));
-            describe_backup_trouble(&trouble, &stack, schedules.first())
+            describe_backup_problem(&problem, &stack, schedules.first())
         };
         assert!(warning_after_applying("10.96.0.7").unwrap().text().contains("--adopt-restored"));
         assert!(warning_after_applying(NOT_SHOWN).is_some());

@@ -26,7 +26,7 @@ pub struct StreamerState {
     /// Whether the streamer's pod is Ready. `None` if no streamer should run or its Deployment has no status.
     pub is_ready: Option<bool>,
     /// A problem that has outlasted the startup period.
-    pub trouble: Option<Message>,
+    pub problem: Option<Message>,
 }
 
 /// Reads the streamer's health from its Deployment.
@@ -49,7 +49,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
     let since =
         stopped_at(deployment, available, live).map(|at| format!(" since {}", format_utc_seconds(at)));
     let since = since.unwrap_or_default();
-    let trouble = match is_ready {
+    let problem = match is_ready {
         // The stack still hibernates, although its file no longer says so.
         false
             if is_scaled_to_zero(deployment)
@@ -78,7 +78,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
         )),
         _ => None,
     };
-    StreamerState { is_ready: Some(is_ready), trouble }
+    StreamerState { is_ready: Some(is_ready), problem }
 }
 
 /// Returns when the change log stopped, if that is known. `available` is the Deployment's condition of that name.

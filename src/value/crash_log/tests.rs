@@ -151,11 +151,11 @@ fn unknown_lines_are_shown_as_they_are() {
 fn a_log_with_an_os_error_never_proves_data_loss() {
     let fatal =
         |message: &str, error: &str| format!(r#"{{"level":"fatal","msg":"{message}","error":"{error}"}}"#);
-    for (refusal, hindrance) in hindrance::OS_ERROR_MESSAGES {
+    for (refusal, os_error) in os_error::OS_ERROR_MESSAGES {
         for (message, ..) in CRASH_PATTERNS.iter().filter(|row| row.2.is_some()) {
             let earlier = format!(r#"{{"level":"warn","msg":"failed to repair","error":"{refusal}"}}"#);
             for log in [fatal(message, refusal), format!("{earlier}\n{}", fatal(message, "unexpected EOF"))] {
-                assert_eq!((loss(&log), meaning(&log)), (None, Some(hindrance.explanation_text())), "{log}");
+                assert_eq!((loss(&log), meaning(&log)), (None, Some(os_error.explanation_text())), "{log}");
             }
         }
     }

@@ -55,13 +55,13 @@ impl Event {
         if is_pod_event("FailedScheduling") {
             return false;
         }
-        let Some(trouble) = &pod.trouble else { return true };
-        if trouble.is_of_image() && is_pod_event("Failed")
-            || trouble.exit_code.is_some() && (is_pod_event("BackOff") || is_pod_event("Unhealthy"))
+        let Some(problem) = &pod.problem else { return true };
+        if problem.is_of_image() && is_pod_event("Failed")
+            || problem.exit_code.is_some() && (is_pod_event("BackOff") || is_pod_event("Unhealthy"))
         {
             return false;
         }
-        !self.message.ends_with(&trouble.message)
+        !self.message.ends_with(&problem.message)
     }
 }
 

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Eviction, LastExit, StopHook, Trouble};
+use super::{Eviction, LastExit, PodProblem, StopHook};
 use crate::value::{certificate::Side, quantity::Quantity};
 
 /// The usual upper bound on the duration of a start or restart, in seconds.
@@ -99,19 +99,20 @@ pub struct Pod {
     pub owner: Option<String>,
     /// Why the pod is not running: `CrashLoopBackOff`, `OOMKilled`, `ImagePullBackOff`, `Unschedulable` or
     /// `Evicted`, with the message from the kubelet or scheduler.
-    pub trouble: Option<Trouble>,
+    #[serde(rename = "trouble")]
+    pub problem: Option<PodProblem>,
 }
 
 impl Pod {
     /// Whether etcd is running and the pod is not being deleted.
     pub(crate) fn is_running(&self) -> bool {
-        self.phase == "Running" && self.trouble.is_none() && !self.terminating
+        self.phase == "Running" && self.problem.is_none() && !self.terminating
     }
 
     /// If etcd is down because a probe failed, and has logged no fault of its own, describes that.
     pub(crate) fn describe_stop_by_kubelet(&self) -> Option<String> {
         let exit = self.last_exit.as_ref().filter(|exit| exit.failed_probe.is_some())?;
-        self.trouble.as_ref()?.is_unexplained_exit().then(|| exit.describe_reason())
+        self.problem.as_ref()?.is_unexplained_exit().then(|| exit.describe_reason())
     }
 
     /// Whether the pod has been unready for longer than a start or restart usually takes.

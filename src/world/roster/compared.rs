@@ -27,7 +27,8 @@ impl Roster<'_> {
         margin: u64,
         measure: impl Fn(&MemberFacts<'_>) -> Option<u64>,
     ) -> BTreeMap<&str, (u64, u64)> {
-        let healthy = self.members().filter(|member| member.is_voter() && self.ailment(member).is_none());
+        let healthy =
+            self.members().filter(|member| member.is_voter() && self.member_problem(member).is_none());
         let baseline = healthy.filter_map(&measure).min();
         let measurements =
             self.members().filter_map(|member| Some((member.name.as_str(), (measure(member)?, baseline?))));

@@ -6,7 +6,7 @@
 //!
 //! Terms:
 //!
-//! - A *mixup* means that a member's volume holds the data of another member or cluster. `Mixup::Unseen` is a
+//! - A *mixup* means that a member's volume holds the data of another member or cluster. `IdentityMismatch::Unseen` is a
 //!   suspected mixup: etcd found none of its own data on the volume.
 //! - A member *serves* or *votes unseen* if it does so while this tool or Kubernetes has lost contact with it.
 //! - A member is *stranded* if no node can reach its volume.
@@ -19,9 +19,9 @@
 use super::MemberFacts;
 use crate::{
     desired::{Names, bootstrap_data_dir},
-    value::crash_log::{self, Hindrance, Loss},
+    value::crash_log::{self, Loss, OsError},
     world::{
-        observed::{Clue, EtcdState, Evidence, Live, Lookup, Mixup, Trouble},
+        observed::{Clue, EtcdState, Evidence, IdentityMismatch, Live, Lookup, PodProblem},
         rules::{
             causes::{self, Cause},
             finalizers::Hold,
@@ -57,7 +57,7 @@ pub struct Diagnosis<'a> {
     /// Whether the other voters say that the member takes part in the cluster.
     is_heard: bool,
     /// Set if the member's volume holds, or may hold, the data of another member or cluster.
-    mixup: Option<Mixup>,
+    identity_mismatch: Option<IdentityMismatch>,
     /// A confirmed connection failure between the member and another voter.
     cut: Option<Gap>,
     /// The Events and logs about the member, if it is not serving.
@@ -94,16 +94,20 @@ impl<'a> Diagnosis<'a> {
         // as a mixup whenever the volume could belong to someone else.
         let data_dir =
             live.object(&names.bootstrap()).and_then(bootstrap_data_dir).unwrap_or(names.default_data_dir());
-        let is_suspected_mixup = names.has_unique_data_path(data_dir)
+        let is_suspected_mismatch = names.has_unique_data_path(data_dir)
             && loss == Some(Loss::VolumeEmpty)
             && member.may_have_wrong_volume(etcd_state);
-        let mixup = live.mixups.get(&member.name).cloned().or_else(|| member.mixup_that_caused_stop());
+        let mismatch = live
+            .identity_mismatches
+            .get(&member.name)
+            .cloned()
+            .or_else(|| member.mismatch_that_caused_stop());
         Diagnosis {
             evidence,
             is_heard: etcd_state
                 .zip(member.id())
                 .is_some_and(|(etcd_state, id)| links::is_heard_by_peers(etcd_state, id)),
-            mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
+            identity_mismatch: mismatch.or(is_suspected_mismatch.then_some(IdentityMismatch::Unseen)),
             cause,
             doubt: doubt(pvc, record, cluster),
             are_pvcs_read: !matches!(live.pvcs, Lookup::Failed(_)),
@@ -162,15 +166,16 @@ pub enum Proof<'a> {
 /// Detecting a member that has the wrong volume.
 impl MemberFacts<'_> {
     /// If the member appears to have the wrong volume, returns whose data is on it.
-    pub(crate) fn mixup(&self) -> Option<&Mixup> {
-        self.diagnosis.mixup.as_ref()
+    pub(crate) fn identity_mismatch(&self) -> Option<&IdentityMismatch> {
+        self.diagnosis.identity_mismatch.as_ref()
     }
 
     /// Returns the volume mixup that caused the member to stop, if any. There are two cases. The user stopped the
     /// member with an image tag that describes the mixup, or etcd exited because it found none of its own data.
-    pub(crate) fn mixup_that_caused_stop(&self) -> Option<Mixup> {
-        let detected_by_etcd = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
-        detected_by_etcd.or_else(|| Mixup::from_stop_image(self.pod?.image.as_deref()?))
+    pub(crate) fn mismatch_that_caused_stop(&self) -> Option<IdentityMismatch> {
+        let detected_by_etcd =
+            self.identity_mismatch().filter(|mismatch| **mismatch == IdentityMismatch::Unseen).cloned();
+        detected_by_etcd.or_else(|| IdentityMismatch::from_stop_image(self.pod?.image.as_deref()?))
     }
 
     /// Whether a recorded member is down and might have the volume of another member or cluster. Returns `false` for a
@@ -188,14 +193,14 @@ impl MemberFacts<'_> {
 
     /// Whether the pod has the data of another cluster.
     pub(crate) fn has_other_cluster_data(&self) -> bool {
-        matches!(self.mixup(), Some(Mixup::Foreign(_)))
+        matches!(self.identity_mismatch(), Some(IdentityMismatch::Foreign(_)))
     }
 
     /// Whether the member appears to serve clients, because its pod is Ready. Returns `false` if the member was stopped
     /// for having the wrong volume, or never opened its client port.
     pub(crate) fn seems_to_serve(&self) -> bool {
         self.pod.is_some_and(|pod| pod.ready)
-            && self.mixup_that_caused_stop().is_none()
+            && self.mismatch_that_caused_stop().is_none()
             && !self.is_ready_without_client_port()
     }
 
@@ -206,14 +211,14 @@ impl MemberFacts<'_> {
     }
 
     /// If the member has the wrong volume, describes that as a phrase to put after its name.
-    pub(crate) fn describe_mixup(&self) -> Option<String> {
+    pub(crate) fn describe_identity_mismatch(&self) -> Option<String> {
         let volume = self.pvc.map(|pvc| {
             let volume = pvc.volume.as_ref().map(|name| format!(" (volume {name})"));
             format!(" on PVC {}{}", pvc.name, volume.unwrap_or_default())
         });
-        let data = format!("{}{}", self.mixup()?, volume.unwrap_or_default());
-        Some(match self.mixup_that_caused_stop() {
-            Some(Mixup::Unseen) => {
+        let data = format!("{}{}", self.identity_mismatch()?, volume.unwrap_or_default());
+        Some(match self.mismatch_that_caused_stop() {
+            Some(IdentityMismatch::Unseen) => {
                 format!("finds {data}, which is empty or belongs to another member or cluster")
             }
             Some(_) if self.pod?.is_running() => format!("is being stopped, because it has {data}"),
@@ -233,12 +238,13 @@ impl MemberFacts<'_> {
     /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
     /// because its own data might be intact on another volume.
     pub(crate) fn proof_of_data_loss(&self) -> Option<Proof<'_>> {
-        let is_down =
-            self.response().is_none() && !self.is_unresponsive_but_voting() && self.mixup().is_none();
+        let is_down = self.response().is_none()
+            && !self.is_unresponsive_but_voting()
+            && self.identity_mismatch().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)
-        } else if self.trouble().is_some_and(Trouble::shows_data_loss) {
+        } else if self.pod_problem().is_some_and(PodProblem::shows_data_loss) {
             self.describe_logged_data_loss().map(Proof::Exit)
         } else if pod.phase == "Pending" && pod.node.is_none() {
             self.diagnosis.volume_without_node.map(Proof::NodeDeleted)
@@ -354,7 +360,7 @@ impl MemberFacts<'_> {
         let has_lost_contact = self.silent_node().is_some() || self.is_volume_unreachable();
         if self.response().is_some() {
             SignOfLife::Answers
-        } else if has_lost_contact && self.diagnosis.is_heard && self.mixup().is_none() {
+        } else if has_lost_contact && self.diagnosis.is_heard && self.identity_mismatch().is_none() {
             SignOfLife::VotesUnseen
         } else if self.pod.is_some_and(|pod| pod.ready) {
             SignOfLife::PodIsReady
@@ -392,7 +398,8 @@ impl MemberFacts<'_> {
             SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::StatusMayBeStale => true,
             SignOfLife::Answers | SignOfLife::Nothing => false,
         };
-        self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !self.has_kubelet_responded()
+        self.seems_to_serve()
+            || may_run_unseen && self.identity_mismatch().is_none() && !self.has_kubelet_responded()
     }
 
     /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may
@@ -409,12 +416,12 @@ impl MemberFacts<'_> {
 
     /// Whether no node can reach the member's volume. Only the user can know whether that is permanent.
     pub(crate) fn is_volume_unreachable(&self) -> bool {
-        self.pvc.is_some() && self.trouble().is_some_and(Trouble::is_volume_affinity_conflict)
+        self.pvc.is_some() && self.pod_problem().is_some_and(PodProblem::is_volume_affinity_conflict)
     }
 
     /// Whether the member is unresponsive because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
-        self.response().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::DiskFull)
+        self.response().is_none() && self.os_errors().any(|os_error| os_error == OsError::DiskFull)
     }
 
     /// Whether the member is unresponsive because its volume is full, and the volume cannot be expanded.
@@ -424,22 +431,21 @@ impl MemberFacts<'_> {
 
     /// Whether the member hit an operating system error that leaves its data intact, such as a full disk.
     pub(crate) fn has_recoverable_os_error(&self) -> bool {
-        self.os_errors().any(Hindrance::leaves_data_intact)
+        self.os_errors().any(OsError::leaves_data_intact)
     }
 
     /// Whether the member is unresponsive because it lacks permission to write to its volume.
     pub(crate) fn lacks_write_permission(&self) -> bool {
-        self.response().is_none()
-            && self.os_errors().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
+        self.response().is_none() && self.os_errors().any(|os_error| os_error == OsError::VolumeUnwritable)
     }
 
     /// Returns the operating system errors found in the member's log and termination message.
-    fn os_errors(&self) -> impl Iterator<Item = Hindrance> {
+    fn os_errors(&self) -> impl Iterator<Item = OsError> {
         let logged = match self.cause_from_evidence() {
-            Some(Cause::Hindered(hindrance)) => Some(*hindrance),
+            Some(Cause::OsError(os_error)) => Some(*os_error),
             _ => None,
         };
-        logged.into_iter().chain(self.trouble().and_then(Trouble::logged_os_error))
+        logged.into_iter().chain(self.pod_problem().and_then(PodProblem::logged_os_error))
     }
 
     /// Whether the API server rejects the member's pod. Always `false` while its PVC is being deleted.
@@ -477,7 +483,7 @@ impl MemberFacts<'_> {
         let shown = || self.cause_from_evidence().map(Cause::describe);
         self.describe_finalizer_or_rejection()
             .or_else(|| self.pod?.describe_stop_by_kubelet())
-            .or_else(|| Some(self.trouble()?.describe()))
+            .or_else(|| Some(self.pod_problem()?.describe()))
             .or_else(shown)
     }
 }
@@ -524,7 +530,7 @@ impl MemberFacts<'_> {
             if is_unexplained && self.evidence().is_some() { Some(fallback.to_owned()) } else { None }
         };
         let is_already_shown =
-            |cause: &Cause| self.trouble().is_some_and(|trouble| cause.is_shown_by(trouble));
+            |cause: &Cause| self.pod_problem().is_some_and(|problem| cause.is_shown_by(problem));
         self.certain_cause().filter(|cause| !is_already_shown(cause)).map(Cause::to_string).or_else(unknown)
     }
 }

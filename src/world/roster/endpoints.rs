@@ -111,7 +111,9 @@ impl<'a> Roster<'a> {
             if !pod.has_stable_readiness(now) || !pod.is_running() {
                 return None;
             }
-            let is_healthy = member.is_voter() && self.ailment(member).is_none() && member.mixup().is_none();
+            let is_healthy = member.is_voter()
+                && self.member_problem(member).is_none()
+                && member.identity_mismatch().is_none();
             if is_healthy && !client_endpoints.iter().any(|endpoint| endpoint.points_to_client_port(pod)) {
                 return Some(if pod.ready {
                     Mismatch::LeftOut(pod, Side::Client)

@@ -25,7 +25,7 @@ impl MemberFacts<'_> {
         let looks_healthy = self.seems_to_serve()
             && self.pod?.is_running()
             && self.silent_node().is_none()
-            && self.mixup().is_none()
+            && self.identity_mismatch().is_none()
             && self.cause_from_evidence().is_none();
         if looks_healthy { self.status?.as_ref().err().map(String::as_str) } else { None }
     }

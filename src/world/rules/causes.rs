@@ -13,11 +13,11 @@ use jiff::SignedDuration;
 
 use crate::{
     value::{
-        crash_log::{self, Hindrance},
+        crash_log::{self, OsError},
         link::Link,
         member_log::Line,
     },
-    world::observed::{Evidence, Pod, Trouble},
+    world::observed::{Evidence, Pod, PodProblem},
 };
 
 /// The age at which a logged network error counts as resolved. A running member logs an ongoing error every five
@@ -41,7 +41,7 @@ pub enum Cause {
     /// The peer URLs stored in the member's data point to another namespace, which is named here.
     LooksIn(String),
     /// The member hit an operating system error, such as a full disk.
-    Hindered(Hindrance),
+    OsError(OsError),
     /// The member has exited, but its pod's status does not show that yet. The text explains its fatal log line.
     Exited(&'static str),
     /// The member and a peer belong to different clusters.
@@ -74,7 +74,7 @@ impl fmt::Display for Cause {
             Cause::LooksIn(namespace) => {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, because its data was created there");
             }
-            Cause::Hindered(hindrance) => hindrance.explanation_text(),
+            Cause::OsError(os_error) => os_error.explanation_text(),
             Cause::Exited(meaning) => meaning,
             Cause::OtherCluster => crash_log::OTHER_CLUSTER,
             Cause::SlowDisk => {
@@ -112,14 +112,14 @@ impl Cause {
     }
 
     /// Whether the pod's status has the same explanation. Both take their explanations from the constants in `crash_log`.
-    pub(crate) fn is_shown_by(&self, trouble: &Trouble) -> bool {
+    pub(crate) fn is_shown_by(&self, problem: &PodProblem) -> bool {
         let explanation = match self {
-            Cause::Hindered(hindrance) => hindrance.explanation_text(),
+            Cause::OsError(os_error) => os_error.explanation_text(),
             Cause::Exited(meaning) => meaning,
             Cause::OtherCluster => crash_log::OTHER_CLUSTER,
             _ => return false,
         };
-        trouble.meaning() == Some(explanation)
+        problem.meaning() == Some(explanation)
     }
 
     /// Describes the cause, prefixed with "likely:" if it is uncertain.
@@ -171,7 +171,7 @@ impl Cause {
                 format!("restore the routes inside the pod of {name}: check the network plugin on its node")
             }
             Cause::LooksIn(_)
-            | Cause::Hindered(_)
+            | Cause::OsError(_)
             | Cause::Exited(_)
             | Cause::OtherCluster
             | Cause::SlowDisk
@@ -279,7 +279,7 @@ fn is_stalled_handshake(text: &str) -> bool {
 /// Recognises a persistent fault in a log line: a disk error, a resource limit, or a cluster ID mismatch.
 fn persistent_fault(line: &str) -> Option<Cause> {
     let id_mismatch = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
-    Hindrance::find_non_fatal(line).map(Cause::Hindered).or(id_mismatch)
+    OsError::find_non_fatal(line).map(Cause::OsError).or(id_mismatch)
 }
 
 /// If this is a fatal log line that we recognise, returns why the member exited.
@@ -289,7 +289,7 @@ fn exit_cause(line: &Line) -> Option<Cause> {
     }
     let text = &line.text;
     crash_log::find_os_error(text)
-        .map(Cause::Hindered)
+        .map(Cause::OsError)
         .or_else(|| crash_log::explain_fault(text).map(Cause::Exited))
 }
 
@@ -298,7 +298,7 @@ fn exit_cause(line: &Line) -> Option<Cause> {
 fn join_failure_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EXPECTED_STARTUP_RESTARTS)?;
-    let last_words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
+    let last_words = pod.problem.as_ref().and_then(|problem| problem.last_words.as_deref());
     let has_failed_to_join = own_log().chain(last_words).any(|text| text.contains(crash_log::CANNOT_JOIN));
     if !has_failed_to_join || !pods.iter().any(|pod| pod.ready) {
         return None;

@@ -1,7 +1,7 @@
 //! Checks that the certificates in the Secrets would work for a member that starts now. Running members are no proof,
 //! because they might have loaded older certificates.
 //!
-//! A `Flaw` is a problem within one Secret. A `Misfit` is a trust mismatch between the members' server Secret and
+//! A `Flaw` is a problem within one Secret. A `TrustMismatch` is a trust mismatch between the members' server Secret and
 //! the operator Secret, which holds this tool's client certificate.
 //!
 //! For example, the server Secret is renewed from a new CA, while the operator Secret trusts only the old CA. Each
@@ -60,7 +60,7 @@ pub type Held<'a> = (&'a ObjectKey, &'a SecretFacts);
 
 /// A trust mismatch: the certificate in one Secret is not signed by any CA in the other Secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Misfit {
+pub struct TrustMismatch {
     /// The Secret whose certificate is refused.
     pub presented: ObjectKey,
     /// The Secret whose CAs did not sign the refused certificate.
@@ -83,7 +83,7 @@ pub fn find_trust_mismatch(
     server: Held<'_>,
     operator: Held<'_>,
     verification: Verification,
-) -> Option<Misfit> {
+) -> Option<TrustMismatch> {
     let trusts = |secret: &SecretFacts, key: &String| secret.trusts.iter().any(|ca| ca.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf_certificate(presented)
@@ -95,7 +95,7 @@ pub fn find_trust_mismatch(
     let [(presented, _), (trusting, _)] = directions.into_iter().find(is_refused)?;
     let share_ca = server.1.trusts.iter().any(|ca| trusts(operator.1, &ca.key_sha256));
     let is_certain = !share_ca && is_signed_directly(server.1) && is_signed_directly(operator.1);
-    Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
+    Some(TrustMismatch { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
 /// Returns the Secret's leaf certificate, or `None` if it is missing or cannot be parsed.
@@ -111,15 +111,15 @@ fn is_signed_directly(secret: &SecretFacts) -> bool {
     })
 }
 
-impl Misfit {
+impl TrustMismatch {
     /// Tells the user how to fix a trust mismatch.
     pub const HELP: &str = "issue the certificates in both Secrets from the same CA, or add both CAs to \
         the CA bundle of each Secret. A restart does not help";
 }
 
-impl fmt::Display for Misfit {
+impl fmt::Display for TrustMismatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Misfit { presented, trusting, .. } = self;
+        let TrustMismatch { presented, trusting, .. } = self;
         write!(f, "no CA in `{trusting}` signed the certificate in `{presented}`")
     }
 }

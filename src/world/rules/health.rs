@@ -4,7 +4,7 @@
 //! others are voting, even if individual members have alarms. And a member that is not serving can be restarted if
 //! the others form a quorum.
 //!
-//! An `Ailment` is a member's health problem, and a *complaint* is its description. The *target* is the voter that
+//! An `MemberProblem` is a member's health problem, and a *complaint* is its description. The *target* is the voter that
 //! a step removes, restarts or defragments.
 //!
 //! For example, of three voters, `orders-2` is unresponsive. Restarting or removing `orders-0` is blocked, because
@@ -14,27 +14,27 @@
 use std::fmt;
 
 use crate::{
-    value::member::{Ailment, Alarm, Id, Member, quorum, removal_needs, same_address},
+    value::member::{Alarm, Id, Member, MemberProblem, quorum, removal_needs, same_address},
     world::{observed::EtcdState, step::Precondition},
 };
 
 /// Returns the member's health problem, or `None` if it is healthy. `name` is the name of its pod.
-pub(crate) fn ailment(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<Ailment> {
+pub(crate) fn member_problem(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<MemberProblem> {
     match etcd_state.statuses.get(name) {
-        _ if member.name.is_empty() => Some(Ailment::NeverStarted),
-        None => Some(Ailment::NoPod),
-        Some(Err(reason)) => Some(Ailment::Silent(reason.clone())),
+        _ if member.name.is_empty() => Some(MemberProblem::NeverStarted),
+        None => Some(MemberProblem::NoPod),
+        Some(Err(reason)) => Some(MemberProblem::Silent(reason.clone())),
         Some(Ok(status)) => {
             let leader = etcd_state.leader().unwrap_or(Id(0));
-            Ailment::from_status(status, &etcd_state.membership, member.id, leader, etcd_state.due)
-                .or_else(|| etcd_state.is_corrupt(member.id).then_some(Ailment::Corrupt))
+            MemberProblem::from_status(status, &etcd_state.membership, member.id, leader, etcd_state.due)
+                .or_else(|| etcd_state.is_corrupt(member.id).then_some(MemberProblem::Corrupt))
         }
     }
 }
 
 /// Describes the member's health problem as a phrase to put after its name. Returns `None` if it is healthy.
 pub fn complaint(etcd_state: &EtcdState, member: &Member, name: &str) -> Option<String> {
-    ailment(etcd_state, member, name).as_ref().map(Ailment::to_string)
+    member_problem(etcd_state, member, name).as_ref().map(MemberProblem::to_string)
 }
 
 /// A voting member and its health.
@@ -51,7 +51,7 @@ pub struct Voter {
     /// The voter's health problem, as a phrase to put after its name. `None` if it is healthy.
     pub complaint: Option<String>,
     /// The voter's health problem as a value. `None` if it is healthy.
-    pub ailment: Option<Ailment>,
+    pub problem: Option<MemberProblem>,
     /// Whether the cluster is already running without this voter, because it is not serving or cannot keep up. The
     /// planner is stricter than the executor, and treats every responding member as serving.
     pub is_done_without: bool,
@@ -98,7 +98,7 @@ impl Voter {
     /// Whether the voter counts towards the quorum. A voter whose only problem is corrupt data counts, because it
     /// still takes part in raft.
     pub(crate) fn counts_towards_quorum(&self) -> bool {
-        self.is_healthy() || self.ailment == Some(Ailment::Corrupt)
+        self.is_healthy() || self.problem == Some(MemberProblem::Corrupt)
     }
 
     /// The voter's name and what is wrong with it, as a sentence; `None` if it is healthy.
@@ -221,7 +221,7 @@ mod tests {
             ordinal: Some(ordinal),
             peer_url: format!("https://orders-{ordinal}"),
             complaint: (ordinal >= voters - silent).then(|| "does not answer".to_owned()),
-            ailment: (ordinal >= voters - silent).then_some(Ailment::NoPod),
+            problem: (ordinal >= voters - silent).then_some(MemberProblem::NoPod),
             is_done_without: ordinal >= voters - silent,
         };
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
@@ -229,7 +229,7 @@ mod tests {
 
     fn mark_corrupt(voter: &mut Voter) {
         voter.complaint = Some("is put in any words".to_owned());
-        voter.ailment = Some(Ailment::Corrupt);
+        voter.problem = Some(MemberProblem::Corrupt);
     }
 
     fn removing(ordinal: usize) -> Precondition {

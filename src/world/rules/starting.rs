@@ -44,18 +44,18 @@ impl StartFailure {
         if pod.ready || pod.terminating {
             return None;
         }
-        let Some(trouble) = &pod.trouble else {
+        let Some(problem) = &pod.problem else {
             let is_missing = has_never_started(pod) && events.iter().any(reports_missing_volume_source);
             return is_missing.then_some(StartFailure::MissingObject);
         };
-        match trouble.reason.as_str() {
-            "Unschedulable" if reports_missing_pvc(&trouble.message) => Some(StartFailure::MissingObject),
+        match problem.reason.as_str() {
+            "Unschedulable" if reports_missing_pvc(&problem.message) => Some(StartFailure::MissingObject),
             "Unschedulable" => Some(StartFailure::Unschedulable),
             // A controller holds the pod back on purpose, or the scheduler is about to try again.
             "SchedulingGated" | "SchedulerError" => None,
-            _ if trouble.shows_data_loss() => None,
-            _ if trouble.exit_code.is_some() => Some(StartFailure::Crashes),
-            // The states of a normal start are never a `Trouble`, so any other reason is an error.
+            _ if problem.shows_data_loss() => None,
+            _ if problem.exit_code.is_some() => Some(StartFailure::Crashes),
+            // The states of a normal start are never a `PodProblem`, so any other reason is an error.
             _ => Some(StartFailure::NoContainer),
         }
     }
@@ -97,7 +97,7 @@ impl Start {
         };
         let restarted_at = pod.last_exit.as_ref().and_then(|exit| exit.restarted_at).or(pod.exited_at);
         let may_crash_again = !pod.ready || restarted_at.is_some_and(|at| is_within(at, STEADY_TIME));
-        let has_lost_data = pod.trouble.as_ref().is_some_and(|trouble| trouble.shows_data_loss());
+        let has_lost_data = pod.problem.as_ref().is_some_and(|problem| problem.shows_data_loss());
         match StartFailure::of(pod, &events) {
             Some(StartFailure::Crashes) if pod.restarts == 0 => Start::Unsteady,
             Some(failure) => Start::Failing(failure),
@@ -155,7 +155,7 @@ mod tests {
     use jiff::SignedDuration;
 
     use super::*;
-    use crate::world::observed::Trouble;
+    use crate::world::observed::PodProblem;
 
     const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
@@ -163,8 +163,13 @@ mod tests {
         Pod { phase: "Pending".to_owned(), ..Pod::default() }
     }
 
-    fn trouble(reason: &str, message: &str, exit_code: Option<i64>) -> Option<Trouble> {
-        Some(Trouble { reason: reason.to_owned(), message: message.to_owned(), last_words: None, exit_code })
+    fn pod_problem(reason: &str, message: &str, exit_code: Option<i64>) -> Option<PodProblem> {
+        Some(PodProblem {
+            reason: reason.to_owned(),
+            message: message.to_owned(),
+            last_words: None,
+            exit_code,
+        })
     }
 
     fn seconds_ago(seconds: i64) -> Option<Timestamp> {
@@ -197,7 +202,7 @@ mod tests {
     #[test]
     fn every_error_of_the_kubelet_and_the_scheduler_is_a_failure() {
         let failure = |reason: &str, message: &str| {
-            StartFailure::of(&Pod { trouble: trouble(reason, message, None), ..pending() }, &[])
+            StartFailure::of(&Pod { problem: pod_problem(reason, message, None), ..pending() }, &[])
         };
         for reason in
             ["ImageInspectError", "ErrImagePull", "RegistryUnavailable", "CreateContainerConfigError"]
@@ -219,7 +224,7 @@ mod tests {
             Start::Unsteady
         );
         assert_eq!(judge(Pod { restarts: 2, exited_at: seconds_ago(60), ..running.clone() }), Start::Steady);
-        let crashed = Pod { ready: false, trouble: trouble("OOMKilled", "", Some(137)), ..running };
+        let crashed = Pod { ready: false, problem: pod_problem("OOMKilled", "", Some(137)), ..running };
         assert_eq!(judge(crashed.clone()), Start::Unsteady);
         assert_eq!(judge(Pod { restarts: 1, ..crashed }), Start::Failing(StartFailure::Crashes));
     }

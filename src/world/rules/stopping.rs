@@ -14,7 +14,7 @@ use jiff::Timestamp;
 
 use super::{
     admission::{self, Admission},
-    certificates::{self, Flaw, Misfit},
+    certificates::{self, Flaw, TrustMismatch},
     finalizers::Hold,
     health,
     links::{self, Gap},
@@ -47,7 +47,7 @@ pub struct Evidence<'a> {
     /// The Secrets that the replacement pod mounts. A missing Secret has `None`, and an unreadable one is left out.
     pub mounted: Vec<(ObjectKey, Option<&'a SecretFacts>)>,
     /// A certificate trust mismatch that would keep this tool from connecting to the replacement pod.
-    pub misfit: Option<Misfit>,
+    pub trust_mismatch: Option<TrustMismatch>,
     /// Finalizers to ignore, because their controllers remove them automatically.
     pub trusted_finalizers: &'a BTreeSet<String>,
     pub now: Timestamp,
@@ -65,7 +65,7 @@ pub enum Obstacle {
     /// A Secret that the replacement pod mounts is missing or invalid.
     Flawed(ObjectKey, Flaw),
     /// TLS between this tool and the replacement pod would fail because of an untrusted certificate.
-    Misfit(Misfit),
+    TrustMismatch(TrustMismatch),
 }
 
 /// Returns every obstacle to stopping a member, whether or not it currently [serves](Evidence::serves) clients.
@@ -92,7 +92,7 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
             let flaw = certificates::usable(*secret, evidence.now).err();
             obstacles.extend(flaw.map(|flaw| Obstacle::Flawed(key.clone(), flaw)));
         }
-        obstacles.extend(evidence.misfit.clone().map(Obstacle::Misfit));
+        obstacles.extend(evidence.trust_mismatch.clone().map(Obstacle::TrustMismatch));
     }
     obstacles
 }
@@ -136,7 +136,7 @@ impl Obstacle {
             Obstacle::Cut(_) => format!("the other members may lose quorum without {name}"),
             Obstacle::Held(_) => format!("{name} would stop, but its deletion would not finish"),
             Obstacle::Refused(_) | Obstacle::Flawed(..) => format!("{name} would not come back"),
-            Obstacle::Misfit(_) => format!("this tool would be unable to reconnect to {name}"),
+            Obstacle::TrustMismatch(_) => format!("this tool would be unable to reconnect to {name}"),
         }
     }
 
@@ -154,7 +154,7 @@ impl Obstacle {
                  otherwise remove the finalizer yourself"
             }
             Obstacle::Flawed(..) => "restore or renew that Secret",
-            Obstacle::Misfit(_) => Misfit::HELP,
+            Obstacle::TrustMismatch(_) => TrustMismatch::HELP,
         }
     }
 
@@ -172,7 +172,7 @@ impl fmt::Display for Obstacle {
             Obstacle::Refused(message) => write!(f, "the API server would refuse a new pod: {message}"),
             Obstacle::Held(hold) => hold.fmt(f),
             Obstacle::Flawed(key, flaw) => write!(f, "`{key}` cannot be used: {flaw}"),
-            Obstacle::Misfit(misfit) => misfit.fmt(f),
+            Obstacle::TrustMismatch(mismatch) => mismatch.fmt(f),
         }
     }
 }

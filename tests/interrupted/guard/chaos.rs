@@ -13,8 +13,8 @@ use super::{
     FIVE, Guard, MEMORY, delete_node, goal, guarded, journal, later, proofs, repair_stays_blocked, stack,
 };
 use crate::{
-    ailments::Damage,
     incidents::{Incident, Part},
+    problems::Damage,
     simulator::{Blow, Fault, Simulator},
 };
 
@@ -155,7 +155,7 @@ fn guard_replaces_a_member_on_a_deleted_node_after_a_delay_if_a_spare_node_exist
 
     let mut guard = Guard::default();
     guard.watches(&returns, 2);
-    returns.by_hand(|state| state.ailments.stranded.clear());
+    returns.by_hand(|state| state.problems.stranded.clear());
     guard.mends(&returns, 3).unwrap();
     assert_eq!((returns.calls(), pvcs(&returns)), (0, before));
 
@@ -227,7 +227,7 @@ fn guard_deletes_no_pvc_while_another_voter_is_down() {
 fn guard_deletes_no_pvc_while_the_backup_bucket_is_down() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let before = pvcs(&world);
-    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    world.by_hand(|state| state.problems.bucket_is_down = true);
     world.wipe(1);
     guard.watches(&world, 30).says(Reason::BreakerOpened, "failed 2 times in a row");
     assert_eq!((pvcs(&world), world.members()), (before, 3));
@@ -241,10 +241,10 @@ fn guard_deletes_no_pvc_while_the_backup_bucket_is_down() {
 #[test]
 fn guard_repairs_a_lost_pod_while_another_repair_waits_for_the_bucket() {
     let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\", \"history\"]"), Guard::default());
-    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    world.by_hand(|state| state.problems.bucket_is_down = true);
     Incident::Full.befalls(&world);
     guard.watches(&world, 30).says(Reason::BreakerOpened, "history");
-    world.by_hand(|state| (state.ailments.size, state.alarms) = Default::default());
+    world.by_hand(|state| (state.problems.size, state.alarms) = Default::default());
     world.lose_pod(1);
     guard.mends(&world, 3).unwrap();
 }
@@ -252,10 +252,10 @@ fn guard_repairs_a_lost_pod_while_another_repair_waits_for_the_bucket() {
 #[test]
 fn unfinished_guard_replacement_is_dropped_once_the_member_recovers() {
     let world = guarded("", ALL);
-    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    world.by_hand(|state| state.problems.bucket_is_down = true);
     delete_node(&world, 1);
     Guard::default().watches(&world, 30).says(Reason::BreakerOpened, "lost-node");
-    world.by_hand(|state| state.ailments.stranded.clear());
+    world.by_hand(|state| state.problems.stranded.clear());
     world.let_time_pass(20);
     assert_eq!(crate::drive::titles(&world.plan()), Vec::<&str>::new());
 }

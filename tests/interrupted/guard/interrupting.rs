@@ -74,7 +74,7 @@ fn of_the_cluster() -> Vec<Case> {
         case("free pages", Repair::Space, "", 3, |world| Incident::Bloated.befalls(world)),
         case("old values", Repair::History, "", 3, |world| {
             Incident::Full.befalls(world);
-            world.by_hand(|state| state.ailments.history = state.ailments.size.1 / 2);
+            world.by_hand(|state| state.problems.history = state.problems.size.1 / 2);
         }),
         case("scaled to 1", Repair::Replicas, "", 3, |world| world.scale(1)),
         case("scaled to 4", Repair::Replicas, "", 3, |world| world.scale(4)),

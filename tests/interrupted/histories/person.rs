@@ -355,7 +355,7 @@ impl Person {
     /// A snapshot that a run has saved, or a revision of what clients were last served.
     pub fn some_snapshot(&mut self) -> Restore {
         let saved: Vec<String> =
-            self.world.read().ailments.known.iter().map(|one| one.path.clone()).collect();
+            self.world.read().problems.known.iter().map(|one| one.path.clone()).collect();
         let path = self.dice.one_of(&saved).filter(|_| self.dice.percent(40)).unwrap_or_else(|| {
             let mut state = self.world.state.borrow_mut();
             let revision = self.dice.below(state.clients.last_served.len().max(1));

@@ -103,7 +103,7 @@ fn resumed_run_is_not_rolled_back() {
 fn member_that_starts_the_new_version_during_the_rollback_keeps_that_version() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
     user.at_rollback = |world| {
-        world.state.borrow_mut().ailments.has_late_image = true;
+        world.state.borrow_mut().problems.has_late_image = true;
         world.let_time_pass(20);
     };
     user.edit("3.6.99", "");
@@ -130,7 +130,7 @@ fn crash_after_a_change_of_the_image_digest_is_not_rolled_back() {
 #[test]
 fn failed_fix_for_a_member_that_was_already_down_is_not_blamed_for_the_fault() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
-    user.world.state.borrow_mut().ailments.hungry.insert(1, "64Gi".parse().expect("a quantity"));
+    user.world.state.borrow_mut().problems.hungry.insert(1, "64Gi".parse().expect("a quantity"));
     user.world.delete_pod(1);
     user.world.let_time_pass(60);
     user.edit(OLD_VERSION, "[resources]\nlimits = { memory = '32Gi' }\n");
@@ -290,7 +290,7 @@ fn promise_covers_the_restarts_but_not_the_members_that_join_afterwards() {
 fn reverted_file_restores_the_quorum_without_access_to_nodes() {
     for edit in [REJECTED_FLAG, MISSING_SECRET] {
         let mut user = User::with_cluster(2, Executor::Plain);
-        user.world.state.borrow_mut().ailments.hides_nodes = true;
+        user.world.state.borrow_mut().problems.hides_nodes = true;
         user.step_timeout = 60;
         user.edit(OLD_VERSION, edit);
         user.apply();
@@ -364,7 +364,7 @@ fn rollback_keeps_the_pod_whose_pvc_is_terminating_and_recreates_the_other() {
 #[test]
 fn missing_secret_is_rolled_back_at_the_step_timeout_if_events_cannot_be_read() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
-    user.world.state.borrow_mut().ailments.hides_events = true;
+    user.world.state.borrow_mut().problems.hides_events = true;
     let began = user.world.read().now;
     roll_back(&mut user, MISSING_SECRET);
     assert!(user.world.read().now.duration_since(began).as_secs() >= 600);

@@ -80,7 +80,7 @@ impl User {
         if let Lookup::Found(classes) = &mut observed.live.storage_classes {
             classes.iter_mut().for_each(|class| class.expandable = true);
         }
-        if world.read().ailments.hides_nodes {
+        if world.read().problems.hides_nodes {
             observed.live.nodes = Lookup::Failed("forbidden".into());
             observed.live.volumes = Lookup::Failed("forbidden".into());
             observed.live.storage_classes = Lookup::Failed("forbidden".into());

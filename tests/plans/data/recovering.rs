@@ -169,7 +169,7 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
         .enumerate()
         {
             let pod = &mut world.pods()[ordinal];
-            pod.trouble = waiting("Unschedulable", message);
+            pod.problem = waiting("Unschedulable", message);
             let name = pod.name.clone();
             world.etcd_state().statuses.insert(name, Err("no pod".into()));
         }

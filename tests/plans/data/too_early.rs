@@ -1,6 +1,6 @@
 //! `--recover` is blocked if the recovery could not finish, or could discard more data than necessary.
 
-use etcdctl_stack::{plan::Restore, world::observed::Trouble};
+use etcdctl_stack::{plan::Restore, world::observed::PodProblem};
 
 use crate::harness::{
     faults::dies,
@@ -23,7 +23,7 @@ fn strand(world: &mut World, ordinal: usize) {
     dies(world, ordinal, "");
     let (reason, message) = ("Unschedulable".into(), "1 node(s) had volume node affinity conflict".into());
     let pod = &mut world.pods()[ordinal];
-    pod.trouble = Some(Trouble { reason, message, last_words: None, exit_code: None });
+    pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
     (pod.node, pod.phase) = (None, "Pending".into());
 }
 

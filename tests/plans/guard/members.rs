@@ -82,8 +82,8 @@ fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
         ("answers", &|world| world.etcd_state().statuses = statuses.clone()),
         ("Ready", &|world| world.pods()[1].ready = true),
         ("terminating", &|world| world.pods()[1].terminating = true),
-        ("killed", &|world| world.pods()[1].trouble.as_mut().unwrap().exit_code = Some(137)),
-        ("out of memory", &|world| world.pods()[1].trouble.as_mut().unwrap().reason = "OOMKilled".into()),
+        ("killed", &|world| world.pods()[1].problem.as_mut().unwrap().exit_code = Some(137)),
+        ("out of memory", &|world| world.pods()[1].problem.as_mut().unwrap().reason = "OOMKilled".into()),
         ("removed", &|world| dies(world, 1, "the member has been permanently removed")),
         ("disk full", &|world| dies(world, 1, "no space left on device")),
         ("never started", &|world| world.listed()[1].name.clear()),
@@ -98,7 +98,7 @@ fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
 #[test]
 fn guard_reports_an_unresponsive_member_after_a_minute() {
     let mut guard = wiped(LOST_VOLUME);
-    guard.world.pods()[1].trouble = None;
+    guard.world.pods()[1].problem = None;
     assert!(guard.decides(0).notices.is_empty() && guard.decides(59).notices.is_empty());
     guard.only_says(60, Reason::RepairBlocked, "no proof that its data is lost");
 }
@@ -158,7 +158,7 @@ fn guard_replaces_an_in_memory_member_as_soon_as_its_new_pod_runs() {
     dies(world, 1, EMPTY);
     world.pvcs()[1].uid = "new".into();
     let pod = &mut world.pods()[1];
-    (pod.uid, pod.phase, pod.trouble) = ("new".into(), "Pending".into(), None);
+    (pod.uid, pod.phase, pod.problem) = ("new".into(), "Pending".into(), None);
     assert_eq!(guard.decides(0).needed, [].into());
     guard.world.pods()[1].phase = "Running".into();
     guard.does(0, REMOVE);

@@ -1,6 +1,6 @@
 //! Helpers that simulate crashed members and lost volumes.
 
-use etcdctl_stack::world::observed::Trouble;
+use etcdctl_stack::world::observed::PodProblem;
 
 use crate::harness::worlds::World;
 
@@ -9,13 +9,13 @@ pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     let name = world.desired.names.member(ordinal);
     world.etcd_state().statuses.insert(name, Err("connection refused".into()));
     let pod = &mut world.pods()[ordinal];
-    let trouble = Trouble {
+    let problem = PodProblem {
         reason: "CrashLoopBackOff".into(),
         message: "back-off 20s".into(),
         last_words: Some(words.to_owned()),
         exit_code: Some(1),
     };
-    (pod.ready, pod.trouble) = (false, Some(trouble));
+    (pod.ready, pod.problem) = (false, Some(problem));
 }
 
 /// The claims of these members were deleted, and others exist in their place.
@@ -30,6 +30,6 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
 }
 
 /// The trouble of a pod whose process has never run.
-pub fn waiting(reason: &str, message: &str) -> Option<Trouble> {
-    Some(Trouble { reason: reason.into(), message: message.into(), last_words: None, exit_code: None })
+pub fn waiting(reason: &str, message: &str) -> Option<PodProblem> {
+    Some(PodProblem { reason: reason.into(), message: message.into(), last_words: None, exit_code: None })
 }

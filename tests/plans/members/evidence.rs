@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member_log::{Line, lines, telling},
     },
     world::observed::{
-        Event, Evidence, FailedProbe, LastExit, Lookup, Members, ProbeKind, Trouble, journal::Run,
+        Event, Evidence, FailedProbe, LastExit, Lookup, Members, PodProblem, ProbeKind, journal::Run,
     },
 };
 use jiff::SignedDuration;
@@ -172,7 +172,8 @@ fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
 fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -> &'a mut Evidence {
     let (reason, message) = ("CrashLoopBackOff".to_owned(), String::new());
     let pod = &mut world.pods()[ordinal];
-    pod.trouble = Some(Trouble { reason, message, last_words: Some(words.to_owned()), exit_code: Some(1) });
+    pod.problem =
+        Some(PodProblem { reason, message, last_words: Some(words.to_owned()), exit_code: Some(1) });
     pod.restarts = times;
     silent(world, ordinal, 60)
 }
@@ -281,7 +282,7 @@ fn unschedulable() -> World {
         silent(&mut world, ordinal, 600);
         let message = "2 node(s) didn't match PersistentVolume's node affinity".to_owned();
         let pod = &mut world.pods()[ordinal];
-        pod.trouble = waiting("Unschedulable", &message);
+        pod.problem = waiting("Unschedulable", &message);
         pod.phase = "Pending".into();
         pod.node = None;
     }
@@ -403,7 +404,7 @@ fn failed_probe_replaces_the_guess_about_a_clean_exit() {
     silent(&mut world, 1, 60).log = Some(logged("info", "closed etcd server", None));
     let pod = &mut world.pods()[1];
     let reason = "CrashLoopBackOff".to_owned();
-    pod.trouble = Some(Trouble { reason, message: String::new(), last_words: None, exit_code: Some(0) });
+    pod.problem = Some(PodProblem { reason, message: String::new(), last_words: None, exit_code: Some(0) });
     let failed_probe = Some(FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: true });
     pod.last_exit = Some(LastExit { failed_probe, ..LastExit::default() });
     says(&world, &["is not running: the kubelet stopped etcd"], &["may have been removed"]);

@@ -7,7 +7,7 @@ use etcdctl_stack::{
         certificate::Side,
         member::{Alarm, Id, Role},
     },
-    world::observed::{Lookup, Members, Trouble},
+    world::observed::{Lookup, Members, PodProblem},
 };
 
 use crate::harness::{
@@ -164,9 +164,9 @@ fn dead_member_is_removed_before_the_other_members_are_defragmented() {
     let mut world = World::bootstrapped();
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
-    let trouble =
-        Trouble { reason: "Error".into(), message: String::new(), last_words: None, exit_code: Some(1) };
-    world.pods()[1].trouble = Some(trouble);
+    let problem =
+        PodProblem { reason: "Error".into(), message: String::new(), last_words: None, exit_code: Some(1) };
+    world.pods()[1].problem = Some(problem);
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);
     let at = |word: &str| titles(&plan).iter().position(|title| title.contains(word)).expect(word);

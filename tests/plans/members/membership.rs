@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     desired::CLUSTER_ID,
     value::member::{Alarm, Id, Member, Role},
-    world::observed::{Lookup, Members, Trouble, Unread},
+    world::observed::{Lookup, Members, PodProblem, Unread},
 };
 use serde_json::json;
 
@@ -31,12 +31,12 @@ fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
     for silent in ["orders-1", "orders-2"] {
         world.etcd_state().statuses.insert(silent.into(), Err("connection refused".into()));
     }
-    let trouble = |reason: &str, message: &str, last_words: Option<&str>| {
+    let problem = |reason: &str, message: &str, last_words: Option<&str>| {
         let [reason, message] = [reason, message].map(str::to_owned);
-        Some(Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code: None })
+        Some(PodProblem { reason, message, last_words: last_words.map(str::to_owned), exit_code: None })
     };
-    world.pods()[1].trouble = trouble("CrashLoopBackOff", "back-off 10s", Some("starting\nno space left"));
-    world.pods()[2].trouble = trouble("Unschedulable", "0/3 nodes", None);
+    world.pods()[1].problem = problem("CrashLoopBackOff", "back-off 10s", Some("starting\nno space left"));
+    world.pods()[2].problem = problem("Unschedulable", "0/3 nodes", None);
     stops(
         &world,
         "plan::no_quorum",

@@ -170,7 +170,7 @@ fn small_cluster_without_nodes(members: usize, evidence: Evidence) -> World {
     if evidence.is_waiting_to_start {
         let pod = &mut world.pods()[last];
         pod.phase = "Pending".into();
-        pod.trouble = waiting("ImagePullBackOff", "Back-off pulling image");
+        pod.problem = waiting("ImagePullBackOff", "Back-off pulling image");
     }
     world.etcd_state().linearizable = false;
     if members == 1 {
@@ -344,7 +344,7 @@ fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     let mut world = World::bootstrapped();
     world.intent.restart = true;
     world.etcd_state().statuses.insert("orders-2".into(), Err("refused".into()));
-    world.pods()[2].trouble = waiting("ImagePullBackOff", "no such image");
+    world.pods()[2].problem = waiting("ImagePullBackOff", "no such image");
     let help = world.plan().blocked[0].help.clone().expect("a way out");
     assert!(
         help.text().contains("orders-2: its image cannot be pulled") && !help.text().contains("--replace"),

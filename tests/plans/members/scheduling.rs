@@ -81,7 +81,7 @@ fn member_that_a_foreign_node_selector_keeps_pending_gets_the_flag_as_advice() {
     world.etcd_state().statuses.insert("orders-2".into(), Err("its pod is Pending".into()));
     let pod = &mut world.pods()[2];
     let message = "3 node(s) didn't match Pod's node affinity/selector";
-    pod.trouble = waiting("Unschedulable", message);
+    pod.problem = waiting("Unschedulable", message);
     pod.ready = false;
     pod.node = None;
     pod.revision = Some("orders-7d".into());

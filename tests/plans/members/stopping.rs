@@ -11,7 +11,7 @@ use etcdctl_stack::{
         metrics::MemberMetrics,
     },
     world::{
-        observed::{DryRun, Eviction, Lookup, Members, Pvc, Trouble},
+        observed::{DryRun, Eviction, Lookup, Members, PodProblem, Pvc},
         recording::Recording,
     },
 };
@@ -66,7 +66,7 @@ pub fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
     world.handshakes.remove(&name);
     let pod = &mut world.pods()[ordinal];
     pod.ready = false;
-    pod.trouble = last_words.map(|words| Trouble {
+    pod.problem = last_words.map(|words| PodProblem {
         reason: "CrashLoopBackOff".into(),
         message: String::new(),
         last_words: Some(words.into()),
@@ -263,11 +263,11 @@ fn with_renewed_operator() -> World {
 
 #[test]
 fn trust_mismatch_between_existing_secrets_blocks_restarts() {
-    let misfit =
+    let mismatch =
         "no CA in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
     let mut world = with_renewed_operator();
     world.intent.restart = true;
-    let reason = format!("this tool would be unable to reconnect to orders-2: {misfit}");
+    let reason = format!("this tool would be unable to reconnect to orders-2: {mismatch}");
     assert_eq!(reasons(&planned(&world)), [("plan::existing_certificate", reason.as_str())]);
 
     let mut world = with_renewed_operator();
@@ -276,13 +276,13 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
         said.get_mut(&Side::Client).expect("a handshake").refused = Some(Refused::Ca);
     }
     let (plan, report) = (planned(&world), status(&world));
-    let reason = format!("this tool cannot connect to the members: {misfit}");
+    let reason = format!("this tool cannot connect to the members: {mismatch}");
     assert_eq!(
         (reasons(&plan), plan.steps.len()),
         (vec![("plan::existing_certificate", reason.as_str())], 0)
     );
     assert_eq!((report.state, report.problems), (State::Unknown, Vec::new()));
-    assert!(matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(misfit)));
+    assert!(matches!(report.remedy, Some(Remedy::ByHand { what }) if what.text().starts_with(mismatch)));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     desired::CLUSTER_ID,
     plan::{Action, Change, Expects, Plan, Precondition, Verb, deletes},
     value::object::Kind,
-    world::observed::{Lookup, Members, Trouble},
+    world::observed::{Lookup, Members, PodProblem},
 };
 use serde_json::{Value, json};
 
@@ -434,7 +434,7 @@ fn full_volumes_are_expanded_even_without_a_quorum() {
     for ordinal in [1, 2] {
         let (reason, last_words) = ("CrashLoopBackOff".into(), Some("no space left on device".into()));
         let pod = &mut world.pods()[ordinal];
-        pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
+        pod.problem = Some(PodProblem { reason, message: String::new(), last_words, exit_code: Some(1) });
         pod.ready = false;
         world.etcd_state().statuses.insert(format!("orders-{ordinal}"), Err("connection refused".into()));
     }

@@ -16,7 +16,7 @@ use crate::{
     clients::progress::{report, watched},
     desired::PROGRESS_PORT,
     value::{
-        backup_trouble::BackupTrouble,
+        backup_problem::BackupProblem,
         transfer::{Transfer, Update},
     },
 };
@@ -60,8 +60,8 @@ pub async fn run(
 }
 
 /// Leaves a scheduled backup's problem in the pod's status, where `status` finds it.
-pub fn report_to_status(trouble: &BackupTrouble, output: &Output) {
-    if let Err(error) = fs::write(TERMINATION_LOG, serde_json::json!(trouble).to_string()) {
+pub fn report_to_status(problem: &BackupProblem, output: &Output) {
+    if let Err(error) = fs::write(TERMINATION_LOG, serde_json::json!(problem).to_string()) {
         output.say(format!(
             "`status` will not show this problem, because `{TERMINATION_LOG}` cannot be written: {error}"
         ));

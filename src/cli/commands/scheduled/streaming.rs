@@ -49,9 +49,9 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let stack = stack.clone();
     let served = move || {
         let health = *shared_health.lock().unwrap_or_else(PoisonError::into_inner);
-        let trouble = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
+        let problem = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
         let gaps = shared_gaps.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        Served { samples: streamer_samples(&namespace, &stack, health), trouble, obstacles: Vec::new(), gaps }
+        Served { samples: streamer_samples(&namespace, &stack, health), problem, obstacles: Vec::new(), gaps }
     };
     serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
     tokio::select! {

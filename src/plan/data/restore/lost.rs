@@ -107,7 +107,7 @@ fn has_too_few_voters(
     // Without a quorum, the member list may be stale and omit a recently added member. So an unlisted member only
     // counts as removed if its process also keeps exiting, which is what removed members do.
     let is_removed = |member: &MemberFacts<'_>| {
-        let exits = member.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
+        let exits = member.pod_problem().is_some_and(|problem| problem.exit_code.is_some());
         roster.etcd_state.is_some() && member.listed.is_none() && exits
     };
     let left = all_voters.iter().filter(|member| !is_lost(member) && !is_removed(member)).count();

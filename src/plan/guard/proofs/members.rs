@@ -20,7 +20,7 @@ use crate::{
         repair::{EMPTY_VOLUME_RULE, Repair},
     },
     world::{
-        observed::{Lookup, Members, Mixup, guard::Unreached},
+        observed::{IdentityMismatch, Lookup, Members, guard::Unreached},
         roster::{MemberFacts, Proof},
     },
 };
@@ -82,10 +82,10 @@ pub fn unhealthy_without_proof<'a>(
     context.roster.members().filter(move |member| repair_and_proof(context, member).is_none()).filter_map(
         move |member| {
             let live = &context.observed.live;
-            let what = match (member.listed, member.trouble()) {
+            let what = match (member.listed, member.pod_problem()) {
                 (None, _) => member.record.map(|_| "is not in etcd's member list".to_owned())?,
-                (_, Some(trouble)) if member.response().is_none() => {
-                    format!("does not run ({})", trouble.describe())
+                (_, Some(problem)) if member.response().is_none() => {
+                    format!("does not run ({})", problem.describe())
                 }
                 _ => match unreached(context, member) {
                     Some(Unreached { address, error, .. }) => {
@@ -98,7 +98,9 @@ pub fn unhealthy_without_proof<'a>(
                 (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if member.is_volume_unreachable() => {
                     format!(" ({why})")
                 }
-                _ if member.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
+                _ if member.identity_mismatch() == Some(&IdentityMismatch::Unseen) => {
+                    format!(": {EMPTY_VOLUME_RULE}")
+                }
                 _ => String::new(),
             };
             Some((
@@ -112,7 +114,7 @@ pub fn unhealthy_without_proof<'a>(
 /// Describes the guard's failure to connect to a member whose pod is running. Returns `None` if there was no
 /// failure, or if the error is unrelated to the network, such as a rejected certificate.
 pub fn unreached(context: GuardContext<'_>, member: &MemberFacts<'_>) -> Option<Unreached> {
-    let pod = member.pod.filter(|pod| pod.is_running() && member.mixup().is_none())?;
+    let pod = member.pod.filter(|pod| pod.is_running() && member.identity_mismatch().is_none())?;
     let error = match &context.observed.members {
         Members::Failed(why) => why,
         _ => member.status?.as_ref().err()?,

@@ -258,7 +258,7 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
     // A member on a NotReady node may have newer data.
     let are_all_seen = roster.members().all(|member| member.not_ready_node_if_unresponsive().is_none());
-    let survivor = roster.most_up_to_date_voter().filter(|member| member.mixup().is_none());
+    let survivor = roster.most_up_to_date_voter().filter(|member| member.identity_mismatch().is_none());
     if let Some(survivor) = survivor
         && !state.quorum
         && is_mostly_lost

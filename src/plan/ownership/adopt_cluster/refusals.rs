@@ -250,9 +250,9 @@ fn stop_hook_refusal(namespace: &str, pod: &Pod) -> Option<Refusal> {
 /// Explains why we could not read from a quorum of members.
 fn no_quorum_refusal(observed: &Observed) -> Refusal {
     let mut pods = observed.live.pods.found().into_iter().flatten();
-    if let Some((pod, trouble)) = pods.find_map(|pod| Some((&pod.name, pod.trouble.as_ref()?))) {
+    if let Some((pod, problem)) = pods.find_map(|pod| Some((&pod.name, pod.problem.as_ref()?))) {
         return refusal(
-            format!("it has no quorum, and {pod} is not running: {}", trouble.describe()),
+            format!("it has no quorum, and {pod} is not running: {}", problem.describe()),
             RETRY_HELP,
         );
     }

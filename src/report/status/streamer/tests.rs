@@ -38,7 +38,7 @@ fn add_timeline(live: &mut Live, origin: Origin, start: (i64, &str), end: (i64, 
 #[test]
 fn stopped_streamer_only_gets_a_date_that_is_known_to_be_when_it_stopped() {
     let (desired, mut live) = streamed_stack();
-    let trouble = |live: &mut Live, replicas: u8, generation: u8, available: &str| {
+    let problem = |live: &mut Live, replicas: u8, generation: u8, available: &str| {
         let condition =
             json!({ "type": "Available", "status": available, "lastTransitionTime": at("11:02:00") });
         let body = json!({
@@ -48,16 +48,16 @@ fn stopped_streamer_only_gets_a_date_that_is_known_to_be_when_it_stopped() {
         });
         let key = desired.streamer.as_ref().unwrap().key.clone();
         live.objects.insert(key.clone(), Lookup::Found(Object { key, body }));
-        state(&desired, live, at("11:30:00")).trouble.unwrap().text()
+        state(&desired, live, at("11:30:00")).problem.unwrap().text()
     };
-    assert!(trouble(&mut live, 1, 1, "False").contains("11:02:00"));
+    assert!(problem(&mut live, 1, 1, "False").contains("11:02:00"));
     for (replicas, generation, available) in [(0, 2, "True"), (1, 1, "True"), (1, 3, "False")] {
-        let trouble = trouble(&mut live, replicas, generation, available);
-        assert!(trouble.contains("has stopped") && !trouble.contains("2027"), "{trouble}");
-        assert_eq!(trouble.ends_with("scale deployment/quickstart-streamer --replicas=1`"), replicas == 0);
+        let problem = problem(&mut live, replicas, generation, available);
+        assert!(problem.contains("has stopped") && !problem.contains("2027"), "{problem}");
+        assert_eq!(problem.ends_with("scale deployment/quickstart-streamer --replicas=1`"), replicas == 0);
     }
     add_timeline(&mut live, Origin::First, (1, "11:02:00"), (23, "11:15:52"));
-    assert!(trouble(&mut live, 0, 2, "True").contains("11:15:52"));
+    assert!(problem(&mut live, 0, 2, "True").contains("11:15:52"));
 }
 
 #[test]

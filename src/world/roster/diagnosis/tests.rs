@@ -13,7 +13,7 @@ use crate::{
     value::member::{Alarm, Id, Role},
     world::{
         observed::{
-            DryRun, EtcdState, Journal, Lookup, Members, Node, Observed, Pod, Pvc, Traits, Trouble,
+            DryRun, EtcdState, Journal, Lookup, Members, Node, Observed, Pod, PodProblem, Pvc, Traits,
             journal::RecordedMember,
         },
         recording::Recording,
@@ -272,7 +272,7 @@ impl Case {
         let reason = "Error".into();
         let message = String::new();
         let last_words = Some(words.into());
-        self.pod().trouble = Some(Trouble { reason, message, last_words, exit_code: Some(code) });
+        self.pod().problem = Some(PodProblem { reason, message, last_words, exit_code: Some(code) });
         self
     }
 
@@ -285,6 +285,6 @@ impl Case {
         self.node_of_volume = node_of_volume;
         let pod = self.make_unresponsive().pod();
         (pod.node, pod.phase) = (None, "Pending".into());
-        pod.trouble = from_json(json!({ "reason": "Unschedulable", "message": message }));
+        pod.problem = from_json(json!({ "reason": "Unschedulable", "message": message }));
     }
 }

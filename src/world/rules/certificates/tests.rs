@@ -24,7 +24,7 @@ fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
 fn trust_mismatch_is_certain_only_if_no_certificate_chain_can_link_the_secrets() {
     let is_certain = |server: (ObjectKey, SecretFacts), operator: (ObjectKey, SecretFacts)| {
         find_trust_mismatch((&server.0, &server.1), (&operator.0, &operator.1), Verification::Mutual)
-            .map(|misfit| misfit.is_certain)
+            .map(|mismatch| mismatch.is_certain)
     };
     assert_eq!(is_certain(secret("a", &["a"]), secret("a", &["a"])), None);
     assert_eq!(is_certain(secret("a", &["a"]), secret("b", &["b"])), Some(true));

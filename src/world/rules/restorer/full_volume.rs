@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::termination_message;
 use crate::{
     value::{
-        crash_log::{self, Hindrance},
+        crash_log::{self, OsError},
         object::{Object, items},
         quantity::Quantity,
     },
@@ -17,7 +17,7 @@ use crate::{
 /// after the pod's name. The second argument is the container's status.
 pub(super) fn explain_full_volume(pod: &Object, failed_container: &Value) -> Option<String> {
     termination_message(failed_container)
-        .filter(|message| crash_log::find_os_error(message) == Some(Hindrance::DiskFull))?;
+        .filter(|message| crash_log::find_os_error(message) == Some(OsError::DiskFull))?;
     let named =
         |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
     let container = named("containers", &failed_container["name"])?;

@@ -11,7 +11,7 @@ use etcdctl_stack::{
         object::{Object, items},
         quantity::Quantity,
     },
-    world::observed::{KnownSnapshot, Trouble, journal::Snapshot},
+    world::observed::{KnownSnapshot, PodProblem, journal::Snapshot},
 };
 use serde_json::Value;
 
@@ -29,7 +29,7 @@ pub enum Damage {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Ailments {
+pub struct SimulatedProblems {
     /// By the member whose data it is.
     pub damaged: BTreeMap<Id, Damage>,
     /// The members whose processes start with their data, and then do nothing.
@@ -90,7 +90,7 @@ impl State {
 
     /// The quota that a member was started with; 0 until a test gives the database a size.
     pub fn quota(&self, ordinal: usize) -> i64 {
-        let container = self.container(ordinal).filter(|_| self.ailments.size.0 > 0);
+        let container = self.container(ordinal).filter(|_| self.problems.size.0 > 0);
         let mut arguments =
             container.into_iter().flat_map(|one| items(&one["args"])).filter_map(Value::as_str);
         arguments.find_map(|one| one.strip_prefix("--quota-backend-bytes=")?.parse().ok()).unwrap_or(0)
@@ -105,13 +105,13 @@ impl State {
         let mut logs = peers.filter_map(|peer| self.data(peer));
         let is_removed =
             self.data(ordinal).is_some_and(|own| logs.any(|peer| peer.log.removed.contains(&own.id)));
-        let words = match self.data(ordinal).and_then(|data| self.ailments.damaged.get(&data.id)) {
+        let words = match self.data(ordinal).and_then(|data| self.problems.damaged.get(&data.id)) {
             Some(Damage::Log) => "walpb: crc mismatch",
             Some(Damage::LogDeleted) => "couldn't find local name in the initial cluster configuration",
             Some(Damage::Database) => "panic: freepages: failed to get all reachable pages",
             None if self.has_rejected_flag(ordinal) => "unexpected TLS cipher suite \"unknown\"",
             None if is_removed => "server is stopping",
-            None if self.ailments.hungry.get(&ordinal).is_some_and(|needs| Some(*needs) > limit) => {
+            None if self.problems.hungry.get(&ordinal).is_some_and(|needs| Some(*needs) > limit) => {
                 OUT_OF_MEMORY
             }
             None => return Ok(()),
@@ -120,31 +120,31 @@ impl State {
     }
 
     pub fn hangs(&self, ordinal: usize) -> bool {
-        self.data(ordinal).is_some_and(|data| self.ailments.hung.contains(&data.id))
+        self.data(ordinal).is_some_and(|data| self.problems.hung.contains(&data.id))
     }
 
     pub fn is_only_ready(&self, ordinal: usize) -> bool {
-        self.data(ordinal).is_some_and(|data| self.ailments.only_ready.contains(&data.id))
+        self.data(ordinal).is_some_and(|data| self.problems.only_ready.contains(&data.id))
             && self.is_seen_to_run(ordinal)
     }
 
     fn is_seen_to_run(&self, ordinal: usize) -> bool {
         let waits_for_mount =
-            |pod: &Pod| self.ailments.mount_retries.contains_key(&pod.uid) && !self.can_start(ordinal, pod);
+            |pod: &Pod| self.problems.mount_retries.contains_key(&pod.uid) && !self.can_start(ordinal, pod);
         !self.pods.get(&ordinal).is_some_and(waits_for_mount)
-            && !self.ailments.silent.contains(&ordinal)
+            && !self.problems.silent.contains(&ordinal)
             && !self.is_stranded(ordinal)
-            && self.ailment(ordinal).is_none()
+            && self.pod_problem(ordinal).is_none()
     }
 
     pub fn is_foreign(&self, ordinal: usize) -> bool {
-        self.data(ordinal).is_some_and(|data| self.ailments.foreign.contains(&data.id))
+        self.data(ordinal).is_some_and(|data| self.problems.foreign.contains(&data.id))
     }
 
     pub fn serves_foreign_data(&self, ordinal: usize) -> bool {
         self.is_foreign(ordinal)
             && self.is_seen_to_run(ordinal)
-            && !self.ailments.images.contains_key(&self.pods[&ordinal].uid)
+            && !self.problems.images.contains_key(&self.pods[&ordinal].uid)
     }
 
     /// Whether the scheduler finds no node for the pod, for good or for now.
@@ -153,47 +153,47 @@ impl State {
     }
 
     fn is_repelled(&self, ordinal: usize) -> bool {
-        self.ailments.repelled.contains(&ordinal) && !self.ailments.silent.contains(&ordinal)
+        self.problems.repelled.contains(&ordinal) && !self.problems.silent.contains(&ordinal)
     }
 
     pub fn is_stranded(&self, ordinal: usize) -> bool {
-        self.pvcs.get(&ordinal).is_some_and(|pvc| self.ailments.stranded.contains(&pvc.uid))
+        self.pvcs.get(&ordinal).is_some_and(|pvc| self.problems.stranded.contains(&pvc.uid))
     }
 
     /// Whether a kubelet could start this pod's container.
     pub fn can_start(&self, ordinal: usize, pod: &Pod) -> bool {
         let is_mounted =
             |side| self.secrets.get(&self.names.mounted(side)).is_some_and(|one| one.certificate.is_some());
-        let has_secrets = !self.ailments.pruned || pod.restarts > 0 || Side::BOTH.into_iter().all(is_mounted);
-        let is_due = self.ailments.mount_retries.get(&pod.uid).is_none_or(|at| *at <= self.now);
+        let has_secrets = !self.problems.pruned || pod.restarts > 0 || Side::BOTH.into_iter().all(is_mounted);
+        let is_due = self.problems.mount_retries.get(&pod.uid).is_none_or(|at| *at <= self.now);
         has_secrets
             && is_due
             && !self.is_held_by_platform(ordinal)
-            && !self.ailments.silent.contains(&ordinal)
+            && !self.problems.silent.contains(&ordinal)
             && !self.is_unschedulable(ordinal)
     }
 
     /// What Kubernetes says about a pod that one of these keeps from running.
-    pub fn ailment(&self, ordinal: usize) -> Option<Trouble> {
-        let trouble = |reason: &str, message: &str, exit_code| Trouble {
+    pub fn pod_problem(&self, ordinal: usize) -> Option<PodProblem> {
+        let problem = |reason: &str, message: &str, exit_code| PodProblem {
             reason: reason.to_owned(),
             message: message.to_owned(),
             last_words: None,
             exit_code,
         };
         if self.is_stranded(ordinal) {
-            return Some(trouble("Unschedulable", "3 node(s) had volume node affinity conflict", None));
+            return Some(problem("Unschedulable", "3 node(s) had volume node affinity conflict", None));
         }
         if self.is_repelled(ordinal) {
             let message = "1 node(s) didn't satisfy existing pods anti-affinity rules, 2 node(s) didn't match \
                            PersistentVolume's node affinity";
-            return Some(trouble("Unschedulable", message, None));
+            return Some(problem("Unschedulable", message, None));
         }
-        if let Some((reason, message)) = self.platform_trouble(ordinal) {
-            return Some(trouble(reason, message, None));
+        if let Some((reason, message)) = self.platform_problem(ordinal) {
+            return Some(problem(reason, message, None));
         }
         let is_killed = self.pods.get(&ordinal)?.words.as_deref() == Some(OUT_OF_MEMORY);
-        is_killed.then(|| trouble("OOMKilled", "back-off restarting failed container", Some(137)))
+        is_killed.then(|| problem("OOMKilled", "back-off restarting failed container", Some(137)))
     }
 
     /// Whether the key that signed what is presented on this side is none that a member has loaded.
@@ -204,15 +204,15 @@ impl State {
         let is_unknown = |(key, loaded): (&String, &Vec<_>)| {
             loaded.iter().all(|one: &etcdctl_stack::value::certificate::Ca| one.key_sha256 != *key)
         };
-        self.ailments.pruned && signer.zip(pod.loaded.get(&side)).is_some_and(is_unknown)
+        self.problems.pruned && signer.zip(pod.loaded.get(&side)).is_some_and(is_unknown)
     }
 
     /// Fails if the tool has no way to this member, or no certificate that it accepts.
     pub fn lets_the_tool_in(&self, ordinal: usize) -> Result<(), Failure> {
-        if self.ailments.silent.contains(&ordinal) && self.runs(ordinal) {
+        if self.problems.silent.contains(&ordinal) && self.runs(ordinal) {
             return Err(Failure::NotNow("no connection".into()));
         }
-        let has_one = !self.ailments.pruned || self.secrets.contains_key(&self.names.operator_secret());
+        let has_one = !self.problems.pruned || self.secrets.contains_key(&self.names.operator_secret());
         match has_one && !self.pods.get(&ordinal).is_some_and(|pod| self.has_other_key(pod, Side::Client)) {
             true => Ok(()),
             false => Err(Failure::NotNow("bad certificate".into())),
@@ -222,7 +222,7 @@ impl State {
     /// Fails if etcd would refuse a write. The first one that does not fit raises the alarm.
     pub fn takes_a_write(&mut self) -> Result<(), Failure> {
         let is_full = |ordinal: &usize| {
-            self.runs(*ordinal) && (1..=self.ailments.size.0).contains(&self.quota(*ordinal))
+            self.runs(*ordinal) && (1..=self.problems.size.0).contains(&self.quota(*ordinal))
         };
         let full = (0..self.urls.len()).filter(is_full).find_map(|ordinal| Some(self.data(ordinal)?.id));
         if let Some(member_id) = full.filter(|_| !self.alarms.iter().any(Alarm::is_of_space)) {
@@ -233,9 +233,9 @@ impl State {
 
     /// The keys in the database on a volume, if that can be read.
     pub fn on_volume(&self, ordinal: usize) -> Option<&Vec<u64>> {
-        let is_reached = !self.is_stranded(ordinal) && !self.ailments.silent.contains(&ordinal);
+        let is_reached = !self.is_stranded(ordinal) && !self.problems.silent.contains(&ordinal);
         let data =
-            self.data(ordinal).filter(|data| self.ailments.damaged.get(&data.id) != Some(&Damage::Database));
+            self.data(ordinal).filter(|data| self.problems.damaged.get(&data.id) != Some(&Damage::Database));
         data.filter(|_| is_reached && !self.is_foreign(ordinal)).map(|data| &data.log.keys)
     }
 
@@ -265,7 +265,7 @@ impl State {
         let (path, saved_at) = (format!("/snapshots/{}.db", self.fresh()), self.now);
         let revision = i64::try_from(keys.len()).expect("few");
         self.snapshots.insert(path.clone(), keys);
-        self.ailments.known.push(KnownSnapshot {
+        self.problems.known.push(KnownSnapshot {
             path: path.clone(),
             cluster_id,
             revision,

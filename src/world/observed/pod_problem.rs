@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::value::crash_log::{self, Hindrance};
+use crate::value::crash_log::{self, OsError};
 
 /// The exit code of a process that got SIGKILL.
 const SIGKILL_EXIT_CODE: i64 = 137;
@@ -12,7 +12,7 @@ const OFFICIAL_REPOSITORIES: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-d
 
 /// Why a pod is not running.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Trouble {
+pub struct PodProblem {
     /// The reason that Kubernetes reports, such as `CrashLoopBackOff`.
     pub reason: String,
     /// The message from Kubernetes or from the process.
@@ -23,7 +23,7 @@ pub struct Trouble {
     pub exit_code: Option<i64>,
 }
 
-impl Trouble {
+impl PodProblem {
     /// Whether the process exceeded its memory limit. The process cannot log such a kill itself.
     pub(crate) fn is_out_of_memory_kill(&self) -> bool {
         self.reason == "OOMKilled" || self.message.contains("OOM-killed")
@@ -70,9 +70,9 @@ impl Trouble {
 
     /// Returns the operating system error in the crash log, if any. The log of an OOM-killed process is ignored,
     /// because the process could not log why it exited.
-    pub(crate) fn logged_os_error(&self) -> Option<Hindrance> {
-        let hindrance = crash_log::find_os_error(self.last_words.as_deref()?);
-        if self.is_out_of_memory_kill() { None } else { hindrance }
+    pub(crate) fn logged_os_error(&self) -> Option<OsError> {
+        let os_error = crash_log::find_os_error(self.last_words.as_deref()?);
+        if self.is_out_of_memory_kill() { None } else { os_error }
     }
 
     /// Returns an explanation of the failure, if the cause is recognized.
@@ -150,8 +150,13 @@ impl Trouble {
 mod tests {
     use super::*;
 
-    fn trouble(reason: &str, message: &str) -> Trouble {
-        Trouble { reason: reason.to_owned(), message: message.to_owned(), last_words: None, exit_code: None }
+    fn pod_problem(reason: &str, message: &str) -> PodProblem {
+        PodProblem {
+            reason: reason.to_owned(),
+            message: message.to_owned(),
+            last_words: None,
+            exit_code: None,
+        }
     }
 
     #[test]
@@ -162,29 +167,29 @@ mod tests {
         let again = format!(r#"Back-off pulling image "registry.k8s.io/etcd:v3.6.99": ErrImagePull: {pull}"#);
         let missing = "registry.k8s.io/etcd:v3.6.99 cannot be pulled: not found; the other official \
                        `image.repository` is \"gcr.io/etcd-development/etcd\"";
-        for (trouble, wanted) in [
+        for (problem, wanted) in [
             (
-                trouble("Unschedulable", unbound),
+                pod_problem("Unschedulable", unbound),
                 "Unschedulable: 0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims",
             ),
             (
-                trouble("Unschedulable", nowhere),
+                pod_problem("Unschedulable", nowhere),
                 "Unschedulable: 0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector",
             ),
-            (trouble("ErrImagePull", pull), missing),
-            (trouble("ImagePullBackOff", &again), missing),
-            (trouble("ImagePullBackOff", "Back-off pulling image \"etcd:1\""), "etcd:1 cannot be pulled"),
+            (pod_problem("ErrImagePull", pull), missing),
+            (pod_problem("ImagePullBackOff", &again), missing),
+            (pod_problem("ImagePullBackOff", "Back-off pulling image \"etcd:1\""), "etcd:1 cannot be pulled"),
         ] {
-            assert_eq!(trouble.describe(), wanted);
+            assert_eq!(problem.describe(), wanted);
         }
     }
 
     #[test]
     fn the_summary_of_a_crashing_process_does_not_change_between_restarts() {
-        let died = |reason: &str, message: &str| Trouble {
+        let died = |reason: &str, message: &str| PodProblem {
             last_words: Some("first\npanic: tocommit(9) is out of range".to_owned()),
             exit_code: Some(2),
-            ..trouble(reason, message)
+            ..pod_problem(reason, message)
         };
         let between = died("CrashLoopBackOff", "back-off 10s restarting failed container=etcd");
         assert_eq!(between.describe(), died("Error", "exit code 2").describe());
@@ -193,7 +198,7 @@ mod tests {
             "exit code 2: its volume has lost Raft log entries that the member \
             had already acknowledged"
         );
-        let killed = Trouble { exit_code: Some(137), ..trouble("OOMKilled", "back-off 10s") };
+        let killed = PodProblem { exit_code: Some(137), ..pod_problem("OOMKilled", "back-off 10s") };
         assert_eq!(killed.describe(), "exit code 137: it needs more memory than `resources.limits` allows");
     }
 
@@ -201,7 +206,8 @@ mod tests {
     fn summary_of_a_killed_process_ignores_routine_warnings() {
         let killed = |words: Option<&str>| {
             let last_words = words.map(|words| format!(r#"{{"level":"warn","msg":"{words}"}}"#));
-            Trouble { exit_code: Some(137), last_words, ..trouble("Error", "exit code 137") }.describe()
+            PodProblem { exit_code: Some(137), last_words, ..pod_problem("Error", "exit code 137") }
+                .describe()
         };
         for words in [None, Some("apply request took too long")] {
             assert!(killed(words).starts_with("exit code 137: it was killed (SIGKILL)"), "{}", killed(words));
@@ -211,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_crash_loop_with_exit_code_0_is_explained() {
-        let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
+        let ended = |reason: &str| PodProblem { exit_code: Some(0), ..pod_problem(reason, "") };
         assert!(ended("CrashLoopBackOff").describe().contains("may have been removed"));
         // Every deleted pod exits this way.
         assert_eq!(ended("Completed").meaning(), None);

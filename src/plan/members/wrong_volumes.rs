@@ -1,11 +1,11 @@
-//! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
+//! Restricts plans while a member's volume may hold the data of another member or cluster (a `IdentityMismatch`).
 
 use crate::{
     desired::Names,
     plan::{Blocked, Code, Draft, WarningCode},
     value::{command::Command, message::message},
     world::{
-        observed::{Mixup, journal::Restored},
+        observed::{IdentityMismatch, journal::Restored},
         roster::{MemberFacts, Roster},
     },
 };
@@ -16,16 +16,18 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     let resolved_intent = &plan.resolved_intent;
     let mut reasons = Vec::new();
     for member in roster.members() {
-        let Some(what) = member.describe_mixup().map(|what| format!("{} {what}", member.name)) else {
+        let Some(what) = member.describe_identity_mismatch().map(|what| format!("{} {what}", member.name))
+        else {
             continue;
         };
         let restores = resolved_intent
             .restore
             .as_ref()
-            .is_some_and(|restore| !restore.is_recovery() || member.mixup_that_caused_stop().is_some());
-        // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
+            .is_some_and(|restore| !restore.is_recovery() || member.mismatch_that_caused_stop().is_some());
+        // With `IdentityMismatch::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
         // needed to bring the other members back.
-        let is_harmless = member.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
+        let is_harmless =
+            member.identity_mismatch() == Some(&IdentityMismatch::Unseen) && plan.blocked.is_empty();
         if !is_harmless
             && !restores
             && resolved_intent.end.is_none()
@@ -41,7 +43,7 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
                 "{what}. This plan deletes that PVC without saving a snapshot of its data"
             )));
         } else if resolved_intent.restore.as_ref().is_some_and(Restored::is_recovery)
-            && member.mixup() == Some(&Mixup::Unseen)
+            && member.identity_mismatch() == Some(&IdentityMismatch::Unseen)
         {
             plan.warnings.push(WarningCode::MismatchedVolumeIgnored.warning(format!(
                 "{what}. The recovery ignores a volume that holds another member's data, even if that \
@@ -55,7 +57,10 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
     // Drop the plan's other blocking reasons, which would wrongly describe these members as dead. But without
     // `cluster.data_folder`, a volume that looks empty is no other member's, so those reasons may well be right.
     let may_all_be_empty = names.data_dir_prefix.is_none()
-        && roster.members().filter_map(MemberFacts::mixup).all(|mixup| *mixup == Mixup::Unseen);
+        && roster
+            .members()
+            .filter_map(MemberFacts::identity_mismatch)
+            .all(|mismatch| *mismatch == IdentityMismatch::Unseen);
     if may_all_be_empty {
         reasons.append(&mut plan.blocked);
     }

@@ -6,7 +6,7 @@ use super::{Id, Membership, Status, is_alarm};
 
 /// Why a member in etcd's member list is unhealthy. Displays as a phrase that follows the member's name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ailment {
+pub enum MemberProblem {
     /// The member does not belong to the stack, so we cannot query it.
     Unknown,
     /// The member was added but has never started, so we cannot tell which process will appear at its address.
@@ -35,12 +35,12 @@ pub enum Ailment {
     /// The member has yet to apply this many entries.
     Behind(u64),
     /// The member is unhealthy because its volume holds the data of another member or cluster. Contains a description.
-    Mixup(String),
+    IdentityMismatch(String),
     /// The member's data differs from its peers' data. The member still takes part in Raft.
     Corrupt,
 }
 
-impl Ailment {
+impl MemberProblem {
     /// Checks a member's status for problems other than alarms, which are read separately.
     ///
     /// `id` is the member's ID in the member list, and `due` is the Raft index that it must have applied. `leader` is
@@ -54,44 +54,46 @@ impl Ailment {
     ) -> Option<Self> {
         let errors: Vec<String> = status.errors.iter().filter(|error| !is_alarm(error)).cloned().collect();
         if !errors.is_empty() {
-            Some(Ailment::Errors(errors))
+            Some(MemberProblem::Errors(errors))
         } else if status.cluster_id != membership.cluster_id {
-            Some(Ailment::OtherCluster(status.cluster_id))
+            Some(MemberProblem::OtherCluster(status.cluster_id))
         } else if status.member_id != id {
-            Some(Ailment::OtherMember { reported: status.member_id, listed: id })
+            Some(MemberProblem::OtherMember { reported: status.member_id, listed: id })
         } else if status.leader.0 == 0 {
-            Some(Ailment::NoLeader)
+            Some(MemberProblem::NoLeader)
         } else if leader.0 == 0 {
-            Some(Ailment::UnconfirmedLeader)
+            Some(MemberProblem::UnconfirmedLeader)
         } else if status.leader != leader {
-            Some(Ailment::OtherLeader)
+            Some(MemberProblem::OtherLeader)
         } else {
-            membership.lags(status, due).then(|| Ailment::Behind(due - status.raft_applied_index))
+            membership.lags(status, due).then(|| MemberProblem::Behind(due - status.raft_applied_index))
         }
     }
 }
 
-impl fmt::Display for Ailment {
+impl fmt::Display for MemberProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Ailment::Unknown => f.write_str("does not belong to this stack"),
-            Ailment::NeverStarted => f.write_str("has never started"),
-            Ailment::NoPod => f.write_str("has no pod"),
-            Ailment::Silent(reason) => write!(f, "does not answer: {reason}"),
-            Ailment::Errors(errors) => write!(f, "reports {}", errors.join(", ")),
-            Ailment::OtherCluster(id) => write!(f, "belongs to cluster {id}"),
-            Ailment::OtherMember { reported, listed } => {
+            MemberProblem::Unknown => f.write_str("does not belong to this stack"),
+            MemberProblem::NeverStarted => f.write_str("has never started"),
+            MemberProblem::NoPod => f.write_str("has no pod"),
+            MemberProblem::Silent(reason) => write!(f, "does not answer: {reason}"),
+            MemberProblem::Errors(errors) => write!(f, "reports {}", errors.join(", ")),
+            MemberProblem::OtherCluster(id) => write!(f, "belongs to cluster {id}"),
+            MemberProblem::OtherMember { reported, listed } => {
                 write!(f, "reports the ID {reported}, but is listed as {listed}")
             }
-            Ailment::NoLeader => f.write_str("has no leader"),
-            Ailment::UnconfirmedLeader => f.write_str("reports a leader that is not confirmed by a quorum"),
-            Ailment::OtherLeader => f.write_str("reports a different leader than the other members"),
-            Ailment::Behind(behind) => {
+            MemberProblem::NoLeader => f.write_str("has no leader"),
+            MemberProblem::UnconfirmedLeader => {
+                f.write_str("reports a leader that is not confirmed by a quorum")
+            }
+            MemberProblem::OtherLeader => f.write_str("reports a different leader than the other members"),
+            MemberProblem::Behind(behind) => {
                 let entries = if *behind == 1 { "entry" } else { "entries" };
                 write!(f, "is not keeping up with the leader: it is {behind} {entries} behind")
             }
-            Ailment::Mixup(words) => f.write_str(words),
-            Ailment::Corrupt => f.write_str("has raised a CORRUPT alarm"),
+            MemberProblem::IdentityMismatch(words) => f.write_str(words),
+            MemberProblem::Corrupt => f.write_str("has raised a CORRUPT alarm"),
         }
     }
 }

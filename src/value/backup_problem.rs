@@ -18,7 +18,7 @@ const MAX_NAMES: usize = 10;
 /// A problem with the backup location.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum BackupTrouble {
+pub enum BackupProblem {
     /// The snapshot could not be stored, even after retention had made what room it could.
     PvcFull(KeptForever),
     /// The snapshot was stored, but expired backups could not be deleted. The string gives the reason.
@@ -36,7 +36,7 @@ pub fn full_pvc_advice() -> Message {
     message!("enlarge it, or delete a snapshot with {delete}", delete)
 }
 
-/// Explains [`BackupTrouble::Unadopted`], as a phrase to put after "because".
+/// Explains [`BackupProblem::Unadopted`], as a phrase to put after "because".
 pub fn describe_unadopted(service_ip: IpAddr) -> String {
     format!(
         "the namespace may have been restored or cloned: the name of the client Service did not resolve to \
