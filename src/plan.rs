@@ -51,7 +51,7 @@ use crate::{
         object::ObjectKey,
     },
     world::observed::{
-        Inventory, Observed, ResolvedIntent, Target, Unread,
+        FailedRead, Inventory, Observed, ResolvedIntent, Target,
         guard::GuardRecord,
         journal::{Account, Made, Snapshot},
     },
@@ -228,7 +228,8 @@ pub struct Draft {
     /// How many voters can be lost before the first step.
     pub can_lose: usize,
     /// The reads that failed. A plan with a failed read is never applied.
-    pub unread: Vec<Unread>,
+    #[serde(rename = "unread")]
+    pub failed_reads: Vec<FailedRead>,
 }
 
 /// A count before and after a plan is applied.
@@ -379,7 +380,7 @@ impl Draft {
     fn finish(mut self, desired: &Desired, observed: &Observed, dry_runs: &[Check]) -> Plan {
         model::warning::sort(&mut self.warnings);
         self.basis = approval::basis::basis(&self, desired, observed, dry_runs);
-        let can_be_approved = self.unread.is_empty() && self.against.is_none();
+        let can_be_approved = self.failed_reads.is_empty() && self.against.is_none();
         self.digest = can_be_approved.then(|| Digest::of(&self.basis));
         Plan(self)
     }

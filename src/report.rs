@@ -11,6 +11,7 @@ use crate::{
 mod action;
 mod changed;
 mod defragmentations;
+mod failed_reads;
 pub mod guard;
 mod history;
 pub mod metrics;
@@ -22,7 +23,6 @@ mod restarts;
 mod since;
 pub mod status;
 mod unfinished;
-mod unread;
 pub mod waves;
 
 pub use crate::world::observed::audit::{Audit, ChangedNames, NameList};
@@ -30,7 +30,7 @@ pub use action::describe;
 pub use history::{Ended, Entry, History, history};
 pub(crate) use history::{changed_names, describe_recent_repairs};
 pub use mismatch::{Approved, Differing};
-pub use reasons::{reasons, unread};
+pub use reasons::{format_failed_reads, reasons};
 pub use since::{LastApply, last_apply};
 pub use unfinished::{Unfinished, requested, short_name, unfinished};
 

@@ -67,9 +67,9 @@ pub enum NotReady {
     /// The local clock differs too much from the API server's.
     #[error("{0}")]
     Clock(String),
-    /// Part of the live state could not be read. The plan's `unread` has the details.
+    /// Part of the live state could not be read. The plan's `failed_reads` has the details.
     #[error("not everything could be read")]
-    Unread,
+    ReadFailed,
     /// The approval does not cover this plan.
     #[error("the approval does not cover this plan")]
     NotApproved(NotApproved),
@@ -216,8 +216,8 @@ impl<'a> PendingApply<'a> {
     /// Returns the digest for the run to record. Fails unless the plan is approved and can be applied.
     pub(crate) fn digest(&self) -> Result<String, NotReady> {
         let Planned { plan, observed, .. } = &self.planned;
-        if !plan.unread.is_empty() {
-            return Err(NotReady::Unread);
+        if !plan.failed_reads.is_empty() {
+            return Err(NotReady::ReadFailed);
         }
         let digest = match self.approval {
             Some(approval) => approval

@@ -39,7 +39,7 @@ use crate::{
         message::message,
         object::{Object, ObjectKey},
     },
-    world::observed::{DryRun, Live, Lookup, Members, Observed, Unread},
+    world::observed::{DryRun, FailedRead, Live, Lookup, Members, Observed},
 };
 
 mod clients;
@@ -71,7 +71,7 @@ pub struct Comparison {
     /// Why the plan is blocked.
     pub blocked: Vec<Blocked>,
     /// The reads and dry runs that failed.
-    pub unread: Vec<Unread>,
+    pub failed_reads: Vec<FailedRead>,
     /// Warnings to show with the plan.
     pub warnings: Vec<Warning>,
     /// How the pod template changes.
@@ -103,8 +103,8 @@ pub fn compare(context: PlanContext<'_>) -> Comparison {
         .iter()
         .any(|(key, reason)| breaks_connections(desired, key, reason) || lacks_member_hostname(context, key));
     result.cut_off = runs && (has_bad_certificate || revocation::is_list_broken(desired, &observed.live));
-    result.unread.extend(unread(observed));
-    result.unread.extend(failed_dry_runs(context));
+    result.failed_reads.extend(failed_reads(observed));
+    result.failed_reads.extend(failed_dry_runs(context));
     result.prune_leftovers(context);
     result.check_ownership_entries(desired);
     result.check_version(context);
@@ -127,7 +127,7 @@ pub fn compare_selected(context: PlanContext<'_>, keys: &[ObjectKey]) -> Compari
     for object in context.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
         result.compare_object(context, object);
     }
-    result.unread.extend(unread(context.observed));
+    result.failed_reads.extend(failed_reads(context.observed));
     result
 }
 
@@ -165,26 +165,27 @@ fn lacks_member_hostname(
 
 /// Returns the failed reads that make planning impossible. Reads that have their own check, such as listing
 /// nodes, are not included.
-pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
+pub fn failed_reads(observed: &Observed) -> impl Iterator<Item = FailedRead> {
     let Live { journal, pvcs, pods, .. } = &observed.live;
-    let failed = [Unread::of("the journal", journal), Unread::of("PVCs", pvcs), Unread::of("pods", pods)];
+    let failed =
+        [FailedRead::of("the journal", journal), FailedRead::of("PVCs", pvcs), FailedRead::of("pods", pods)];
     failed.into_iter().flatten()
 }
 
 /// Returns the error from querying the members, if they were expected to respond.
-pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<Unread> {
+pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<FailedRead> {
     match &observed.members {
-        Members::Failed(reason) if should_answer => Some(Unread::members(reason)),
+        Members::Failed(reason) if should_answer => Some(FailedRead::members(reason)),
         Members::Failed(_) | Members::NotRunning | Members::Read(_) => None,
     }
 }
 
 /// Returns an error for each dry run of the next pod or PVC that could not be performed.
-fn failed_dry_runs(context: PlanContext<'_>) -> impl Iterator<Item = Unread> {
+fn failed_dry_runs(context: PlanContext<'_>) -> impl Iterator<Item = FailedRead> {
     let PlanContext { desired, observed, .. } = context;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_pvc(desired, &observed.live));
     next.map(|object| object.key).filter_map(|key| match observed.dry_runs.get(&key)? {
-        DryRun::Failed(reason) => Some(Unread::check(format!("`{key}`"), reason)),
+        DryRun::Failed(reason) => Some(FailedRead::check(format!("`{key}`"), reason)),
         _ => None,
     })
 }
@@ -200,7 +201,9 @@ impl Comparison {
                 "wait until it is gone, then plan again; or choose another namespace",
             ),
             Some(Lookup::Found(_)) => self.unchanged.push(key.clone()),
-            Some(Lookup::Failed(reason)) => self.unread.push(Unread::read(format!("`{key}`"), reason)),
+            Some(Lookup::Failed(reason)) => {
+                self.failed_reads.push(FailedRead::read(format!("`{key}`"), reason))
+            }
             Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.block(
                 Code::NamespaceMissing,
                 format!("`{key}` does not exist, and `create_namespace` is false"),
@@ -221,7 +224,7 @@ impl Comparison {
         let PlanContext { desired, observed, .. } = context;
         let found = match observed.live.objects.get(&object.key) {
             Some(Lookup::Failed(reason)) => {
-                return self.unread.push(Unread::read(format!("`{}`", object.key), reason));
+                return self.failed_reads.push(FailedRead::read(format!("`{}`", object.key), reason));
             }
             Some(Lookup::Found(found)) => Some(found),
             Some(Lookup::Absent) | None => None,

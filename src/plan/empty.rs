@@ -45,7 +45,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         complete: true,
         voters: BeforeAfter { before: voters, after: voters },
         can_lose: 0,
-        unread: Vec::new(),
+        failed_reads: Vec::new(),
     }
 }
 

@@ -43,7 +43,7 @@ pub(crate) enum Read {
     /// The ControllerRevisions of a deleted StatefulSet. They are the only record of which defaults its pods received.
     Revisions,
     /// The objects that another tool created for a cluster that can be adopted.
-    Former,
+    PreviousOwner,
     /// The Helm release that a cluster can return to, when its unfinished adoption is given up.
     ReleaseBeforeAdoption,
     /// Whether the snapshot that the last run saved is still there.
@@ -141,7 +141,7 @@ pub(crate) const PLAN: &[Read] = &[
     Budgets,
     GuardView,
     Revisions,
-    Former,
+    PreviousOwner,
     SavedSnapshot,
     Neighbours,
     AdoptedStacks,
@@ -157,9 +157,10 @@ pub(crate) const PLAN: &[Read] = &[
     RecoveringPod,
 ];
 /// The reads for observing a stack without planning, for example to make a recording. There are no dry runs.
-pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
+pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, PreviousOwner, SavedSnapshot, Surroundings, Peers, Auth];
 /// The reads for every round of the guard. They leave out dry runs, peer ports, nodes and volumes.
-pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Metrics];
+pub(crate) const GUARD: &[Read] =
+    &[Passwords, Bindings, Kinds, Revisions, PreviousOwner, SavedSnapshot, Metrics];
 
 /// Returns the reads in `set` that start at the milestone `reached` and apply to this stack.
 pub(crate) fn reads_due_at(
@@ -179,7 +180,7 @@ pub(crate) fn reads_due_at(
     };
     let applies = |read: Read| match read {
         Revisions => stateful_set.is_none() && live.pods.found().is_some_and(|pods| !pods.is_empty()),
-        Former => {
+        PreviousOwner => {
             !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
         }
         LimitRanges => intent.end.is_none() && (!desired.schedules.is_empty() || !desired.guard.is_empty()),
@@ -211,7 +212,7 @@ pub(crate) fn for_changes(live: &Live) -> Reads {
         (Surroundings, true),
         (DryRuns, true),
         (Peers, true),
-        (PermissionsToAdopt, !live.former.is_absent()),
+        (PermissionsToAdopt, !live.previous_owner.is_absent()),
     ])
 }
 
@@ -224,7 +225,7 @@ pub(crate) fn missing_reads(
     done: &Reads,
 ) -> Reads {
     let has_nothing_to_check =
-        plan.is_empty() && plan.unread.is_empty() && plan.warnings.iter().all(needs_no_further_reads);
+        plan.is_empty() && plan.failed_reads.is_empty() && plan.warnings.iter().all(needs_no_further_reads);
     // The dry runs may change the steps, so postpone the reads that depend on the steps.
     if !has_nothing_to_check && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;

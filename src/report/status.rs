@@ -6,11 +6,12 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{
-    changed, in_numbers,
+    changed,
+    failed_reads::grouped,
+    in_numbers,
     path::{Changed, Checked, Likely},
     requested, short_name,
     unfinished::describe_requested_operations,
-    unread::grouped,
 };
 use crate::{
     desired::Desired,
@@ -24,7 +25,7 @@ use crate::{
         repair::{self, Repair},
     },
     world::{
-        observed::{Journal, KnownSnapshot, Live, Members, Observed, Unread},
+        observed::{FailedRead, Journal, KnownSnapshot, Live, Members, Observed},
         roster::Roster,
         rules::{links, restarts},
     },
@@ -124,7 +125,8 @@ pub struct ClusterStatus {
     /// Conditions that will become problems unless the user acts.
     pub attention: Vec<Message>,
     /// The failed reads, grouped by cause.
-    pub unread: Vec<String>,
+    #[serde(rename = "unread")]
+    pub failed_reads: Vec<String>,
     /// What to do next, if anything.
     pub next: Option<Next>,
     /// Specific advice, for cases where a plain `apply` does not help.
@@ -303,7 +305,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let has_failed = path.iter().any(Checked::has_failed);
     let changed =
         if has_failed { changed::recent_changes(desired, observed, drift.as_ref(), now) } else { Vec::new() };
-    let unread = describe_failed_reads(plan, observed);
+    let failed_reads = describe_failed_reads(plan, observed);
     let has_learner = members.iter().any(|member| member.role == Some(Role::Learner));
     let lock_holder =
         live.lease.found().filter(|holder| holder.holds_lock_at(now)).map(|holder| holder.identity.as_str());
@@ -363,14 +365,14 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .object(&desired.names.guard(Kind::ConfigMap))
             .map(|mandate| repair::repairs_in_mandate(&mandate.body)),
         auth: etcd_state.and_then(|etcd_state| etcd_state.auth.found()).map(|auth| auth.enabled),
-        pending: summarize_pending_changes(plan, &unread),
-        changed_by_others: if unread.is_empty() { changed_by_others } else { None },
+        pending: summarize_pending_changes(plan, &failed_reads),
+        changed_by_others: if failed_reads.is_empty() { changed_by_others } else { None },
         next,
         remedy,
         last_resort,
         snapshot: plan::vanished::snapshot(desired, live),
         against: plan.against.clone(),
-        unread,
+        failed_reads,
     };
     findings::add(&mut status, plan, desired, observed, now);
     status
@@ -408,16 +410,16 @@ impl ClusterStatus {
     /// read failed.
     pub fn needs_attention(&self) -> bool {
         let is_fine = matches!(self.state, State::Healthy | State::Hibernating);
-        !is_fine || !self.attention.is_empty() || !self.unread.is_empty()
+        !is_fine || !self.attention.is_empty() || !self.failed_reads.is_empty()
     }
 }
 
 fn describe_failed_reads(plan: &Plan, observed: &Observed) -> Vec<String> {
-    let mut all = plan.unread.clone();
+    let mut all = plan.failed_reads.clone();
     if let Members::Failed(reason) = &observed.members
         && !all.iter().any(|read| read.reason == *reason)
     {
-        all.push(Unread::members(reason));
+        all.push(FailedRead::members(reason));
     }
     grouped(&all)
 }
@@ -475,8 +477,8 @@ fn certificate_statuses(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
     .collect()
 }
 
-fn summarize_pending_changes(plan: &Plan, unread: &[String]) -> Pending {
-    let (state, summary) = if !unread.is_empty() {
+fn summarize_pending_changes(plan: &Plan, failed_reads: &[String]) -> Pending {
+    let (state, summary) = if !failed_reads.is_empty() {
         (PendingState::Unknown, message!("not everything could be read"))
     } else if let Some(blocked) = plan.blocked.first() {
         (PendingState::Blocked, message!("{reason} (run plan for details)", reason = blocked.reason))

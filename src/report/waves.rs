@@ -10,7 +10,8 @@ use crate::value::message::{Message, message};
 pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<Message> {
     let member_problems =
         now.members.iter().filter_map(|member| Some(format!("{} {}", member.name, member.problem.as_ref()?)));
-    let alarms_and_reads = now.describe_alarms().into_iter().chain(now.unread.clone()).map(Message::from);
+    let alarms_and_reads =
+        now.describe_alarms().into_iter().chain(now.failed_reads.clone()).map(Message::from);
     let mut problems = member_problems.map(Message::from).chain(now.problems.clone()).chain(alarms_and_reads);
     let mut with_first_problem = |what: &str| {
         Some(problems.next().map_or(what.into(), |problem| message!("{what}: {problem}", what, problem)))

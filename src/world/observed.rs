@@ -28,7 +28,7 @@ mod event;
 mod evidence;
 mod exit;
 mod expansion;
-mod former;
+mod failed_read;
 pub mod guard;
 mod identity_mismatch;
 mod inventory;
@@ -40,6 +40,7 @@ mod network;
 mod placing;
 mod pod;
 mod pod_problem;
+mod previous_owner;
 mod prometheus;
 mod pvc;
 mod quota;
@@ -47,7 +48,6 @@ mod served;
 mod snapshots;
 mod stop_hook;
 pub(crate) mod template_record;
-mod unread;
 mod volume_record;
 
 pub use ancestry::{Ancestry, Gap};
@@ -55,7 +55,7 @@ pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
 pub use expansion::{ExpansionCause, ExpansionFailure};
-pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
+pub use failed_read::{FailedRead, Tried, each_once, without_names};
 pub use identity_mismatch::IdentityMismatch;
 pub use inventory::Inventory;
 pub use jobs::{FailedJob, Jobs};
@@ -67,13 +67,13 @@ pub use network::{Network, Rejection};
 pub use placing::{Budget, Node, Traits, Volume};
 pub use pod::{ForeignPod, Pod, Revision};
 pub use pod_problem::PodProblem;
+pub use previous_owner::{GitOps, HelmRelease, PartOfRelease, PreviousOwner};
 pub use prometheus::{Prometheus, Selection};
 pub use pvc::{Pvc, StorageClass};
 pub use quota::{Quota, Scope};
 pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
-pub use unread::{Tried, Unread, each_once, without_names};
 pub(crate) use volume_record::VolumeRecord;
 
 /// The result of reading something that may not exist.
@@ -251,7 +251,8 @@ pub struct Live {
     #[serde(skip)]
     pub budgets: Option<Lookup<Vec<Budget>>>,
     /// The previous tool's setup, if there is a cluster to adopt.
-    pub former: Lookup<Former>,
+    #[serde(rename = "former")]
+    pub previous_owner: Lookup<PreviousOwner>,
     /// The kinds that the stack uses but whose CRDs are not installed.
     pub unknown_kinds: BTreeSet<Kind>,
     /// The other objects in the namespace. Other stacks are always read. The remaining objects are only read when this
@@ -316,7 +317,7 @@ impl Live {
             limit_ranges: Lookup::Absent,
             budgets: None,
             guard_obstacles: Lookup::Absent,
-            former: Lookup::Absent,
+            previous_owner: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),
             neighbours: Neighbours::default(),
         }

@@ -25,8 +25,8 @@ use crate::{
         object::{Kind, Object, ObjectKey, is_name},
     },
     world::observed::{
-        Former, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod, Pvc, Quota,
-        Revision, SecretFacts, StorageClass, Target, Unread,
+        FailedRead, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod,
+        PreviousOwner, Pvc, Quota, Revision, SecretFacts, StorageClass, Target,
     },
 };
 
@@ -76,8 +76,8 @@ pub struct Recording {
     #[serde(default)]
     handshakes: Handshakes,
     /// The previous tool's setup, if there is a cluster to adopt.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    former: Option<Former>,
+    #[serde(rename = "former", default, skip_serializing_if = "Option::is_none")]
+    previous_owner: Option<PreviousOwner>,
     /// The kinds that the stack uses but whose CRDs are not installed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     unknown_kinds: BTreeSet<Kind>,
@@ -133,9 +133,9 @@ impl Recording {
     /// Returns one message for each required read that failed. A recording must be complete.
     pub fn of(stack: &str, namespace: &str, observed: &Observed) -> Result<Recording, Vec<String>> {
         let Observed { live, members, handshakes, dry_runs: _ } = observed;
-        let unread = describe_failed_reads(live, members);
-        if !unread.is_empty() {
-            return Err(unread);
+        let failed_reads = describe_failed_reads(live, members);
+        if !failed_reads.is_empty() {
+            return Err(failed_reads);
         }
         let object = |(key, found): (&ObjectKey, &Lookup<Object>)| {
             (key.clone(), found.found().map(body::without_volatile_fields))
@@ -171,7 +171,7 @@ impl Recording {
             journal: live.journal.found().map(|journal| Past::of(journal, live.has_snapshot)),
             etcd: Etcd::of(members),
             handshakes: handshakes.clone(),
-            former: live.former.found().cloned(),
+            previous_owner: live.previous_owner.found().cloned(),
             unknown_kinds: live.unknown_kinds.clone(),
         })
     }
@@ -280,7 +280,7 @@ impl Recording {
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
             has_snapshot: true,
-            former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
+            previous_owner: self.previous_owner.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),
             neighbours: Neighbours {
                 unread: ["anything that does not belong to the stack".to_owned()].into(),
@@ -294,19 +294,19 @@ impl Recording {
 
 /// Returns a message for each failed read that a plan depends on.
 fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
-    let objects = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
+    let objects = live.objects.iter().filter_map(|(key, found)| FailedRead::of(format!("`{key}`"), found));
     let passwords =
-        live.passwords.iter().filter_map(|(name, found)| Unread::of(format!("`Secret/{name}`"), found));
+        live.passwords.iter().filter_map(|(name, found)| FailedRead::of(format!("`Secret/{name}`"), found));
     let members = match members {
-        Members::Failed(reason) => Some(Unread::members(reason)),
-        Members::Read(etcd_state) => Unread::of("etcd's users and roles", &etcd_state.auth),
+        Members::Failed(reason) => Some(FailedRead::members(reason)),
+        Members::Read(etcd_state) => FailedRead::of("etcd's users and roles", &etcd_state.auth),
         Members::NotRunning => None,
     };
     let others = [
-        Unread::of("pods", &live.pods),
-        Unread::of("PVCs", &live.pvcs),
-        Unread::of("the journal", &live.journal),
-        Unread::of("the other tool's objects", &live.former),
+        FailedRead::of("pods", &live.pods),
+        FailedRead::of("PVCs", &live.pvcs),
+        FailedRead::of("the journal", &live.journal),
+        FailedRead::of("the other tool's objects", &live.previous_owner),
         members,
     ];
     objects.chain(passwords).chain(others.into_iter().flatten()).map(|failure| failure.to_string()).collect()

@@ -39,7 +39,7 @@ pub fn blank() -> Draft {
         complete: true,
         voters: BeforeAfter { before: 3, after: 3 },
         can_lose: 1,
-        unread: Vec::new(),
+        failed_reads: Vec::new(),
         against: None,
     }
 }

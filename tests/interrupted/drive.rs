@@ -148,7 +148,7 @@ impl Goal {
         match plan.blocked.iter().find(|blocked| !named(&blocked.code)) {
             Some(other) => Err(format!("blocked: {} {}", other.code, other.reason.text())),
             None if plan.blocked.is_empty() && self.ends_blocked.is_some() => {
-                Err(format!("could not read: {:?}", plan.unread))
+                Err(format!("could not read: {:?}", plan.failed_reads))
             }
             None => Ok(()),
         }

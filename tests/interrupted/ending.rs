@@ -33,7 +33,7 @@ pub fn ended(world: &Simulator, intent: &Intent) -> Result<(), String> {
         world.let_time_pass(10);
         let plan = world.plan_with(if asked { &again } else { intent });
         if !plan.is_applicable() {
-            return Err(format!("blocked: {:?} {:?}", plan.blocked, plan.unread));
+            return Err(format!("blocked: {:?} {:?}", plan.blocked, plan.failed_reads));
         }
         let journal = world.read().journal.clone();
         // A run that could not record its end still has to do that.

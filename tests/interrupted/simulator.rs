@@ -19,7 +19,7 @@ use etcdctl_stack::{
         object::{Object, ObjectKey},
         quantity::Quantity,
     },
-    world::observed::{Former, Journal, LastExit, Neighbours, Password, SecretFacts},
+    world::observed::{Journal, LastExit, Neighbours, Password, PreviousOwner, SecretFacts},
 };
 use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
@@ -252,7 +252,7 @@ pub struct State {
     /// The Secrets of applications that have been written.
     pub bound: BTreeSet<ObjectKey>,
     /// What another tool still has around the cluster.
-    pub former: Option<Former>,
+    pub previous_owner: Option<PreviousOwner>,
     pub bootstraps: usize,
     /// Whether clients have ever found the cluster.
     pub found_by_clients: bool,
@@ -307,7 +307,7 @@ impl Simulator {
             history: Default::default(),
             clients: Default::default(),
             bound: BTreeSet::new(),
-            former: None,
+            previous_owner: None,
             problems: Default::default(),
             platform: None,
             obstacles: Default::default(),

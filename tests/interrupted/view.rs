@@ -133,8 +133,8 @@ impl Simulator {
             lease: Lookup::Absent,
             has_snapshot: self.has_snapshot(),
             snapshots: state.listed_snapshots(),
-            former: state
-                .former
+            previous_owner: state
+                .previous_owner
                 .clone()
                 .filter(|_| state.is_of_others())
                 .map_or(Lookup::Absent, Lookup::Found),

@@ -271,7 +271,7 @@ impl World for Simulator {
 
     async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
         let set_aside = |state: &mut State| {
-            state.former.iter_mut().for_each(|former| former.release = None);
+            state.previous_owner.iter_mut().for_each(|owner| owner.release = None);
             Ok(())
         };
         self.call(&format!("set {release} aside"), set_aside).await

@@ -12,7 +12,7 @@ use etcdctl_stack::{
         binding::{Binding, Binds, Bound},
         object::{Kind, ObjectKey},
     },
-    world::observed::{Former, HelmRelease, KnownSnapshot, PartOfRelease, Snapshots},
+    world::observed::{HelmRelease, KnownSnapshot, PartOfRelease, PreviousOwner, Snapshots},
 };
 use serde_json::{Value, json};
 
@@ -80,7 +80,7 @@ impl State {
     }
 
     fn part_of_release(&mut self) -> Option<&mut PartOfRelease> {
-        self.former.as_mut()?.release.as_mut()?.part.as_mut()
+        self.previous_owner.as_mut()?.release.as_mut()?.part.as_mut()
     }
 
     pub fn take_out(&mut self, objects: &BTreeSet<String>) -> Result<(), Failure> {
@@ -156,7 +156,7 @@ fn adopting_a_subchart_removes_its_objects_from_the_parent_helm_release() {
     let part = Some(PartOfRelease { objects, is_current: true, ..PartOfRelease::default() });
     let runs = ["Deployment/web".to_owned()].into();
     let release = Some(HelmRelease { name: "shop".into(), namespace: "ns".into(), runs, part });
-    world.state.borrow_mut().former = Some(Former { release, ..Former::default() });
+    world.state.borrow_mut().previous_owner = Some(PreviousOwner { release, ..PreviousOwner::default() });
     let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
     let goal = Goal { members: 3, intent: Intent { adopt, ..Intent::default() }, ..Goal::default() };
     after_every_fault("a subchart", &world, &goal, 13);

@@ -49,7 +49,7 @@ fn with_each_read_failed(observed: &Observed) -> Vec<(String, Observed)> {
         ("lock", |to| to.live.lease = failed()),
         ("LimitRanges", |to| to.live.limit_ranges = failed()),
         ("NetworkPolicies", |to| to.live.network.policies = failed()),
-        ("former owner", |to| to.live.former = failed()),
+        ("former owner", |to| to.live.previous_owner = failed()),
         ("members", |to| to.members = Members::Failed("no port-forward".to_owned())),
         ("handshakes", |to| to.handshakes.clear()),
     ];

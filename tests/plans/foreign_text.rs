@@ -16,7 +16,7 @@ use etcdctl_stack::{
         command::Target,
     },
     world::observed::{
-        Conflict, DryRun, Former, HelmRelease, Lookup, PartOfRelease, Rejection, journal::Run,
+        Conflict, DryRun, HelmRelease, Lookup, PartOfRelease, PreviousOwner, Rejection, journal::Run,
     },
 };
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
@@ -113,7 +113,8 @@ fn charts(text: &str) -> World {
     let runs = ["Deployment/web".to_owned()].into();
     let release =
         HelmRelease { name: "shop".into(), namespace: "etcd-orders".into(), runs, part: Some(part) };
-    world.live.former = Lookup::Found(Former { release: Some(release), ..Former::default() });
+    world.live.previous_owner =
+        Lookup::Found(PreviousOwner { release: Some(release), ..PreviousOwner::default() });
     world
 }
 

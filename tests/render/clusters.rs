@@ -71,7 +71,7 @@ pub fn healthy() -> ClusterStatus {
         pending: Pending { state: PendingState::None, summary: "the cluster matches it".into() },
         changed_by_others: Some(0),
         attention: Vec::new(),
-        unread: Vec::new(),
+        failed_reads: Vec::new(),
         next: None,
         remedy: None,
         last_resort: None,

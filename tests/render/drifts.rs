@@ -62,7 +62,7 @@ fn drifted() -> Drift {
         }],
         removed: vec!["orders-1".into()],
         access: Vec::new(),
-        unread: Vec::new(),
+        failed_reads: Vec::new(),
         renewals: Default::default(),
     }
 }

@@ -15,7 +15,7 @@ use etcdctl_stack::{
     report::Unfinished,
     review::comment::{self, Marker, Part, State},
     value::object::{Kind, ObjectKey},
-    world::observed::{Lookup, Unread},
+    world::observed::{FailedRead, Lookup},
 };
 use jiff::Timestamp;
 use proptest::{collection::vec, prelude::*};
@@ -204,7 +204,7 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     plan.steps.iter_mut().for_each(|step| texts.step(step));
     let stops = shape.stops.saturating_sub(2);
     plan.blocked.extend((0..stops).map(|_| texts.blocked()));
-    plan.unread.extend((0..stops / 2).map(|_| Unread::read(texts.next(), &texts.next())));
+    plan.failed_reads.extend((0..stops / 2).map(|_| FailedRead::read(texts.next(), &texts.next())));
     plan.warnings.extend((0..shape.fields).map(|_| WarningCode::Saved.warning(texts.next())));
     plan.foreign.extend((0..shape.objects).map(|_| texts.foreign()));
     let user = || AccessChange { of: Subject::User(texts.next()), verb: None, detail: vec![texts.next()] };

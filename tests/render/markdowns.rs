@@ -14,7 +14,7 @@ use etcdctl_stack::{
     review::comment::{self, Body, Marker, Missing, Note, Part, Run, State, What},
     value::object::Kind,
     world::observed::{
-        Unread,
+        FailedRead,
         journal::{Ending, StepCount},
     },
 };
@@ -169,8 +169,8 @@ fn release() -> Draft {
 }
 
 fn unreadable() -> Draft {
-    let unread = vec![Unread::read("pods", "the server is shutting down")];
-    Draft { digest: None, unread, ..worlds::grow() }
+    let failed_reads = vec![FailedRead::read("pods", "the server is shutting down")];
+    Draft { digest: None, failed_reads, ..worlds::grow() }
 }
 
 fn offline() -> Draft {

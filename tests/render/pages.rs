@@ -136,7 +136,7 @@ fn hostile_text_cannot_inject_markup_into_html_status() {
             (member.version, member.problem) = (Some(bad.clone()), Some(bad.clone()));
         });
         (status.stack, status.namespace) = (bad.clone(), bad.clone());
-        (status.problems, status.notes, status.unread) =
+        (status.problems, status.notes, status.failed_reads) =
             (vec![Message::from(&bad)], vec![Message::from(&bad)], vec![bad.clone()]);
         status.pending.summary = Message::from(&bad);
         let rows = [

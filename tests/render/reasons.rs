@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     output::render::{self, View},
     plan::Draft,
-    world::observed::Unread,
+    world::observed::FailedRead,
 };
 
 use crate::{
@@ -38,8 +38,8 @@ changed.
 
 #[test]
 fn plan_with_a_failed_read_is_shown_as_blocked_without_an_apply_command() {
-    let unread = vec![Unread::read("`Service/etcd-orders/orders`", "timeout")];
-    let world = Draft { unread, digest: None, ..worlds::unchanged() };
+    let failed_reads = vec![FailedRead::read("`Service/etcd-orders/orders`", "timeout")];
+    let world = Draft { failed_reads, digest: None, ..worlds::unchanged() };
     shows(
         &plan(&world, WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders
@@ -58,11 +58,18 @@ fn forbidden() -> Draft {
         let reason = format!(
             r#"secrets "{name}" is forbidden: User "x" cannot get resource "secrets" in API group "" in the namespace "n""#
         );
-        Unread::read(format!("`Secret/n/{name}`"), &reason)
+        FailedRead::read(format!("`Secret/n/{name}`"), &reason)
     };
-    let unread = ["a", "b", "c"].map(one).to_vec();
+    let failed_reads = ["a", "b", "c"].map(one).to_vec();
     let namespace_exists = false;
-    Draft { unread, digest: None, etcd: None, unchanged: Vec::new(), namespace_exists, ..worlds::unchanged() }
+    Draft {
+        failed_reads,
+        digest: None,
+        etcd: None,
+        unchanged: Vec::new(),
+        namespace_exists,
+        ..worlds::unchanged()
+    }
 }
 
 #[test]

@@ -320,7 +320,7 @@ fn report_not_ready(
             events.report_stop("apply::snapshot", why.to_string(), Some(help.into()))
         }
         (NotReady::NotApproved(why), Some(planned)) => approving.report_not_approved(why, planned, output),
-        (NotReady::Unread | NotReady::Blocked, Some(Planned { plan, .. })) => {
+        (NotReady::ReadFailed | NotReady::Blocked, Some(Planned { plan, .. })) => {
             plan::exit_code_for_plan(plan, &approving.possible_allowances(), Exit::Success)
         }
         (_, None) => output.error(why.to_string(), None),

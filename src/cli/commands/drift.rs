@@ -131,7 +131,7 @@ fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile
 
 fn exit_code(found: &Outcome) -> Exit {
     match found {
-        Outcome::Compared(found) if !found.drift.unread.is_empty() => Exit::Error,
+        Outcome::Compared(found) if !found.drift.failed_reads.is_empty() => Exit::Error,
         Outcome::Compared(found) if found.drift.is_none() => Exit::Success,
         Outcome::Compared(_) => Exit::Changes,
         Outcome::Unknown(_) => Exit::Error,

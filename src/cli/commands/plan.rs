@@ -149,7 +149,7 @@ pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
 /// Returns the exit code for a plan. `if_applicable` is the code for a plan that can be applied: `Exit::Success`,
 /// or `Exit::Changes` to report work under `--detailed-exitcode`.
 pub fn exit_code_for_plan(plan: &Plan, allowances: &Allowances, if_applicable: Exit) -> Exit {
-    if !plan.unread.is_empty() {
+    if !plan.failed_reads.is_empty() {
         Exit::Error
     } else if !plan.blocked.is_empty() || !allowances.missing(plan).is_empty() {
         Exit::Blocked

@@ -102,7 +102,8 @@ async fn record_live_state(loaded: &StackFile, cluster: &Handle) -> Result<Recor
         Some(help) => message!("{error}; {help}", error = error.message(), help),
         None => error.message(),
     })?;
-    Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| Message::join(unread, "; "))
+    Recording::of(&stack.name, &stack.namespace, &observed)
+        .map_err(|failed_reads| Message::join(failed_reads, "; "))
 }
 
 /// Writes a recording and returns a confirmation to print. Only overwrites an empty file, or a recording of the

@@ -290,7 +290,7 @@ mod tests {
         made.edited(|plan| {
             plan.steps = vec![step];
             plan.blocked.clear();
-            plan.unread.clear();
+            plan.failed_reads.clear();
             plan.changes.clear();
         })
     }

@@ -41,20 +41,25 @@ pub fn restorer(names: &Names) -> ObjectKey {
 /// More revisions than we expect any cluster to write between two restores.
 const REVISION_BUMP_UNIT: usize = 1_000_000_000;
 
-/// Builds the pod that restores a snapshot for the first member. `former` is the number of clusters that the stack
+/// Builds the pod that restores a snapshot for the first member. `earlier_clusters` is the number of clusters that the stack
 /// has had so far, and determines how far the revision is bumped.
-pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
-    restore_pod_past_seen_revisions(stack, names, former, 0)
+pub fn restore_pod(stack: &Stack, names: &Names, earlier_clusters: usize) -> Object {
+    restore_pod_past_seen_revisions(stack, names, earlier_clusters, 0)
 }
 
 /// Like [`restore_pod`], but also bumps the revision past those that clients may have seen. `ahead` is the most that
 /// clients can be ahead of the snapshot, in revisions.
-pub fn restore_pod_past_seen_revisions(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
+pub fn restore_pod_past_seen_revisions(
+    stack: &Stack,
+    names: &Names,
+    earlier_clusters: usize,
+    ahead: usize,
+) -> Object {
     // Bumping the revision avoids reusing revisions that clients have seen. Marking them as compacted makes old
     // watches fail, so that clients read everything again. The snapshot may predate any earlier restore, so each
     // bump must exceed all earlier bumps combined.
-    let billions =
-        ((1 << former.clamp(1, 33)) - 1).max((ahead + REVISION_BUMP_UNIT / 2).div_ceil(REVISION_BUMP_UNIT));
+    let billions = ((1 << earlier_clusters.clamp(1, 33)) - 1)
+        .max((ahead + REVISION_BUMP_UNIT / 2).div_ceil(REVISION_BUMP_UNIT));
     restore_pod_with_flags(
         stack,
         names,

@@ -405,7 +405,7 @@ impl<'a> Locked<'a> {
         left: Result<Plan, String>,
     ) -> Result<Vec<String>, FailedCheck> {
         let left = left.map_err(|reason| FailedCheck { reason: reason.into(), details: Vec::new() })?;
-        if left.is_empty() && left.unread.is_empty() {
+        if left.is_empty() && left.failed_reads.is_empty() {
             if !plan.complete {
                 finished(&self.world, left.kept_accounts.clone())
                     .await
@@ -429,7 +429,7 @@ impl<'a> Locked<'a> {
             let planned = self.handle.plan(self.approved.file, &intent, &Caller::default()).await;
             let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
             let timeout = match &plan {
-                Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
+                Ok(plan) if plan.is_empty() && plan.failed_reads.is_empty() => Duration::ZERO,
                 Ok(plan) if only_sets_users(plan) => Duration::ZERO,
                 Ok(plan) if plan.is_applicable() => SETTLE_TIMEOUT,
                 _ => TRANSIENT_TIMEOUT,

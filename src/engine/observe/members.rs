@@ -48,7 +48,7 @@ pub async fn auth(
     let Members::Read(etcd_state) = members else { return Lookup::Absent };
     let manages_auth = live.journal.found().is_some_and(|journal| journal.manages_auth());
     // The auth setting determines whether a cluster can be adopted, and adoption preserves that setting.
-    let is_adopted = !live.former.is_absent() || !stack.inherited.is_nothing();
+    let is_adopted = !live.previous_owner.is_absent() || !stack.inherited.is_nothing();
     // The auth setting also determines whether members may stop verifying client certificates.
     let lacks_mutual_tls = stack.tls.clients != ClientTls::Mutual;
     // Someone might have enabled auth by hand, or restored data that has auth enabled. etcd could then reject the

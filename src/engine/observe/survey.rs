@@ -43,7 +43,7 @@ use crate::{
         object::{Kind, ObjectKey},
         source::SourceError,
     },
-    world::observed::{Former, Live, Lookup, Members, Observed},
+    world::observed::{Live, Lookup, Members, Observed, PreviousOwner},
 };
 
 /// The state of a single observation of a stack.
@@ -291,16 +291,21 @@ impl<'a> Survey<'a> {
             Read::Revisions => deferred_update(reader.controller_revisions(desired).await?, |to, value| {
                 to.live.revisions = value
             }),
-            Read::Former => {
+            Read::PreviousOwner => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(no_update()) };
-                deferred_update(reader.former(names, set).await, |to, value| to.live.former = value)
+                deferred_update(reader.previous_owner(names, set).await, |to, value| {
+                    to.live.previous_owner = value
+                })
             }
             Read::ReleaseBeforeAdoption => {
                 deferred_update(reader.release_before_adoption(names, live).await, |to, value| {
                     let Some((release, chart)) = value else { return };
-                    let known = to.live.former.found().cloned().unwrap_or_default();
-                    to.live.former =
-                        Lookup::Found(Former { release: Some(release), charts: [chart].into(), ..known })
+                    let known = to.live.previous_owner.found().cloned().unwrap_or_default();
+                    to.live.previous_owner = Lookup::Found(PreviousOwner {
+                        release: Some(release),
+                        charts: [chart].into(),
+                        ..known
+                    })
                 })
             }
             Read::SavedSnapshot | Read::SavedSnapshotThoroughly => {

@@ -31,7 +31,7 @@ impl Danger {
     pub fn of(plan: &Plan) -> Self {
         let has_cost = |wanted: fn(&Cost) -> bool| plan.steps.iter().flat_map(|step| &step.costs).any(wanted);
         match plan {
-            _ if !plan.unread.is_empty() => Danger::Error,
+            _ if !plan.failed_reads.is_empty() => Danger::Error,
             _ if !plan.blocked.is_empty() => Danger::Blocked,
             _ if has_cost(|cost| {
                 matches!(cost, Cost::DataLoss { .. } | Cost::Deletion { .. } | Cost::Rollback)

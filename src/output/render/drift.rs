@@ -57,7 +57,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         text += &format!("  {} {}  {}\n", style.mind("~"), escaped(key), style.mind("DUE FOR RENEWAL"));
         text += &style.line("      ", 6, format!("`apply` would {renewal}"));
     }
-    for reason in &drift.unread {
+    for reason in &drift.failed_reads {
         text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
     }
     let line = format!("Drift: {}. `plan` shows what `apply` would do about it.", format_totals(drift));
@@ -97,14 +97,14 @@ fn describe_field_manager(by: Option<&SetBy>) -> String {
 }
 
 fn format_totals(drift: &Drift) -> String {
-    let Drift { fields, gone, added, removed, access, unread, renewals } = drift;
+    let Drift { fields, gone, added, removed, access, failed_reads, renewals } = drift;
     let counts = [
         (fields.len(), "field", "changed"),
         (gone.len(), "object", "deleted"),
         (added.len() + removed.len(), "member", "added or removed"),
         (access.len(), "access setting", "changed"),
         (renewals.len(), "certificate", "due for renewal"),
-        (unread.len(), "read", "failed"),
+        (failed_reads.len(), "read", "failed"),
     ];
     let mut parts: Vec<String> = Vec::new();
     for (number, noun, verb) in counts {
@@ -127,7 +127,7 @@ pub fn drift_json(file: &str, stack: &str, since: &LastApply, drift: &Drift) -> 
         "gone": drift.gone.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "members_added": drift.added,
         "members_removed": drift.removed,
-        "diagnostics": drift.unread.iter().map(|reason| json!({
+        "diagnostics": drift.failed_reads.iter().map(|reason| json!({
             "severity": "error", "code": "plan::unread", "summary": reason, "detail": null,
         })).collect::<Vec<_>>(),
     });

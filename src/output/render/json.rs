@@ -62,8 +62,8 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         digest: plan.digest.as_ref().map(|digest| digest.0.clone()),
         basis: Some(plan.basis.clone()),
         applyable: plan.is_applicable() && missing.is_empty(),
-        complete: plan.unread.is_empty() && plan.complete,
-        errored: !plan.unread.is_empty(),
+        complete: plan.failed_reads.is_empty() && plan.complete,
+        errored: !plan.failed_reads.is_empty(),
         summary: Some(summary(plan, &deleted)),
         end: plan.resolved_intent.end,
         goes_on_with: unfinished.cloned(),
@@ -182,13 +182,13 @@ fn convert_check(check: &crate::plan::Check) -> Check {
 
 /// Returns an error for each failed read, each reason that blocks the plan, and each missing allowance.
 pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
-    let unread =
-        plan.unread.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
+    let failed_reads =
+        plan.failed_reads.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {
         let error = Diagnostic::error(code, reason, help.as_ref().map(Help::message));
         Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }
     });
-    let mut all: Vec<Diagnostic> = unread.chain(blocked).collect();
+    let mut all: Vec<Diagnostic> = failed_reads.chain(blocked).collect();
     let mut needs = |code: &str, flag: &str, what: String| {
         all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it").into())))
     };

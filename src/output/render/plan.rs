@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     plan::{self, Against, Allowances, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning, needed},
-    report::{self, Unfinished, in_numbers, short_name, unread},
+    report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},
         member::{Member, Role, quorum},
@@ -104,7 +104,7 @@ pub fn incomplete_plan_warning(plan: &Plan) -> Option<String> {
 
 /// Renders a plan for the terminal.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
-    let sections = if plan.is_empty() && plan.unread.is_empty() {
+    let sections = if plan.is_empty() && plan.failed_reads.is_empty() {
         let unmanaged = (view.detail >= Detail::Listed)
             .then(|| access(plan, style) + &foreign_fields_section(plan, style));
         vec![
@@ -319,7 +319,7 @@ pub(super) fn warning_lines(message: &Message, style: Style) -> String {
 fn blocked_section(plan: &Plan, style: Style) -> String {
     let mut text = String::new();
     let mark = style.bad("✗");
-    for reason in unread(plan) {
+    for reason in format_failed_reads(plan) {
         let _infallible = writeln!(text, "{}\n", style.wrap(&format!("{mark} "), 2, &reason));
     }
     text + &blockers(&plan.blocked, style)
@@ -351,7 +351,7 @@ pub(crate) fn blockers(all: &[plan::Blocked], style: Style) -> String {
 
 fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     if !plan.is_applicable() {
-        let reasons = count(plan.blocked.len() + unread(plan).len(), "reason");
+        let reasons = count(plan.blocked.len() + format_failed_reads(plan).len(), "reason");
         let line = match view.made_namespace {
             false => format!("for {reasons}. Nothing was changed."),
             true => format!("for {reasons}. The namespace was created; nothing else was changed."),

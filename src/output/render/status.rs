@@ -49,7 +49,7 @@ pub fn status(status: &ClusterStatus, target: &Target, metrics: Metrics, style: 
     for Fact { name, mark, words } in cluster_facts(status, style) {
         text += &style.line(&format!("{name:<14}{mark}"), 14, words);
     }
-    for reason in &status.unread {
+    for reason in &status.failed_reads {
         text += &style.line(&format!("{} ", style.bad("✗")), 2, reason);
     }
     text + &next_step(status, target, style).unwrap_or_default()

@@ -61,7 +61,7 @@ fn summarize_plan(plan: &Result<&Plan, Message>, allowances: &Allowances) -> Mes
         Ok(plan) => plan,
     };
     let reasons = reasons(plan);
-    let what = if plan.unread.is_empty() { "blocked" } else { "error" };
+    let what = if plan.failed_reads.is_empty() { "blocked" } else { "error" };
     let missing = allowances.missing(plan).flags();
     let backups = if plan.shortens_retention() { "; deletes backups" } else { "" };
     match reasons.as_slice() {

@@ -83,7 +83,7 @@ pub fn depends_on_unread_volumes(desired: &Desired, live: &Live) -> bool {
 /// Warns if the members could not be evicted once the stack file is applied.
 pub fn several_budgets_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     // Another budget blocks an adoption, with its own message.
-    if !live.former.is_absent() {
+    if !live.previous_owner.is_absent() {
         return None;
     }
     let labels = &desired.pod.body["metadata"]["labels"];

@@ -11,7 +11,7 @@ use crate::{
         ownership::{adopt, field_owner},
     },
     value::object::Object,
-    world::observed::{Conflict, DryRun, Unread},
+    world::observed::{Conflict, DryRun, FailedRead},
 };
 
 impl Comparison {
@@ -65,7 +65,9 @@ impl Comparison {
             }
             Some(DryRun::Exists) => {}
             Some(DryRun::Rejected { message, fields }) => self.block_rejected_object(object, message, fields),
-            Some(DryRun::Failed(reason)) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
+            Some(DryRun::Failed(reason)) => {
+                self.failed_reads.push(FailedRead::check(format!("`{key}`"), reason))
+            }
         }
         None
     }

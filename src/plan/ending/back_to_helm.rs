@@ -27,7 +27,7 @@ const UPGRADE_NOTE: &str =
 
 /// Returns the steps that make the previous tool recreate its StatefulSet.
 pub fn steps(names: &Names, live: &Live) -> Vec<Message> {
-    let Some(release) = live.former_helm_release() else {
+    let Some(release) = live.previous_helm_release() else {
         return vec![step_for_unread_release(names, live).into()];
     };
     let upgrade = upgrade_command(release, live);
@@ -46,7 +46,7 @@ pub fn steps(names: &Names, live: &Live) -> Vec<Message> {
 
 /// Warns against the revisions that the adoption has removed etcd from. Returns `None` if there are none.
 pub fn rollback_warning(names: &Names, live: &Live) -> Option<Warning> {
-    let release = live.former_helm_release().filter(|release| is_taken_out(release))?;
+    let release = live.previous_helm_release().filter(|release| is_taken_out(release))?;
     Some(WarningCode::HelmRollbackDeletesEtcd.warning(message!(
         "after going back, never roll Helm release `{name}` back to a revision that exists now (see \
          {history}). The adoption has removed etcd from all of them, so Helm would delete `{set}` and \
@@ -69,7 +69,7 @@ fn helm_command(release: &HelmRelease, verb: &str) -> Command {
 }
 
 fn upgrade_command(release: &HelmRelease, live: &Live) -> Command {
-    let charts = live.former.found().into_iter().flat_map(|former| &former.charts);
+    let charts = live.previous_owner.found().into_iter().flat_map(|owner| &owner.charts);
     let version = charts.filter_map(|chart| version_of(chart)).next().unwrap_or("VERSION");
     let version = version.replace('_', "+");
     helm_command(release, "upgrade").args(["CHART", "--version", &version, "--reuse-values"])

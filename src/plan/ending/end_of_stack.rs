@@ -19,7 +19,7 @@ use crate::{
     value::{message::message, object::Kind},
     world::{
         observed::{
-            Observed, Unread,
+            FailedRead, Observed,
             journal::{Ending, Run},
         },
         roster::Roster,
@@ -69,7 +69,8 @@ pub fn plan_blocked_by(
 fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) -> Draft {
     let live = &observed.live;
     let (check, missing) = check::check_permissions(&live.rights);
-    let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
+    let failed_reads =
+        live.objects.iter().filter_map(|(key, found)| FailedRead::of(format!("`{key}`"), found));
     let version = reported_version(observed).or_else(|| running_version(desired, live));
     Draft {
         // Prefer the running version to the stack file's, because it wrote the data that is kept.
@@ -78,7 +79,7 @@ fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) ->
         warnings: inventory::ignored_entries_warning(desired, live).into_iter().collect(),
         checks: vec![check],
         inventory: still_existing(&recorded_inventory(desired, live), live),
-        unread: unread.chain(compare::unread(observed)).collect(),
+        failed_reads: failed_reads.chain(compare::failed_reads(observed)).collect(),
         ..empty(desired, observed, &Roster::of(&desired.names, observed), now)
     }
 }

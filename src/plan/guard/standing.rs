@@ -12,7 +12,7 @@ use crate::{
         command::Command,
         message::{Message, message},
     },
-    world::observed::{Lookup, Unread, guard::is_guard},
+    world::observed::{FailedRead, Lookup, guard::is_guard},
 };
 
 /// Why a guard does not repair.
@@ -64,11 +64,11 @@ pub fn inactive_reason(
     let live = &observed.live;
     let names = &desired.names;
     let needed = [names.stateful_set(), names.bootstrap()];
-    let objects = needed.iter().filter_map(|key| Unread::of(format!("`{key}`"), live.objects.get(key)?));
-    if let Some(unread) =
-        compare::unread(observed).chain(objects).chain(Unread::of("the lock", &live.lease)).next()
+    let objects = needed.iter().filter_map(|key| FailedRead::of(format!("`{key}`"), live.objects.get(key)?));
+    if let Some(failed_read) =
+        compare::failed_reads(observed).chain(objects).chain(FailedRead::of("the lock", &live.lease)).next()
     {
-        return Some((Inactive::Unreadable, Some(message!("{unread}", unread))));
+        return Some((Inactive::Unreadable, Some(message!("{failed_read}", failed_read))));
     }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
         if matches!(&live.lease, Lookup::Found(holder) if holder.holds_lock_at(now) && !is_guard(&holder.identity))

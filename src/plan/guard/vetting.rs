@@ -35,7 +35,7 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
     };
     let forbidden_step = || plan.steps.iter().find(|step| !is_allowed(step));
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
-        .or_else(|| plan.unread.first().map(|unread| message!("{unread}", unread)))
+        .or_else(|| plan.failed_reads.first().map(|failed_read| message!("{failed_read}", failed_read)))
         .or_else(|| {
             forbidden_step()
                 .map(|step| message!("this step needs manual approval: {title}", title = step.title))

@@ -42,7 +42,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
     let context = request.context(Cluster { bootstrapped, recorded: recorded.ok().flatten(), restore: None });
     let mut comparison = request.compare(context);
     comparison.blocked.extend(access.blocked.iter().cloned());
-    comparison.unread.extend(access.unread.iter().cloned());
+    comparison.failed_reads.extend(access.failed_reads.iter().cloned());
     comparison.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut comparison);
     let inputs = Inputs::of(context, &comparison, snapshot);

@@ -62,9 +62,16 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     }
     // Certificates may be renewed in the middle of another repair, which stays unfinished.
     plan.complete &= context.resolved_intent.repairs.keys().all(|repair| scope.has(*repair));
-    let Comparison { changes, blocked, unread, .. } = comparison;
+    let Comparison { changes, blocked, failed_reads, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
-    Draft { changes, blocked, unread, inventory, resolved_intent: context.resolved_intent.clone(), ..plan }
+    Draft {
+        changes,
+        blocked,
+        failed_reads,
+        inventory,
+        resolved_intent: context.resolved_intent.clone(),
+        ..plan
+    }
 }
 
 /// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished

@@ -25,7 +25,7 @@ use crate::{
     },
     value::{member::Id, object::ObjectKey},
     world::{
-        observed::{Observed, ResolvedIntent, Unread, journal::Restored},
+        observed::{FailedRead, Observed, ResolvedIntent, journal::Restored},
         roster::Roster,
     },
 };
@@ -103,7 +103,9 @@ impl<'a> Request<'a> {
         comparison.warnings.extend(self.warnings.clone());
         comparison.blocked.extend(self.unresolved.iter().cloned());
         comparison.blocked.extend(fit::trust_mismatch_blocker(context));
-        comparison.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
+        comparison
+            .failed_reads
+            .extend(FailedRead::of("the other tool's objects", &self.observed.live.previous_owner));
         comparison
     }
 
@@ -178,9 +180,10 @@ impl Parts<'_> {
         let PlanContext { desired, observed, roster, resolved_intent, .. } = context;
         let Moves { voters, can_lose, complete, .. } = members;
         let steps = order::steps(&inputs, &access, around, &members.moves);
-        let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, template, .. } =
-            found;
-        let is_idle = steps.is_empty() && changes.is_empty() && blocked.is_empty() && unread.is_empty();
+        let Comparison {
+            mut changes, mut unchanged, mut blocked, failed_reads, mut warnings, template, ..
+        } = found;
+        let is_idle = steps.is_empty() && changes.is_empty() && blocked.is_empty() && failed_reads.is_empty();
         let mut checks = Vec::new();
         if !is_idle {
             let failed;
@@ -227,7 +230,7 @@ impl Parts<'_> {
                 && !desired.postpones_peer_tls,
             voters,
             can_lose,
-            unread,
+            failed_reads,
             ..empty(desired, observed, roster, context.now)
         };
         backup_pvc::check(&mut plan, desired, &observed.live);

@@ -135,7 +135,7 @@ fn check_for_other_budgets_adds_no_round_trip_to_a_plan_without_changes() {
     let now = observed.live.journal.found().and_then(|journal| journal.run.as_ref()).unwrap().started_at;
     let mut plan = plan(PlanInputs::new(desired, observed, intent, now)).into_draft();
     plan.warnings.retain(|warning| warning.code == WarningCode::SeveralBudgets);
-    assert_eq!((plan.is_empty(), plan.unread.len(), plan.warnings.len()), (true, 0, 1), "{plan:?}");
+    assert_eq!((plan.is_empty(), plan.failed_reads.len(), plan.warnings.len()), (true, 0, 1), "{plan:?}");
     let later_rounds = reads::missing_reads(&plan, intent, desired, observed, &reads::Reads::new());
     assert_eq!(later_rounds, reads::Reads::new());
 }

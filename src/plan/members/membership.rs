@@ -20,7 +20,7 @@ use crate::{
         trust::{lost_ca, revocation, rotation},
     },
     value::{certificate::Side, data_directory, field::Path, object::Object},
-    world::observed::Unread,
+    world::observed::FailedRead,
 };
 
 /// The planned changes to the members.
@@ -41,16 +41,16 @@ pub struct Moves {
 pub struct MemberFindings {
     changes: Vec<Change>,
     blocked: Vec<Blocked>,
-    unread: Option<Unread>,
+    failed_read: Option<FailedRead>,
     warnings: Vec<Warning>,
 }
 
 impl MemberFindings {
     pub fn add_to(self, found: &mut Comparison) {
-        let MemberFindings { changes, blocked, unread, warnings } = self;
+        let MemberFindings { changes, blocked, failed_read, warnings } = self;
         found.changes.extend(changes);
         found.blocked.extend(blocked);
-        found.unread.extend(unread);
+        found.failed_reads.extend(failed_read);
         found.warnings.extend(warnings);
     }
 }
@@ -84,7 +84,7 @@ pub struct DraftMoves<'a> {
     moves: Vec<Moved>,
     /// Set if planning hit the limit on the number of moves.
     too_many_moves: Option<Blocked>,
-    unread: Option<Unread>,
+    failed_read: Option<FailedRead>,
 }
 
 impl<'a> DraftMoves<'a> {
@@ -96,9 +96,10 @@ impl<'a> DraftMoves<'a> {
         found: &'a Comparison,
         must_answer: bool,
     ) -> Self {
-        let unread = compare::member_query_failure(context.observed, must_answer);
-        let is_read = unread.is_none() && found.unread.is_empty();
-        let mut draft = DraftMoves { context, state, found, moves: Vec::new(), too_many_moves: None, unread };
+        let failed_read = compare::member_query_failure(context.observed, must_answer);
+        let is_read = failed_read.is_none() && found.failed_reads.is_empty();
+        let mut draft =
+            DraftMoves { context, state, found, moves: Vec::new(), too_many_moves: None, failed_read };
         if let Some(state) = state.known()
             && is_read
             && !facts::is_namespace_terminating(context.desired, &context.observed.live)
@@ -138,7 +139,7 @@ impl<'a> DraftMoves<'a> {
         } else {
             findings.blocked.extend_from_slice(self.state.reasons());
         }
-        let DraftMoves { found, moves, too_many_moves, unread, .. } = self;
+        let DraftMoves { found, moves, too_many_moves, failed_read, .. } = self;
         findings.blocked.extend(too_many_moves.into_iter().chain(reasons));
         // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
         let too_few = blocked_by_unadopted_stateful_set(context, &moves);
@@ -148,7 +149,10 @@ impl<'a> DraftMoves<'a> {
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
         findings.warnings.extend(no_fault_tolerance_warning(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
-        (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, MemberFindings { unread, ..findings })
+        (
+            Moves { moves, voters, can_lose, complete, to_return: 0..0 },
+            MemberFindings { failed_read, ..findings },
+        )
     }
 
     /// Warns about a member that has not responded since its pod changed. Returns `None` if the plan restarts that
@@ -171,7 +175,7 @@ impl<'a> DraftMoves<'a> {
                     .unwrap_or_else(|| WarningCode::CertificatesNeeded.warning(CERTIFICATES_NEEDED_WARNING))
             }),
         });
-        warnings.extend(adopt_cluster::former_owners::warnings(context));
+        warnings.extend(adopt_cluster::previous_owners::warnings(context));
         warnings.extend(
             adopt_cluster::dropped_pod_settings_warning(context)
                 .into_iter()

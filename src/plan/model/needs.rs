@@ -249,6 +249,6 @@ impl Draft {
 
     /// Returns true if all of the plan's inputs could be read and nothing blocks it.
     pub fn is_applicable(&self) -> bool {
-        self.blocked.is_empty() && self.unread.is_empty()
+        self.blocked.is_empty() && self.failed_reads.is_empty()
     }
 }

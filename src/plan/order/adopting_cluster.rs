@@ -4,7 +4,7 @@ use super::Inputs;
 use crate::{
     plan::{
         Action, Precondition, Step,
-        ownership::adopt_cluster::{self, addresses, former_owners},
+        ownership::adopt_cluster::{self, addresses, previous_owners},
     },
     world::rules::stop_hooks,
 };
@@ -27,7 +27,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
         steps.push(record.requires([Precondition::VotersHealthy]));
     }
     if theirs.is_some() {
-        steps.extend(former_owners::detach_from_helm_step(live));
+        steps.extend(previous_owners::detach_from_helm_step(live));
     }
     steps.extend(disable_prestop_hooks_step(inputs));
     steps

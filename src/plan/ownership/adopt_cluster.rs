@@ -38,8 +38,8 @@ use crate::{
 
 pub mod addresses;
 mod data_location;
-pub mod former_owners;
 mod parent_charts;
+pub mod previous_owners;
 pub(in crate::plan) mod process_user;
 mod refusals;
 mod running_options;

@@ -31,7 +31,7 @@ use crate::{
         member::{Id, Member},
         object::{Kind, NOT_SHOWN, Object, ObjectKey},
     },
-    world::observed::{DryRun, Lookup, Members, Observed, Unread, journal::RecordedMember},
+    world::observed::{DryRun, FailedRead, Lookup, Members, Observed, journal::RecordedMember},
 };
 
 /// The differences between the cluster and the last applied configuration.
@@ -49,7 +49,7 @@ pub struct Drift {
     /// or has no verb if someone else has added the role or user.
     pub access: Vec<AccessChange>,
     /// Descriptions of anything that could not be checked.
-    pub unread: Vec<String>,
+    pub failed_reads: Vec<String>,
     /// The result of [`due_renewals`](crate::plan::due_renewals()). Only `plan --drift` fills this in. A renewal is
     /// nobody's change, so it does not count as a difference.
     pub renewals: BTreeMap<ObjectKey, String>,
@@ -102,7 +102,7 @@ impl Drift {
 
     /// Returns true if everything could be checked, nothing differs and no certificate is due.
     pub fn is_none(&self) -> bool {
-        self.count() == 0 && self.unread.is_empty() && self.renewals.is_empty()
+        self.count() == 0 && self.failed_reads.is_empty() && self.renewals.is_empty()
     }
 }
 
@@ -131,7 +131,7 @@ impl Drift {
         let live = match observed.live.objects.get(key) {
             Some(Lookup::Found(live)) => live,
             Some(Lookup::Failed(reason)) => {
-                return self.unread.push(Unread::read(format!("`{key}`"), reason).to_string());
+                return self.failed_reads.push(FailedRead::read(format!("`{key}`"), reason).to_string());
             }
             // An object only counts as deleted if a run recorded creating it.
             Some(Lookup::Absent) | None if recorded_inventory(applied, &observed.live).uid(key).is_none() => {
@@ -144,7 +144,9 @@ impl Drift {
             return;
         }
         let Some(stored) = observed.dry_runs.get(key).and_then(DryRun::stored) else {
-            return self.unread.push(format!("`{key}` could not be compared: the API server rejects it"));
+            return self
+                .failed_reads
+                .push(format!("`{key}` could not be compared: the API server rejects it"));
         };
         let mut wanted = stored.body.clone();
         if *key == applied.names.bootstrap() {
@@ -231,7 +233,9 @@ impl Drift {
     fn check_bindings(&mut self, applied: &Desired, observed: &Observed) {
         for (key, _) in bindings::written_secret_states(applied, &observed.live) {
             match &observed.live.bound[&key] {
-                Err(reason) => self.unread.push(Unread::read(format!("`{key}`"), reason).to_string()),
+                Err(reason) => {
+                    self.failed_reads.push(FailedRead::read(format!("`{key}`"), reason).to_string())
+                }
                 Ok(bound) if bound.is_current => {}
                 Ok(bound) if !bound.exists => self.gone.push(key),
                 Ok(_) => {
@@ -253,16 +257,16 @@ impl Drift {
         let changed = found.shown.into_iter().filter(|change| change.verb.is_some());
         self.access.extend(changed.filter(|change| !found.precautions.contains(&change.of)));
         self.access.extend(found.appeared);
-        self.unread.extend(found.unread.iter().map(ToString::to_string));
+        self.failed_reads.extend(found.failed_reads.iter().map(ToString::to_string));
     }
 
     fn check_members(&mut self, observed: &Observed) {
         let Some(journal) = observed.live.journal.found() else { return };
         let listed = match &observed.members {
             Members::Read(etcd_state) => &etcd_state.membership.members,
-            Members::NotRunning => return self.unread.push("no member is running".to_owned()),
+            Members::NotRunning => return self.failed_reads.push("no member is running".to_owned()),
             Members::Failed(reason) => {
-                return self.unread.push(Unread::members(reason).to_string());
+                return self.failed_reads.push(FailedRead::members(reason).to_string());
             }
         };
         let recorded: Vec<Id> = journal.members.values().map(|RecordedMember { id, .. }| *id).collect();

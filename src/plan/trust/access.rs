@@ -19,7 +19,7 @@ use crate::{
     plan::{Blocked, Intent, Step, Verb, Warning, model::facts::certificate_in},
     value::access::{Auth, ROOT, User},
     world::observed::{
-        EtcdState, Journal, Live, Lookup, Members, Observed, Unread,
+        EtcdState, FailedRead, Journal, Live, Lookup, Members, Observed,
         journal::{Account, Made},
     },
 };
@@ -109,7 +109,7 @@ pub struct Changes {
     /// Warnings to show with the plan.
     pub warnings: Vec<Warning>,
     /// The reads that failed.
-    pub unread: Vec<Unread>,
+    pub failed_reads: Vec<FailedRead>,
     /// Whether the changes are deferred to the next plan, for example because etcd cannot be queried yet.
     pub later: bool,
 }
@@ -204,7 +204,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             changes.add_steps(edits, enable);
         }
         Ok(None) => changes.later = true,
-        Err(unread) => changes.unread.push(unread),
+        Err(failed_read) => changes.failed_reads.push(failed_read),
     }
     changes
 }
@@ -237,13 +237,13 @@ fn is_managed(desired: &Desired, live: &Live) -> bool {
 ///
 /// Returns `None` if etcd cannot be queried yet: no member is running, there is no quorum, or the operator
 /// certificate has yet to be reissued for `root`.
-fn live_auth(desired: &Desired, observed: &Observed, cluster: Cluster) -> Result<Option<Auth>, Unread> {
+fn live_auth(desired: &Desired, observed: &Observed, cluster: Cluster) -> Result<Option<Auth>, FailedRead> {
     let operator = certificate_in(&observed.live, &desired.names.operator_secret());
     let is_root = operator.is_none_or(|facts| facts.subject == ROOT);
     match &observed.members {
         Members::Read(EtcdState { auth: Lookup::Found(auth), .. }) => Ok(Some(auth.clone())),
         Members::Read(EtcdState { auth: Lookup::Failed(reason), .. }) if is_root => {
-            Err(Unread::read("the list of users and roles", reason))
+            Err(FailedRead::read("the list of users and roles", reason))
         }
         // This happens with a recording of a stack that did not manage users and roles.
         Members::Read(EtcdState { auth: Lookup::Absent, linearizable: true, .. }) => {

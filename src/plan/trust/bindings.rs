@@ -21,7 +21,7 @@ use crate::{
         message::{Message, message},
         object::{Kind, Named, ObjectKey},
     },
-    world::observed::{Live, Lookup, Unread},
+    world::observed::{FailedRead, Live, Lookup},
 };
 
 /// Returns the bindings in the stack file, plus the copies left over from earlier versions of the file.
@@ -88,7 +88,7 @@ pub fn written_secret_states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, 
 pub(crate) fn lacks_permission(live: &Live, key: &ObjectKey) -> bool {
     match live.bound.get(key) {
         Some(Err(why) | Ok(Bound { refusal: Some(why), is_taken: false, .. })) => {
-            Unread::read(key, why).is_forbidden()
+            FailedRead::read(key, why).is_forbidden()
         }
         Some(Ok(_)) | None => false,
     }

@@ -46,7 +46,7 @@ fn is_cluster_not_created(plan: &Plan, desired: &Desired, observed: &Observed) -
     let live = &observed.live;
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
     let has_no_members = observed.members == Members::NotRunning;
-    absent && has_no_members && plan.unread.is_empty() && !has_cluster_record_or_data(desired, live)
+    absent && has_no_members && plan.failed_reads.is_empty() && !has_cluster_record_or_data(desired, live)
 }
 
 /// If there is neither a StatefulSet nor a known cluster, returns the PVCs that might still hold data. The first

@@ -54,10 +54,10 @@ pub fn check_client_path(
              `network.allow_clients`"
         ),
     };
-    // `unread` describes a failed read that might otherwise have revealed a problem at this stage.
-    let needs_probe_with = |unread: Option<String>| {
-        let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
-        Verdict::not_checked(message!("{how_to_check}{unread}", how_to_check, unread))
+    // `failed_read` describes a failed read that might otherwise have revealed a problem at this stage.
+    let needs_probe_with = |failed_read: Option<String>| {
+        let failed_read = failed_read.map(|what| format!("; {what}")).unwrap_or_default();
+        Verdict::not_checked(message!("{how_to_check}{failed_read}", how_to_check, failed_read))
     };
     let needs_probe = || needs_probe_with(None);
     let policies = if desired.application_namespaces().is_empty() {

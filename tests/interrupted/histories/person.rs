@@ -419,7 +419,7 @@ impl Person {
             self.diary.push(format!(
                 "  blocked: {:?} {:?}",
                 plan.blocked.first().map(|it| (&it.reason, &it.help)),
-                plan.unread
+                plan.failed_reads
             ));
             self.require_no_circle(intent, &plan)?;
             return Ok(false);

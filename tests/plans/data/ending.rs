@@ -508,7 +508,7 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
     let plan = world.plan();
     let issues = plan.steps.iter().flat_map(|step| &step.actions);
     let issued = issues.filter(|action| matches!(action, Action::Issue { ca: Some(_), .. })).count();
-    assert_eq!((issued, plan.blocked.as_slice(), plan.unread.as_slice()), (3, &[][..], &[][..]));
+    assert_eq!((issued, plan.blocked.as_slice(), plan.failed_reads.as_slice()), (3, &[][..], &[][..]));
     assert!(plan.needs().data_loss.is_empty());
 }
 

@@ -23,7 +23,7 @@ use crate::{
     members::{in_pods, restarting, scheduling, upgrading},
     objects::{earlier_defaults, gone, meshes, pruned, quotas, remade},
     ownership::{
-        adopting_clusters::{INHERITED, former_owners, theirs},
+        adopting_clusters::{INHERITED, previous_owners, theirs},
         owned, tolerated,
     },
     trust::{access, certificates, modes},
@@ -80,7 +80,7 @@ table! { plans, compare_plan,
     promote_learner: Live(with(World::bootstrapped(), |world| world.listed()[2].role = Role::Learner)),
     recreate_stateful_set: Live(gone::destroyed()),
     adopt_cluster: Live(theirs()),
-    adopt_subchart: Live(former_owners::owned_by(None, None, Some(former_owners::parent(true)))),
+    adopt_subchart: Live(previous_owners::owned_by(None, None, Some(previous_owners::parent(true)))),
     move_in: Live(moving::moving("")),
 
     restore_snapshot: Live(asking(World::bootstrapped(), |intent| intent.restore = snapshot())),

@@ -526,7 +526,7 @@ pub fn reasons(plan: &Plan) -> Vec<(&str, &str)> {
 pub fn stops(world: &World, code: &str, reason: &str) {
     let plan = world.plan();
     assert_eq!(reasons(&plan), [(code, reason)]);
-    assert_eq!(plan.unread, []);
+    assert_eq!(plan.failed_reads, []);
     let moves: Vec<&str> =
         plan.steps.iter().filter(|step| is_move(step)).map(|step| step.title.as_str()).collect();
     assert_eq!(moves, Vec::<&str>::new());

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Intent, PlanInputs, plan},
-    world::observed::{DryRun, Journal, Lookup, Members, Pvc, Unread, journal::BootstrapRecord},
+    world::observed::{DryRun, FailedRead, Journal, Lookup, Members, Pvc, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -218,7 +218,7 @@ fn unreadable_journal_is_not_treated_as_absent() {
     let mut world = World::with_namespace();
     world.live.journal = Lookup::Failed("forbidden".into());
     let plan = world.plan();
-    assert_eq!(plan.unread, [Unread::read("the journal", "forbidden")]);
+    assert_eq!(plan.failed_reads, [FailedRead::read("the journal", "forbidden")]);
     assert_eq!((plan.digest.clone(), plan.voters.after), (None, 0));
 }
 

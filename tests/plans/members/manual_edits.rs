@@ -42,7 +42,7 @@ fn manual_scale_down_is_reverted_only_with_the_take_flag_for_replicas() {
         assert_eq!(texts[..3], ["3", replicas.to_string().as_str(), set_by]);
         take_replicas(&mut world);
         let plan = world.plan();
-        assert!(plan.is_applicable(), "{:?} {:?}", plan.blocked, plan.unread);
+        assert!(plan.is_applicable(), "{:?} {:?}", plan.blocked, plan.failed_reads);
         assert!(
             titles(&plan)[0].starts_with(&format!("replicas {replicas} -> 3: bring orders-")),
             "{:?}",

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     desired::CLUSTER_ID,
     value::member::{Alarm, Id, Member, Role},
-    world::observed::{Lookup, Members, PodProblem, Unread},
+    world::observed::{FailedRead, Lookup, Members, PodProblem},
 };
 use serde_json::json;
 
@@ -275,7 +275,7 @@ fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
     let mut world = World::bootstrapped();
     world.members = Members::Failed("connection refused".into());
     let plan = world.plan();
-    assert_eq!(plan.unread, [Unread::members("connection refused")]);
+    assert_eq!(plan.failed_reads, [FailedRead::members("connection refused")]);
     assert_eq!((plan.digest.clone(), plan.steps.len()), (None, 0));
 }
 

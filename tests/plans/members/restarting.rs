@@ -159,7 +159,7 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     let mut world = World::wanting(QUOTA);
     world.members = Members::Failed("the operator's Secret may not be read".into());
     let plan = world.plan();
-    assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest.clone()), (1, 0, None));
+    assert_eq!((plan.failed_reads.len(), plan.restarts().len(), plan.digest.clone()), (1, 0, None));
 }
 
 /// A cluster of one or two members whose last member is down, as seen by an identity that cannot list nodes.
@@ -190,7 +190,7 @@ fn member_on_an_unread_node_is_restarted_without_quorum_only_if_its_kubelet_resp
         for evidence in [&has_log, &is_waiting] {
             let plan = small_cluster_without_nodes(members, evidence.clone()).unchecked_plan();
             assert_eq!(titles(&plan), ["apply StatefulSet/etcd-orders/orders", &restart], "{evidence:?}");
-            assert!(plan.is_applicable(), "{:?} {:?}", plan.blocked, plan.unread);
+            assert!(plan.is_applicable(), "{:?} {:?}", plan.blocked, plan.failed_reads);
         }
         let plan = small_cluster_without_nodes(members, Evidence::default()).unchecked_plan();
         assert!(plan.restarts().is_empty(), "{:?}", titles(&plan));

@@ -137,8 +137,8 @@ fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
         let mut world = World::wanting("[cluster]\nmembers = 5\n");
         change(&mut world);
         let plan = world.plan();
-        let unread: Vec<String> = plan.unread.iter().map(ToString::to_string).collect();
-        assert_eq!(unread, [format!("{words}: forbidden")]);
+        let failed_reads: Vec<String> = plan.failed_reads.iter().map(ToString::to_string).collect();
+        assert_eq!(failed_reads, [format!("{words}: forbidden")]);
         assert_eq!((plan.digest.clone(), plan.voters.after), (None, 3));
     }
 }

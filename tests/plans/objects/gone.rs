@@ -70,7 +70,9 @@ fn members_are_identified_by_pvc_annotations_when_the_journal_is_deleted() {
     assert!(plan.needs().data_loss.is_empty());
     let mut unread = forgotten();
     unread.live.journal = Lookup::Failed("forbidden".into());
-    assert!(unread.plan().steps.iter().all(|step| step.tally.is_none()) && !unread.plan().unread.is_empty());
+    assert!(
+        unread.plan().steps.iter().all(|step| step.tally.is_none()) && !unread.plan().failed_reads.is_empty()
+    );
     assert!(!unread.plan().warning_texts().iter().any(|warning| warning.contains("deleted")));
 }
 

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member::{Alarm, Id, Role},
     },
     world::observed::{
-        Former, HelmRelease, Journal, Lookup, Members, Needs, StopHook,
+        HelmRelease, Journal, Lookup, Members, Needs, PreviousOwner, StopHook,
         journal::{Adopted, Ending, Replaced, ResolvedIntent},
     },
 };
@@ -24,9 +24,9 @@ use crate::harness::{
 
 mod addresses;
 mod bitnami;
-pub mod former_owners;
 mod helm;
 mod options;
+pub mod previous_owners;
 
 pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
                          client_service = \"orders-client\"\nclaim = \"datadir\"\n\
@@ -93,12 +93,12 @@ pub fn etcd(world: &mut World) -> &mut Value {
 }
 
 /// A Helm release that runs the cluster, and these programs.
-fn helm(others: &[&str]) -> Lookup<Former> {
+fn helm(others: &[&str]) -> Lookup<PreviousOwner> {
     let runs = others.iter().map(|one| (*one).to_owned()).collect();
     let [name, namespace] = ["shop", "etcd-orders"].map(str::to_owned);
-    Lookup::Found(Former {
+    Lookup::Found(PreviousOwner {
         release: Some(HelmRelease { name, namespace, runs, part: None }),
-        ..Former::default()
+        ..PreviousOwner::default()
     })
 }
 
@@ -109,7 +109,7 @@ fn hook(needs: Option<Needs>) -> StopHook {
 #[test]
 fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     let mut world = theirs();
-    world.live.former = helm(&[]);
+    world.live.previous_owner = helm(&[]);
     let plan = world.unblocked_plan();
     let first = [
         "save a snapshot and verify it",
@@ -178,7 +178,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
         ),
         (
             &|world| {
-                world.live.former = helm(&["deployments/web"]);
+                world.live.previous_owner = helm(&["deployments/web"]);
             },
             "Helm release `shop` also runs deployments/web, and this tool cannot remove etcd's objects from the release's manifest",
         ),
@@ -270,7 +270,7 @@ fn adopting_a_cluster_again_repeats_the_snapshot_and_the_checks() {
     let mut world = theirs();
     world.pvcs().iter_mut().for_each(|pvc| pvc.cluster_id = Some(crate::harness::worlds::CLUSTER));
     assert_eq!(titles(&world.plan())[0], "save a snapshot and verify it");
-    world.live.former = helm(&["deployments/web"]);
+    world.live.previous_owner = helm(&["deployments/web"]);
     assert_eq!(codes(&world.plan()), ["plan::adopt_cluster"]);
 }
 

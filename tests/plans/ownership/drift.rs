@@ -111,7 +111,7 @@ fn drift_reports_deleted_objects_and_added_or_removed_members() {
     assert_eq!((drift.added, drift.removed), (vec![stranger], vec!["orders-1".to_owned()]));
 
     world.members = Members::Failed("no route".into());
-    assert_eq!(drift_of(&world).unread, ["the members cannot be queried: no route"]);
+    assert_eq!(drift_of(&world).failed_reads, ["the members cannot be queried: no route"]);
 }
 
 #[test]

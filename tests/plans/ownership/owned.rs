@@ -109,7 +109,7 @@ fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
                    maxUnavailable cannot be both set";
     assert_eq!(reasons(&plan), [("plan::refused", refused)]);
     let plan = plan_with(DryRun::Failed("the API server did not answer within 20 s".into()));
-    assert_eq!((plan.unread.len(), plan.digest.clone()), (1, None));
+    assert_eq!((plan.failed_reads.len(), plan.digest.clone()), (1, None));
 }
 
 #[test]

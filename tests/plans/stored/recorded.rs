@@ -114,7 +114,7 @@ fn needs_more_than_is_recorded(world: &World) -> bool {
         || chosen
         || nodes.any(|node| node.traits != Some(Traits::default()))
         || !world.live.volumes.is_absent()
-        || world.live.former.found().is_some_and(|former| !former.pvcs_without_fs_group.is_empty())
+        || world.live.previous_owner.found().is_some_and(|owner| !owner.pvcs_without_fs_group.is_empty())
     {
         return true;
     }

@@ -103,7 +103,7 @@ fn shown(plan: &Plan) -> Vec<(String, Option<Verb>, String)> {
 
 /// Whether there is nothing to do and nothing to report.
 fn is_quiet(plan: &Plan) -> bool {
-    plan.is_empty() && plan.warnings.is_empty() && plan.unread.is_empty()
+    plan.is_empty() && plan.warnings.is_empty() && plan.failed_reads.is_empty()
 }
 
 #[test]
@@ -309,7 +309,7 @@ fn missing_password_secret_for_a_new_user_blocks_the_plan() {
     }
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Failed("forbidden".into()));
     let plan = world.plan();
-    assert!(!plan.is_applicable() && codes(&plan).is_empty(), "{:?}", plan.unread);
+    assert!(!plan.is_applicable() && codes(&plan).is_empty(), "{:?}", plan.failed_reads);
 }
 
 #[test]
@@ -407,7 +407,7 @@ fn operator_certificate_that_etcd_rejects_is_reissued_first() {
     world.certificate(&operator).subject = "app".into();
     world.etcd_state().auth = Lookup::Failed("refused: permission denied".into());
     let plan = world.plan();
-    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.unread);
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.failed_reads);
     assert_eq!(
         titles(&plan),
         ["renew 1 certificate: members load them at the next TLS handshake, without a restart"]

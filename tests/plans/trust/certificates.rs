@@ -11,7 +11,7 @@ use etcdctl_stack::{
         object::ObjectKey,
     },
     world::observed::{
-        Conflict, Journal, Lookup, Members, Pvc, SecretFacts, Unread, journal::BootstrapRecord,
+        Conflict, FailedRead, Journal, Lookup, Members, Pvc, SecretFacts, journal::BootstrapRecord,
     },
 };
 use serde_json::{Value, json};
@@ -447,7 +447,7 @@ fn only_certificates(plan: &Plan, reason: IssueReason) {
     let title = if reason == IssueReason::Missing { "issue 1 certificate" } else { RENEW_ONE };
     assert_eq!(issues(plan).into_iter().map(|(_, reason)| reason).collect::<Vec<_>>(), [reason]);
     assert_eq!((titles(plan), plan.warning_texts().as_slice()), (vec![title], &[CUT_OFF.to_owned()][..]));
-    assert!(plan.is_applicable() && plan.digest.is_some(), "{:?} {:?}", plan.blocked, plan.unread);
+    assert!(plan.is_applicable() && plan.digest.is_some(), "{:?} {:?}", plan.blocked, plan.failed_reads);
 }
 
 #[test]
@@ -504,10 +504,10 @@ fn unrelated_certificate_renewal_does_not_hide_unreachable_members() {
     world.members = Members::Failed("connection refused".into());
     let key = world.desired.names.operator_secret();
     world.certificate(&key).not_after = days(5);
-    assert_eq!(world.plan().unread, [Unread::members("connection refused")]);
+    assert_eq!(world.plan().failed_reads, [FailedRead::members("connection refused")]);
     // A user's certificate is not needed to ask members.
     world.desired = stack("[[tls.users]]\nname = \"app\"\nsecret = \"orders-user-app\"\n");
-    assert_eq!(world.plan().unread, [Unread::members("connection refused")]);
+    assert_eq!(world.plan().failed_reads, [FailedRead::members("connection refused")]);
 }
 
 #[test]
@@ -561,5 +561,10 @@ fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
             "record the cluster ID; from now on it can never be bootstrapped again",
         ]
     );
-    assert!(plan.is_applicable() && plan.needs().downtime.is_empty(), "{:?} {:?}", plan.blocked, plan.unread);
+    assert!(
+        plan.is_applicable() && plan.needs().downtime.is_empty(),
+        "{:?} {:?}",
+        plan.blocked,
+        plan.failed_reads
+    );
 }

@@ -23,7 +23,7 @@ use crate::{
     },
     output::render::when,
     plan::{Caller, Help, backup_test, destination::Database, helm},
-    report::{unfinished, unread},
+    report::{format_failed_reads, unfinished},
     stack::helm::{IN_JOBS, Release},
     value::{
         command::Command,
@@ -165,7 +165,7 @@ async fn explain_failure(
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
     let live = &observed.live;
-    let mut reasons = Vec::from_iter(unread(&plan).into_iter().map(Message::from));
+    let mut reasons = Vec::from_iter(format_failed_reads(&plan).into_iter().map(Message::from));
     for blocked in &plan.blocked {
         reasons.push(blocked.reason.clone());
         reasons.extend(blocked.help.as_ref().map(Help::message));

@@ -142,7 +142,7 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
     let problems: Vec<Message> = collect_problems(status)
         .into_iter()
         .flat_map(|(problem, evidence)| std::iter::once(problem).chain(evidence))
-        .chain(status.unread.iter().map(Message::from))
+        .chain(status.failed_reads.iter().map(Message::from))
         .collect();
     let warnings: Vec<Message> = status.notes.iter().chain(&status.attention).cloned().collect();
     let about: Vec<String> = [context, Some(format!("namespace {}", status.namespace))]

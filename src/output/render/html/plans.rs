@@ -18,7 +18,7 @@ use crate::{
         },
     },
     plan::{Blocked, Change, Plan, Verb, needed},
-    report::{in_numbers, unread},
+    report::{format_failed_reads, in_numbers},
     value::message::{Message, message},
 };
 
@@ -78,8 +78,8 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
         Some(help) => message!("{reason}; {help}", reason = blocked.reason, help = help.message()),
         None => blocked.reason.clone(),
     };
-    let unread = unread(plan).into_iter().map(Message::from);
-    let reasons: Vec<Message> = plan.blocked.iter().map(with_help).chain(unread).collect();
+    let failed_reads = format_failed_reads(plan).into_iter().map(Message::from);
+    let reasons: Vec<Message> = plan.blocked.iter().map(with_help).chain(failed_reads).collect();
     let warnings = plan.warnings.iter().map(|warning| warning.message.clone());
     let warnings: Vec<Message> = warnings.chain(incomplete_plan_warning(plan).map(Message::from)).collect();
     let deleted_pvcs: Vec<Message> =

@@ -7,7 +7,7 @@ use super::escape::{code, fenced_block, truncate_chars, words};
 use crate::{
     output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
     plan::{Blocked, Fact, Plan, Step, Tally, Warning, needed},
-    report::unread,
+    report::format_failed_reads,
     value::message::Message,
 };
 
@@ -145,9 +145,9 @@ pub fn blocked_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> Str
     if plan.is_applicable() {
         return String::new();
     }
-    let unread = unread(plan);
-    let total = count(plan.blocked.len() + unread.len(), "reason");
-    let reasons = unread.iter().map(words).chain(plan.blocked.iter().map(format_blocked_reason));
+    let failed_reads = format_failed_reads(plan);
+    let total = count(plan.blocked.len() + failed_reads.len(), "reason");
+    let reasons = failed_reads.iter().map(words).chain(plan.blocked.iter().map(format_blocked_reason));
     let headline = format!("**Blocked for {total}.** Nothing was changed.");
     alert(style, Severity::Caution, Some(headline), &truncate_list(reasons.collect(), max_items))
 }

@@ -80,7 +80,7 @@ pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
 
 /// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
 fn has_nothing_to_report(plan_with_status: &PlanWithStatus<'_>, plan: &Plan) -> bool {
-    plan_with_status.news.is_none() && plan.is_empty() && plan.unread.is_empty()
+    plan_with_status.news.is_none() && plan.is_empty() && plan.failed_reads.is_empty()
 }
 
 impl Page<'_> {

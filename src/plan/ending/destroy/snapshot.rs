@@ -13,7 +13,7 @@ use crate::{
     },
     world::{
         observed::{
-            EtcdState, Lookup, Unread,
+            EtcdState, FailedRead, Lookup,
             journal::{Run, Snapshot},
         },
         roster::Roster,
@@ -58,7 +58,9 @@ pub fn snapshot(
             return true;
         }
         Members::NotRunning => Obstacle { reason: "no member is running".to_owned(), first_step: None },
-        Members::Failed(reason) => Obstacle { reason: Unread::members(reason).to_string(), first_step: None },
+        Members::Failed(reason) => {
+            Obstacle { reason: FailedRead::members(reason).to_string(), first_step: None }
+        }
     };
     let saved = earlier_snapshot_path(desired, &observed.live);
     block_or_warn_without_snapshot(plan, saved, &observed.live, deletions, obstacle);

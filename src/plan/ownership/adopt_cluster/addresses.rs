@@ -108,7 +108,7 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
 
 /// Returns `observed` with the peer URLs corrected, or unchanged if correcting them is unnecessary or unsafe.
 pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observed>) -> Cow<'a, Observed> {
-    if observed.live.former.found().is_none() || !is_adoption_unstarted(desired, &observed.live) {
+    if observed.live.previous_owner.found().is_none() || !is_adoption_unstarted(desired, &observed.live) {
         return observed;
     }
     let roster = Roster::of(&desired.names, &observed);
@@ -117,11 +117,11 @@ pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observe
         return observed;
     }
     let mut changed = Observed::clone(&observed);
-    if let (Members::Read(etcd_state), Lookup::Found(former)) =
-        (&mut changed.members, &mut changed.live.former)
+    if let (Members::Read(etcd_state), Lookup::Found(owner)) =
+        (&mut changed.members, &mut changed.live.previous_owner)
     {
         for (facts, member) in misaddressed {
-            former.listed_elsewhere.insert(facts.name.clone(), member.peer_urls.join(", "));
+            owner.listed_elsewhere.insert(facts.name.clone(), member.peer_urls.join(", "));
             for listed in etcd_state.membership.members.iter_mut().filter(|listed| listed.id == member.id) {
                 listed.peer_urls = vec![pod_peer_url(desired, facts.ordinal, member)];
             }
@@ -133,7 +133,7 @@ pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: Cow<'a, Observe
 /// Returns the steps that give etcd the peer URLs chosen by `with_corrected_peer_urls`.
 pub fn update_peer_url_steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
     let step = |facts: &MemberFacts<'_>| {
-        let before = live.former.found()?.listed_elsewhere.get(&facts.name)?;
+        let before = live.previous_owner.found()?.listed_elsewhere.get(&facts.name)?;
         let name = facts.name.clone();
         let peer_urls = facts.listed?.peer_urls.clone();
         let title = format!("change the peer URL of {name} from {before} to its pod's DNS name");

@@ -81,15 +81,15 @@ struct ParentValues<'a> {
 impl<'a> ParentValues<'a> {
     /// Returns `None` unless we know the chart, its version, and how clients connect and authenticate.
     fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
-        let former = observed.live.former.found()?;
+        let owner = observed.live.previous_owner.found()?;
         let [(chart, version, minor)] =
-            Vec::from_iter(former.charts.iter().filter_map(|chart| known_chart(chart)))[..]
+            Vec::from_iter(owner.charts.iter().filter_map(|chart| known_chart(chart)))[..]
         else {
             return None;
         };
         // A wrapper chart can have the same name and version as a known chart. Its values are nested under another key,
         // so our values would have no effect.
-        if let Some(release) = &former.release
+        if let Some(release) = &owner.release
             && release.part.as_ref()?.switch.as_deref() != Some("etcd.enabled")
         {
             return None;

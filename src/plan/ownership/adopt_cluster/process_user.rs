@@ -62,7 +62,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
         return None;
     }
     let change = describe_user_change(desired, live, set)?;
-    let ignoring = &live.former.found()?.pvcs_without_fs_group;
+    let ignoring = &live.previous_owner.found()?.pvcs_without_fs_group;
     let pvc = live.pvcs.found()?.iter().find(|pvc| ignoring.contains(&pvc.name))?;
     Some(Refusal {
         why: format!(

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    addresses, data_dir_of, data_location, former_owners, new_stack_advice, process_user, running_options,
+    addresses, data_dir_of, data_location, new_stack_advice, previous_owners, process_user, running_options,
     stateful_set_to_adopt, uses_peer_auto_tls,
 };
 use crate::{
@@ -22,7 +22,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{Former, HelmRelease, Live, Lookup, Members, Observed, Pod},
+        observed::{HelmRelease, Live, Lookup, Members, Observed, Pod, PreviousOwner},
         roster::{MemberFacts, Roster},
         rules::stop_hooks::{Armed, how_to_disarm},
     },
@@ -39,7 +39,7 @@ pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent
     let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
     let blocked = |refusal| refusal_to_blocker(found, refusal);
-    let unread = running_options::unread(desired, &observed.live, found);
+    let unread = running_options::unread_options_refusals(desired, &observed.live, found);
     // The remaining checks are unreliable without the members' options.
     if !unread.is_empty() {
         return Some(unread.into_iter().map(blocked).collect());
@@ -62,9 +62,11 @@ pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent
     reasons.extend(running_options::dropped_access_limit_refusals(desired, found).into_iter().map(blocked));
     let other_user = process_user::refusal(desired, &observed.live, found);
     reasons.extend(other_user.map(|refusal| blocked(refusal).with_stack_key("pod.run_as_user")));
-    reasons.extend(former_owners::git_ops_blocker(desired, observed, found));
+    reasons.extend(previous_owners::git_ops_blocker(desired, observed, found));
     reasons.extend(
-        release_and_pdb_refusals(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
+        release_and_pdb_refusals(&desired.names.namespace, &observed.live.previous_owner)
+            .into_iter()
+            .map(blocked),
     );
     reasons.extend(member_refusals(desired, observed, &roster, found).into_iter().map(blocked));
     Some(reasons)
@@ -79,9 +81,9 @@ fn refusal(why: impl Into<String>, help: impl Into<Message>) -> Refusal {
 }
 
 /// Checks for a Helm release or a PodDisruptionBudget that would interfere with the adopted cluster.
-fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal> {
-    let former = match former {
-        Lookup::Found(former) => former,
+fn release_and_pdb_refusals(namespace: &str, owner: &Lookup<PreviousOwner>) -> Vec<Refusal> {
+    let owner = match owner {
+        Lookup::Found(owner) => owner,
         Lookup::Absent => return Vec::new(),
         Lookup::Failed(reason) => {
             let help = "adopting it needs permission to list Secrets and disruption budgets in its namespace";
@@ -92,7 +94,7 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
         }
     };
     let cannot_be_taken_out = |release: &&HelmRelease| release.part.is_none() && !release.runs.is_empty();
-    let release = former.release.as_ref().filter(cannot_be_taken_out).map(|release| {
+    let release = owner.release.as_ref().filter(cannot_be_taken_out).map(|release| {
         let runs = release.runs.iter().cloned().collect::<Vec<_>>().join(", ");
         refusal(
             format!(
@@ -104,7 +106,7 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
              objects with `helm.sh/resource-policy=keep`, and upgrade the release with etcd switched off",
         )
     });
-    let budgets = former.budgets.iter().map(|name| {
+    let budgets = owner.budgets.iter().map(|name| {
         refusal(
             format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
             message!(

@@ -19,11 +19,9 @@ use crate::{
 
 /// Refuses members whose options could not be read. A member that is not running is refused by the health
 /// check instead.
-pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
-    match &live.former {
-        Lookup::Found(former) if !former.starts.is_empty() => {
-            unseen(&desired.names.namespace, &former.starts)
-        }
+pub fn unread_options_refusals(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
+    match &live.previous_owner {
+        Lookup::Found(owner) if !owner.starts.is_empty() => unseen(&desired.names.namespace, &owner.starts),
         // Other checks report these two cases.
         Lookup::Failed(_) => Vec::new(),
         _ if live.pods.found().is_none_or(Vec::is_empty) => Vec::new(),

@@ -7,7 +7,7 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, WarningCode, trust::bindings},
     value::access::{Auth, SecretVersion},
-    world::observed::{Live, Lookup, Password, Unread, journal::Made},
+    world::observed::{FailedRead, Live, Lookup, Password, journal::Made},
 };
 
 /// A placeholder UID for a password Secret that the plan has not created yet.
@@ -56,7 +56,7 @@ impl Changes {
             }
             Lookup::Found(Password { is_set: true, secret, .. }) => return Some(secret.clone()),
             Lookup::Failed(reason) => {
-                self.unread.push(Unread::read(format!("`Secret/{name}`"), reason));
+                self.failed_reads.push(FailedRead::read(format!("`Secret/{name}`"), reason));
                 return None;
             }
             Lookup::Found(_) => "has no key `password`",

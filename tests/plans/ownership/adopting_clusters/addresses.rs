@@ -7,7 +7,7 @@ use crate::harness::worlds::{World, reasons, titles};
 
 fn listed_at(scheme: &str) -> World {
     let mut world = theirs();
-    world.live.former = Lookup::Found(Default::default());
+    world.live.previous_owner = Lookup::Found(Default::default());
     for (member, number) in world.listed().iter_mut().zip(1..) {
         (member.name, member.peer_urls) =
             (format!("n{number}"), vec![format!("{scheme}://10.0.0.{number}:2380")]);

@@ -5,29 +5,31 @@ use etcdctl_stack::{
     plan::{Action, Intent, Plan, adjust_to_live},
     value::{access::Auth, options::Started},
     world::observed::{
-        ForeignPod, Former, GitOps, HelmRelease, Lookup, Needs, PartOfRelease, journal::Ending,
+        ForeignPod, GitOps, HelmRelease, Lookup, Needs, PartOfRelease, PreviousOwner, journal::Ending,
     },
 };
 use serde_json::json;
 
 use super::{
-    INHERITED,
-    former_owners::{blocked_facts, owned_by, parent},
-    hook, interrupted, theirs,
+    INHERITED, hook, interrupted,
+    previous_owners::{blocked_facts, owned_by, parent},
+    theirs,
 };
 use crate::harness::{
     warnings::{WarningTexts, warns_of},
     worlds::{World, reasons, stack},
 };
 
-fn former(world: &mut World) -> &mut Former {
-    let Lookup::Found(former) = &mut world.live.former else { panic!("the former owner was not read") };
-    former
+fn previous_owner(world: &mut World) -> &mut PreviousOwner {
+    let Lookup::Found(previous_owner) = &mut world.live.previous_owner else {
+        panic!("the former owner was not read")
+    };
+    previous_owner
 }
 
 fn subchart_of(chart: &str, mut world: World) -> World {
-    former(&mut world).charts = [chart.to_owned()].into();
-    let release = former(&mut world).release.as_mut().expect("a release");
+    previous_owner(&mut world).charts = [chart.to_owned()].into();
+    let release = previous_owner(&mut world).release.as_mut().expect("a release");
     release.part.as_mut().expect("a subchart").switch = Some("etcd.enabled".to_owned());
     world.etcd_state().auth = Lookup::Found(Auth::default());
     world
@@ -86,7 +88,7 @@ fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
 #[test]
 fn external_etcd_values_are_not_suggested_if_two_known_charts_could_be_the_parent() {
     let mut world = helm_release_of("apisix-2.14.0");
-    former(&mut world).charts.insert("milvus-5.0.19".to_owned());
+    previous_owner(&mut world).charts.insert("milvus-5.0.19".to_owned());
     assert!(!world.plan().warning_texts().concat().contains("externalEtcd"));
 }
 
@@ -95,7 +97,7 @@ fn adoption_steps_protect_network_policies_from_pruning_or_say_that_listing_fail
     let mut world =
         owned_by(Some("argocd.argoproj.io/instance"), Some(GitOps::Applies("git/shop".into())), None);
     assert!(blocked_facts(&world).contains("NetworkPolicies could not be listed"));
-    former(&mut world).policies = Some(["members".to_owned()].into());
+    previous_owner(&mut world).policies = Some(["members".to_owned()].into());
     let steps = blocked_facts(&world);
     assert!(steps.contains(" networkpolicy/members ") && !steps.contains("could not be listed"), "{steps}");
 }
@@ -124,10 +126,10 @@ fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
     spec["containers"][0]["securityContext"] = json!({});
     let options = [("data-dir".to_owned(), "/var/run/etcd/default.etcd".to_owned())].into();
     let started = Started { options, user, ..Started::default() };
-    world.live.former = Lookup::Found(Former {
+    world.live.previous_owner = Lookup::Found(PreviousOwner {
         starts: (0..3).map(|ordinal| (format!("orders-{ordinal}"), Ok(started.clone()))).collect(),
         pvcs_without_fs_group: host_path_pvcs.iter().map(|&name| name.to_owned()).collect(),
-        ..Former::default()
+        ..PreviousOwner::default()
     });
     world.desired = adjust_to_live(&stack(&format!("{INHERITED}[pod]\n{pod}\n")), &world.live);
     world.plan()
@@ -262,7 +264,8 @@ fn steps_for_going_back_depend_on_what_the_adoption_did_to_the_helm_release() {
         let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
         let release = HelmRelease { name: "shop".into(), namespace: "apps".into(), runs: [].into(), part };
         let charts = ["shop-2-api-2.14.0-rc.1".to_owned()].into();
-        world.live.former = Lookup::Found(Former { release: Some(release), charts, ..Former::default() });
+        world.live.previous_owner =
+            Lookup::Found(PreviousOwner { release: Some(release), charts, ..PreviousOwner::default() });
         let warnings = world.plan().warning_texts().concat();
         assert!(warnings.contains(upgrade), "{warnings}");
         assert_eq!(texts.map(|text| warnings.contains(text)), wanted, "{warnings}");

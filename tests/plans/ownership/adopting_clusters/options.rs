@@ -5,7 +5,7 @@ use etcdctl_stack::{
     plan::adjust_to_live,
     value::options::{Started, Unseen},
     world::{
-        observed::{Former, Lookup},
+        observed::{Lookup, PreviousOwner},
         recording::Recording,
     },
 };
@@ -28,7 +28,7 @@ fn started(options: &[(&str, &str)]) -> Result<Started, Unseen> {
 fn asked(mut world: World, responses: [Result<Started, Unseen>; 3]) -> World {
     etcd(&mut world)["envFrom"] = json!([{ "configMapRef": { "name": "tuning" } }]);
     let starts = (0..).map(|ordinal| format!("orders-{ordinal}")).zip(responses).collect();
-    world.live.former = Lookup::Found(Former { starts, ..Former::default() });
+    world.live.previous_owner = Lookup::Found(PreviousOwner { starts, ..PreviousOwner::default() });
     world
 }
 
@@ -168,14 +168,17 @@ fn recording_keeps_only_the_etcd_options_that_planning_needs() {
     let world = all_with(&[("wal-dir", "/store/log"), ("initial-cluster-token", "hunter2")]);
     let text = Recording::of("orders", "etcd-orders", &world.observed()).expect("a recording").text();
     assert!(text.contains("/store/log") && !text.contains("hunter2"), "{text}");
-    assert_eq!(Recording::read(&text).expect("readable").observed().live.former, world.live.former);
+    assert_eq!(
+        Recording::read(&text).expect("readable").observed().live.previous_owner,
+        world.live.previous_owner
+    );
 }
 
 #[test]
 fn older_recording_without_member_options_blocks_adoption() {
-    let former = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
+    let previous_owner = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
     let mut world = all_with(&[]);
-    world.live.former = Lookup::Found(former);
+    world.live.previous_owner = Lookup::Found(previous_owner);
     assert!(refusal(&world).contains("the running members, and it was not read"));
 }
 

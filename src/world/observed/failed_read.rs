@@ -9,7 +9,7 @@ use super::Lookup;
 /// Something that could not be read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Stored")]
-pub struct Unread {
+pub struct FailedRead {
     /// The subject of the error message, such as `pods` or an object's name in backticks.
     pub what: String,
     /// The operation that failed.
@@ -32,28 +32,28 @@ pub enum Tried {
     Unknown,
 }
 
-impl Unread {
+impl FailedRead {
     /// Describes a failed read.
     pub fn read(what: impl fmt::Display, reason: &str) -> Self {
-        Unread { what: what.to_string(), tried: Tried::Read, reason: reason.to_owned() }
+        FailedRead { what: what.to_string(), tried: Tried::Read, reason: reason.to_owned() }
     }
 
     /// Describes a failed lookup. Returns `None` if the lookup succeeded.
     pub fn of<T>(what: impl fmt::Display, found: &Lookup<T>) -> Option<Self> {
         match found {
-            Lookup::Failed(reason) => Some(Unread::read(what, reason)),
+            Lookup::Failed(reason) => Some(FailedRead::read(what, reason)),
             Lookup::Found(_) | Lookup::Absent => None,
         }
     }
 
     /// Describes a dry run that returned no result.
     pub fn check(what: impl fmt::Display, reason: &str) -> Self {
-        Unread { tried: Tried::Check, ..Unread::read(what, reason) }
+        FailedRead { tried: Tried::Check, ..FailedRead::read(what, reason) }
     }
 
     /// Describes a failure to query the members.
     pub fn members(reason: &str) -> Self {
-        Unread { tried: Tried::Ask, ..Unread::read("the members", reason) }
+        FailedRead { tried: Tried::Ask, ..FailedRead::read("the members", reason) }
     }
 
     /// Whether a permission is missing.
@@ -62,7 +62,7 @@ impl Unread {
     }
 }
 
-impl fmt::Display for Unread {
+impl fmt::Display for FailedRead {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}{}", self.what, self.tried.describe(), self.reason)
     }
@@ -80,7 +80,7 @@ impl Tried {
     }
 }
 
-/// The forms of [`Unread`] in saved plans. Earlier releases stored plain text.
+/// The forms of [`FailedRead`] in saved plans. Earlier releases stored plain text.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Stored {
@@ -88,11 +88,11 @@ enum Stored {
     Text(String),
 }
 
-impl From<Stored> for Unread {
+impl From<Stored> for FailedRead {
     fn from(stored: Stored) -> Self {
         match stored {
-            Stored::Parts { what, tried, reason } => Unread { what, tried, reason },
-            Stored::Text(reason) => Unread { what: String::new(), tried: Tried::Unknown, reason },
+            Stored::Parts { what, tried, reason } => FailedRead { what, tried, reason },
+            Stored::Text(reason) => FailedRead { what: String::new(), tried: Tried::Unknown, reason },
         }
     }
 }
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn plain_text_read_error_from_an_older_saved_plan_is_loaded_unchanged() {
         let text = "pods cannot be read: the server is busy";
-        let read: Unread = serde_json::from_value(serde_json::json!(text)).expect("readable");
+        let read: FailedRead = serde_json::from_value(serde_json::json!(text)).expect("readable");
         assert_eq!(read.to_string(), text);
     }
 }

@@ -23,7 +23,7 @@ use crate::{
 
 /// Returns the step that stops Helm from changing or deleting the cluster, if one is needed.
 pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
-    let HelmRelease { namespace, name: release, part, .. } = live.former_helm_release()?.clone();
+    let HelmRelease { namespace, name: release, part, .. } = live.previous_helm_release()?.clone();
     let Some(part) = part else {
         let title =
             format!("hide release `{release}` from Helm, so that uninstalling it cannot delete the cluster");
@@ -53,7 +53,7 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>) -> Vec<Warning> {
     let live = &observed.live;
     let Some(set) = stateful_set_to_adopt(desired, live, &resolved_intent.adopt) else { return Vec::new() };
-    let is_release_missing = live.former_helm_release().is_none() && is_adoption_unstarted(desired, live);
+    let is_release_missing = live.previous_helm_release().is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
         WarningCode::HelmReleaseNotFound.warning(message!(
@@ -80,7 +80,7 @@ pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanCont
         .into_iter()
         .chain(from_git)
         .chain(
-            live.former_helm_release()
+            live.previous_helm_release()
                 .into_iter()
                 .flat_map(|release| parent_release_warnings(desired, observed, release)),
         )
@@ -136,8 +136,8 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
 pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
     let live = &observed.live;
     let mark = Mark::of(set)?;
-    let part = live.former_helm_release().and_then(|release| release.part.as_ref());
-    let git_ops_state = live.former.found().and_then(|former| former.git_ops.as_ref());
+    let part = live.previous_helm_release().and_then(|release| release.part.as_ref());
+    let git_ops_state = live.previous_owner.found().and_then(|owner| owner.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
     // A cluster that looks detached can still be pruned: the controller might run in another Kubernetes cluster, or
@@ -155,7 +155,7 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
         _ if is_detached => None,
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("the state of Argo CD or Flux was not read"),
-        _ if mark.applier == Applier::HelmRelease && live.former_helm_release().is_none() => {
+        _ if mark.applier == Applier::HelmRelease && live.previous_helm_release().is_none() => {
             Some("its Helm release is not in any Secret that you have permission to list")
         }
         Some(_) => None,
@@ -215,7 +215,7 @@ fn detach_instructions(
         }
         Applier::HelmRelease => annotate.arg(annotation(KEPT_FROM_HELM)),
     };
-    let policies = match live.former.found().and_then(|former| former.policies.as_ref()) {
+    let policies = match live.previous_owner.found().and_then(|owner| owner.policies.as_ref()) {
         Some(_) => "",
         None => {
             " NetworkPolicies could not be listed, so also annotate any NetworkPolicy that selects the \
@@ -249,7 +249,7 @@ fn helm_release_instructions(
     observed: &Observed,
     mark: &Mark,
 ) -> Vec<(Message, Vec<Command>)> {
-    let release = observed.live.former_helm_release();
+    let release = observed.live.previous_helm_release();
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = parent_charts::describe_git_ops_commit(desired, observed, key);
     let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
@@ -284,7 +284,7 @@ fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: App
     let existing = keys.iter().filter(|key| live.object(key).is_some());
     let mut objects: Vec<String> = existing.map(|key| format!("{}/{}", key.kind, key.name)).collect();
     objects.extend(references::of_pod(&set.body["spec"]["template"]["spec"]));
-    let policies = live.former.found().and_then(|former| former.policies.as_ref());
+    let policies = live.previous_owner.found().and_then(|owner| owner.policies.as_ref());
     objects.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
     let namespace = live.object(&desired.namespace.key).filter(|namespace| Mark::of(namespace).is_some());
     objects.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));

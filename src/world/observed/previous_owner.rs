@@ -18,7 +18,7 @@ use crate::value::{
 
 /// What remains of the previous tool's setup for a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Former {
+pub struct PreviousOwner {
     /// The Helm release that includes the cluster, if Helm can still find the release.
     pub release: Option<HelmRelease>,
     /// The PodDisruptionBudgets that select the cluster's pods. Kubernetes refuses to evict a pod that two budgets
@@ -61,8 +61,8 @@ pub enum GitOps {
 
 impl Live {
     /// Returns the Helm release that installed an adopted cluster, if it was read.
-    pub(crate) fn former_helm_release(&self) -> Option<&HelmRelease> {
-        self.former.found()?.release.as_ref()
+    pub(crate) fn previous_helm_release(&self) -> Option<&HelmRelease> {
+        self.previous_owner.found()?.release.as_ref()
     }
 
     /// Returns the Helm release that the first of these objects with Helm's annotation belongs to.
@@ -73,7 +73,7 @@ impl Live {
     /// Returns each member's pod name, with a copy of the StatefulSet `set` that has the member's actual etcd options.
     /// Skips members whose options were not read.
     pub fn as_each_started(&self, set: &Object) -> Vec<(&str, Object)> {
-        let starts = self.former.found().into_iter().flat_map(|former| &former.starts);
+        let starts = self.previous_owner.found().into_iter().flat_map(|owner| &owner.starts);
         starts
             .filter_map(|(pod, start)| Some((pod.as_str(), start.as_ref().ok()?.stateful_set(set))))
             .collect()

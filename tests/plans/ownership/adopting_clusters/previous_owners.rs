@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     output::plan_file::Saved,
     world::{
-        observed::{Former, GitOps, HelmRelease, Lookup, PartOfRelease},
+        observed::{GitOps, HelmRelease, Lookup, PartOfRelease, PreviousOwner},
         recording::Recording,
     },
 };
@@ -25,7 +25,7 @@ pub fn parent(is_current: bool) -> HelmRelease {
 pub fn owned_by(label: Option<&str>, git_ops: Option<GitOps>, release: Option<HelmRelease>) -> World {
     let mut world = theirs();
     label.into_iter().for_each(|label| world.stateful_set()["metadata"]["labels"][label] = json!("shop"));
-    world.live.former = Lookup::Found(Former { git_ops, release, ..Former::default() });
+    world.live.previous_owner = Lookup::Found(PreviousOwner { git_ops, release, ..PreviousOwner::default() });
     world
 }
 
@@ -115,12 +115,15 @@ fn format_1_3_plan_and_recording_of_a_subchart_adoption_remain_readable() {
             .text()
             .contains("take_out_of_release")
     );
-    let former = Recording::read(include_str!("../../../fixtures/recordings/1.3.json"))
+    let previous_owner = Recording::read(include_str!("../../../fixtures/recordings/1.3.json"))
         .unwrap()
         .observed()
         .live
-        .former;
-    assert_eq!(former, owned_by(None, Some(GitOps::HasLetGo), Some(parent(true))).live.former);
+        .previous_owner;
+    assert_eq!(
+        previous_owner,
+        owned_by(None, Some(GitOps::HasLetGo), Some(parent(true))).live.previous_owner
+    );
 }
 
 #[test]

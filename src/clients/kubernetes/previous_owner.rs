@@ -13,19 +13,19 @@ use crate::{
         object::{Kind, Object, ObjectKey, items, selector::selects_labels},
         options::Started,
     },
-    world::observed::{Former, Lookup},
+    world::observed::{Lookup, PreviousOwner},
 };
 
 impl Reader {
     /// Reads what the previous tool has set up around this StatefulSet.
-    pub async fn former(&self, names: &Names, stateful_set: &Object) -> Lookup<Former> {
-        match Box::pin(self.read_former_installation(names, stateful_set)).await {
-            Ok(former) => Lookup::Found(former),
+    pub async fn previous_owner(&self, names: &Names, stateful_set: &Object) -> Lookup<PreviousOwner> {
+        match Box::pin(self.read_previous_installation(names, stateful_set)).await {
+            Ok(previous_owner) => Lookup::Found(previous_owner),
             Err(error) => Lookup::Failed(error.to_string()),
         }
     }
 
-    async fn read_former_installation(&self, names: &Names, set: &Object) -> Result<Former, Error> {
+    async fn read_previous_installation(&self, names: &Names, set: &Object) -> Result<PreviousOwner, Error> {
         let owners = async {
             let (git_ops, storage_namespace) = self.read_git_ops_state(set).await.unzip();
             let (release, installed) =
@@ -34,9 +34,9 @@ impl Reader {
             if let Some(installed) = installed {
                 charts.retain(|chart| *chart == installed);
             }
-            Ok::<_, Error>(Former { release, git_ops, charts, ..Former::default() })
+            Ok::<_, Error>(PreviousOwner { release, git_ops, charts, ..PreviousOwner::default() })
         };
-        let (former, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
+        let (previous_owner, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
             owners,
             self.foreign_disruption_budgets(names, set),
             self.their_options(set),
@@ -44,7 +44,7 @@ impl Reader {
             self.pvcs_without_fs_group(&names.namespace),
         )?;
         let starts = starts.into_iter().map(|(pod, start)| (pod, start.map(Started::for_plans))).collect();
-        Ok(Former { budgets, starts, policies, pvcs_without_fs_group, ..former })
+        Ok(PreviousOwner { budgets, starts, policies, pvcs_without_fs_group, ..previous_owner })
     }
 
     /// Finds the charts that were rendered together with the StatefulSet, from the labels of their Services. We

@@ -2,7 +2,7 @@
 
 use crate::{
     value::quantity::join_with_and,
-    world::observed::{Tried, Unread, without_names},
+    world::observed::{FailedRead, Tried, without_names},
 };
 
 /// What the reads of one group have in common.
@@ -21,9 +21,9 @@ enum Cause {
 /// pods cannot be read: pods is forbidden: User "x" cannot list ...
 /// -> 2 reads are forbidden: user "x" is not allowed to get services, list pods in namespace "a"
 /// ```
-pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> {
-    let mut groups: Vec<(Cause, Vec<&Unread>)> = Vec::new();
-    for failure in unread {
+pub fn grouped<'a>(failed_reads: impl IntoIterator<Item = &'a FailedRead>) -> Vec<String> {
+    let mut groups: Vec<(Cause, Vec<&FailedRead>)> = Vec::new();
+    for failure in failed_reads {
         let cause = match parse_forbidden_error(failure) {
             Some((cause, _)) => cause,
             None => Cause::Other(failure.tried, without_names(&failure.reason)),
@@ -38,10 +38,10 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
 
 /// Describes a group of failed reads. For forbidden reads, lists the missing permissions. Otherwise, uses the first
 /// read's error.
-fn describe_failure_group(cause: &Cause, failures: &[&Unread]) -> String {
+fn describe_failure_group(cause: &Cause, failures: &[&FailedRead]) -> String {
     let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, failures.len()) else {
         let subjects: Vec<String> = failures.iter().map(|failure| failure.what.clone()).collect();
-        return Unread { what: format_subject_list(&subjects), ..failures[0].clone() }.to_string();
+        return FailedRead { what: format_subject_list(&subjects), ..failures[0].clone() }.to_string();
     };
     let mut permissions = Vec::new();
     for (_, permission) in failures.iter().copied().filter_map(parse_forbidden_error) {
@@ -62,8 +62,8 @@ fn format_subject_list(subjects: &[String]) -> String {
 
 /// Extracts the cause and the missing permission from an API server authorization error, which has the form
 /// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`.
-fn parse_forbidden_error(unread: &Unread) -> Option<(Cause, String)> {
-    let (_, rest) = unread.reason.split_once("forbidden: User ")?;
+fn parse_forbidden_error(failed_read: &FailedRead) -> Option<(Cause, String)> {
+    let (_, rest) = failed_read.reason.split_once("forbidden: User ")?;
     let (user, rest) = rest.split_once(" cannot ")?;
     let (verb, rest) = rest.split_once(" resource \"")?;
     let (resource, rest) = rest.split_once("\" in API group \"")?;
@@ -83,10 +83,10 @@ mod tests {
     fn forbidden_reads_are_merged_into_one_message() {
         let sets = r#"statefulsets.apps "b" is forbidden: User "x" cannot get resource "statefulsets" in API group "apps" in the namespace "a""#;
         let messages = grouped(&[
-            Unread::read("`Secret/a/b`", FORBIDDEN),
-            Unread::read("`Secret/a/c`", FORBIDDEN),
-            Unread::read("`StatefulSet/a/b`", sets),
-            Unread::read("the journal", "the API server returned an error: 500: no reason given"),
+            FailedRead::read("`Secret/a/b`", FORBIDDEN),
+            FailedRead::read("`Secret/a/c`", FORBIDDEN),
+            FailedRead::read("`StatefulSet/a/b`", sets),
+            FailedRead::read("the journal", "the API server returned an error: 500: no reason given"),
         ]);
         assert_eq!(
             messages,
@@ -99,14 +99,14 @@ mod tests {
 
     #[test]
     fn single_forbidden_read_keeps_the_server_error() {
-        let failure = Unread::read("`Secret/a/b`", FORBIDDEN);
+        let failure = FailedRead::read("`Secret/a/b`", FORBIDDEN);
         assert_eq!(grouped([&failure]), [failure.to_string()]);
     }
 
     #[test]
     fn the_same_reason_for_many_objects_appears_once() {
         let failure = |name: &str| {
-            Unread::read(format!("`Secret/n/{name}`"), "the API server returned an error: 503: busy")
+            FailedRead::read(format!("`Secret/n/{name}`"), "the API server returned an error: 503: busy")
         };
         let many = ["a", "b", "c", "d"].map(failure);
         let failed = "cannot be read: the API server returned an error: 503: busy";
