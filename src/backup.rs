@@ -176,24 +176,25 @@ impl Backup {
 
     /// Describes how the restored cluster's hash differs from the member's hash. Returns `None` if the hashes match or
     /// cannot be compared. Compaction changes a hash, so a comparison needs equal compaction revisions.
-    pub fn differs_from(&self, copy: &Copy) -> Option<String> {
-        let hash = self.hash.filter(|hash| hash.compacted == copy.hash.compacted && *hash != copy.hash)?;
+    pub fn differs_from(&self, restored: &RestoredState) -> Option<String> {
+        let hash =
+            self.hash.filter(|hash| hash.compacted == restored.hash.compacted && *hash != restored.hash)?;
         let member = &self.member;
-        let restored_hash = copy.hash.hash;
+        let restored_hash = restored.hash.hash;
         Some(format!(
             "the restored copy differs from {member}: its hash is {restored_hash:x}, not {:x}",
             hash.hash
         ))
     }
 
-    fn require_same_hash(&self, copy: &Copy) -> Result<(), Failure> {
-        self.differs_from(copy).map_or(Ok(()), |difference| Err(Failure::Differs(difference)))
+    fn require_same_hash(&self, restored: &RestoredState) -> Result<(), Failure> {
+        self.differs_from(restored).map_or(Ok(()), |difference| Err(Failure::Differs(difference)))
     }
 }
 
 /// The state of a cluster that was restored from a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Copy {
+pub struct RestoredState {
     /// The restored cluster's latest revision.
     pub revision: i64,
     /// The data hash up to the requested revision.

@@ -61,7 +61,7 @@ pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
 pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions, restore_pod_uid};
 pub use jobs::restore::{restore_pod, restored_data_dir, restorer};
 pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job, pod_labels as job_pod_labels};
-pub use jobs::stage::holder;
+pub use jobs::stage::holder_pod_key;
 pub(crate) use jobs::stage::{Staging, holder_pvc, with_snapshot_from_holder, with_staging};
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};
 pub(crate) use jobs::tool::{PROGRESS_PORT, fetching};

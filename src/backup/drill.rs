@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Copy, Error, Reported, Source, follow::PodRun, snapshot};
+use super::{Error, Reported, RestoredState, Source, follow::PodRun, snapshot};
 use crate::{
     clients::{
         etcd,
@@ -27,7 +27,7 @@ pub struct Drill<'a> {
     pub time: Duration,
 }
 
-impl Copy {
+impl RestoredState {
     /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
     pub(super) fn require_expected_hash(&self, built: DataHash) -> Result<(), Error> {
         let why = || {
@@ -46,7 +46,7 @@ impl Source<'_> {
     /// # Errors
     ///
     /// Returns [`Error::Bad`] if the snapshot is unusable.
-    pub(super) async fn drill(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
+    pub(super) async fn drill(&self, drill: Drill<'_>, pod: &Object) -> Result<RestoredState, Error> {
         let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
         let bytes = drill.path.metadata().map_err(in_file)?.len();
         self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time)
@@ -61,13 +61,15 @@ impl Source<'_> {
         unsent: Option<&Path>,
         revision: Option<i64>,
         time: Duration,
-    ) -> Result<Copy, Error> {
+    ) -> Result<RestoredState, Error> {
         self.require_etcdutl()?;
         let read = async |found: &Object| {
-            let Ok((_, copy)) = self.read_restored_hash(&pod.key, revision).await else { return Ok(None) };
+            let Ok((_, restored)) = self.read_restored_hash(&pod.key, revision).await else {
+                return Ok(None);
+            };
             let built = termination_message_of_fetch(found)
                 .and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
-            built.map_or(Ok(()), |built| copy.require_expected_hash(built)).map(|()| Some(copy))
+            built.map_or(Ok(()), |built| restored.require_expected_hash(built)).map(|()| Some(restored))
         };
         self.run_pod(PodRun { task: Task::Prove, pod, unsent, time }, read).await
     }
@@ -81,7 +83,7 @@ impl Source<'_> {
         keep: impl AsyncFn(&etcd::Client, i64) -> Result<T, snapshot::Error>,
     ) -> Result<T, Error> {
         let read = async |_: &Object| match self.read_restored_hash(&pod.key, None).await {
-            Ok((client, copy)) => Ok(Some(keep(&client, copy.revision).await?)),
+            Ok((client, restored)) => Ok(Some(keep(&client, restored.revision).await?)),
             Err(_) => Ok(None),
         };
         self.run_pod(PodRun { task: Task::ReadVolume, pod, unsent: None, time }, read).await
@@ -97,7 +99,7 @@ impl Source<'_> {
         &self,
         pod: &ObjectKey,
         revision: Option<i64>,
-    ) -> Result<(etcd::Client, Copy), etcd::Error> {
+    ) -> Result<(etcd::Client, RestoredState), etcd::Error> {
         let names = &self.desired.names;
         let dial = tunnel::dial(&self.reader, pod.clone(), COPY_PORT);
         let refused = |error: Error| etcd::Error::Unusable(error.to_string());
@@ -110,6 +112,6 @@ impl Source<'_> {
         };
         let status = client.status().await?;
         let hash = client.hash(revision.unwrap_or(status.revision)).await?;
-        Ok((client, Copy { revision: status.revision, hash }))
+        Ok((client, RestoredState { revision: status.revision, hash }))
     }
 }

@@ -107,8 +107,8 @@ async fn verify_restore_and_record_proof(
 ) -> Result<Timestamp, Failure> {
     let deadline = Instant::now() + RESTORE_TIMEOUT;
     loop {
-        match members.copy(backup.saved.revision).await {
-            Ok(copy) => break backup.require_same_hash(&copy)?,
+        match members.restored_state(backup.saved.revision).await {
+            Ok(restored) => break backup.require_same_hash(&restored)?,
             Err(error) if Instant::now() > deadline => return Err(Failure::CopyUnread(error)),
             Err(_) => sleep(Duration::from_secs(1)).await,
         }

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 
 use super::{
-    Backup, Copy, Drill, Error, Failure, Source,
+    Backup, Drill, Error, Failure, RestoredState, Source,
     bucket::{Described, require_safe_for_snapshots},
     failure,
     log::build,
@@ -160,9 +160,9 @@ impl<'a> Work<'a> {
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
             let is_original = matches!(&location, Location::Local(original) if *original == file);
             let lifetime = if is_original { FileLifetime::Kept } else { FileLifetime::Temporary };
-            let copy @ Copy { revision, .. } = self.prove_file(&file, lifetime, None).await?;
+            let restored @ RestoredState { revision, .. } = self.prove_file(&file, lifetime, None).await?;
             if let Location::Point(_, built) = location {
-                copy.require_expected_hash(
+                restored.require_expected_hash(
                     build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?,
                 )?;
             }
@@ -188,15 +188,15 @@ impl<'a> Work<'a> {
         path: &Path,
         lifetime: FileLifetime,
         revision: Option<i64>,
-    ) -> Result<Copy, Failure> {
+    ) -> Result<RestoredState, Failure> {
         self.unproven = match lifetime {
             FileLifetime::Kept => Some(path.to_owned()),
             FileLifetime::Temporary => None,
         };
         let pod = self.drill_pod();
-        let copy = self.source.drill(Drill { path, revision, time: self.time }, &pod).await;
+        let restored = self.source.drill(Drill { path, revision, time: self.time }, &pod).await;
         let kept = self.unproven.take();
-        copy.map_err(|error| Failure::NotProven(error, kept))
+        restored.map_err(|error| Failure::NotProven(error, kept))
     }
 
     /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.
@@ -208,13 +208,13 @@ impl<'a> Work<'a> {
         let Some(pod) = fetching(&pod, stack, &location.to_string(), &sha256) else {
             return Ok(None);
         };
-        let copy =
+        let restored =
             self.source.run_drill_in_pod(&pod, None, None, self.time).await.map_err(|error| match error {
                 // The pod's ServiceAccount may not exist.
                 Error::Cluster(_) if !error.is_disk_request_rejected() => Error::NeedsHelp(error.to_string()),
                 other => other,
             });
-        let Some(Copy { revision, .. }) = fall_back_to_local(copy)? else { return Ok(None) };
+        let Some(RestoredState { revision, .. }) = fall_back_to_local(restored)? else { return Ok(None) };
         Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
     }
 

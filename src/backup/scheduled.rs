@@ -7,7 +7,7 @@ use futures::{TryStreamExt as _, future::join_all};
 use http::Uri;
 use jiff::Timestamp;
 
-use super::{Backup, Copy, Error};
+use super::{Backup, Error, RestoredState};
 use crate::{
     backup::snapshot::{Confirmed, Place},
     clients::{
@@ -108,11 +108,11 @@ impl Members<'_> {
     /// # Errors
     ///
     /// Fails if the restored etcd does not respond, for example because it is still starting.
-    pub async fn copy(&self, revision: i64) -> Result<Copy, etcd::Error> {
+    pub async fn restored_state(&self, revision: i64) -> Result<RestoredState, etcd::Error> {
         let url = self.urls.first().ok_or_else(|| etcd::Error::Unusable("there is no member".to_owned()))?;
         let client = self.client_at_address(url, format!("127.0.0.1:{COPY_PORT}"))?;
         let status = client.status().await?;
-        Ok(Copy { revision: status.revision, hash: client.hash(revision).await? })
+        Ok(RestoredState { revision: status.revision, hash: client.hash(revision).await? })
     }
 
     pub(super) fn member_client(&self, url: &Uri) -> Result<Client, etcd::Error> {

@@ -31,7 +31,7 @@ const MAX_CONNECTIONS: usize = 64;
 const MAX_HEADER_BYTES: usize = 16 << 10;
 
 /// The current state that the endpoints report.
-pub struct Served {
+pub struct EndpointState {
     pub samples: Vec<Sample>,
     /// Why the process is not ready, or `None` if it is.
     pub problem: Option<&'static str>,
@@ -42,7 +42,10 @@ pub struct Served {
 }
 
 /// Binds the port, and serves requests in the background until the process exits.
-pub async fn serve(port: u16, current_state: impl Fn() -> Served + Clone + Send + 'static) -> io::Result<()> {
+pub async fn serve(
+    port: u16,
+    current_state: impl Fn() -> EndpointState + Clone + Send + 'static,
+) -> io::Result<()> {
     // The IPv6 wildcard also accepts IPv4 connections. Fall back to IPv4 if the pod has no IPv6.
     let listener = match TcpListener::bind((Ipv6Addr::UNSPECIFIED, port)).await {
         Ok(listener) => listener,
@@ -54,7 +57,7 @@ pub async fn serve(port: u16, current_state: impl Fn() -> Served + Clone + Send 
 
 async fn accept_connections(
     listener: TcpListener,
-    current_state: impl Fn() -> Served + Clone + Send + 'static,
+    current_state: impl Fn() -> EndpointState + Clone + Send + 'static,
 ) {
     let mut open: VecDeque<AbortHandle> = VecDeque::new();
     loop {
@@ -85,7 +88,7 @@ async fn accept_connections(
 fn handle_request(
     request: &Request<Incoming>,
     from: IpAddr,
-    Served { samples, problem, obstacles, gaps }: Served,
+    EndpointState { samples, problem, obstacles, gaps }: EndpointState,
 ) -> Response<String> {
     // Obstacles quote servers' error messages, so only serve obstacles to loopback clients. Port-forwards connect
     // over loopback.
@@ -127,7 +130,7 @@ mod tests {
     async fn metrics_server_rejects_large_headers_and_drops_the_oldest_connection_when_full() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
-        tokio::spawn(accept_connections(listener, || Served {
+        tokio::spawn(accept_connections(listener, || EndpointState {
             samples: Vec::new(),
             problem: None,
             obstacles: Vec::new(),

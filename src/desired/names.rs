@@ -392,7 +392,7 @@ impl Names {
     }
 
     /// Describes [`Self::pvc`] for a message, such as "PVC `data-orders-0`".
-    pub fn holder(&self, ordinal: usize) -> String {
+    pub fn describe_storage(&self, ordinal: usize) -> String {
         let kind = if self.data_in_pods { "pod" } else { "PVC" };
         format!("{kind} `{}`", self.pvc(ordinal).name)
     }

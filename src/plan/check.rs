@@ -225,7 +225,7 @@ fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
 
 /// Returns the ordinal of the member that a step restarts, if that member was serving until then.
 fn restarted_ordinal(Moved { before, step, .. }: &Moved) -> Option<usize> {
-    step.rolling_restarts().find(|ordinal| !before.silent.contains(ordinal))
+    step.rolling_restarts().find(|ordinal| !before.unresponsive.contains(ordinal))
 }
 
 /// Builds the result of the node check when the nodes could not be listed.

@@ -294,7 +294,7 @@ fn restarting_member<'a>(
             member.refusal.is_none() && Some(member.ordinal) < replicas && is_recent(run.started_at)
         }
     };
-    let has_fault = member.silent_node().is_some() || member.certain_cause().is_some();
+    let has_fault = member.not_ready_node().is_some() || member.certain_cause().is_some();
     let only_restarts = run.resolved_intent.replace.is_empty() && run.resolved_intent.restore.is_none();
     (is_restarting && only_restarts && !has_fault && is_down_with_sound_volume(member))
         .then_some(member.name.as_str())

@@ -52,7 +52,7 @@ mod waits;
 use limits::Limited;
 pub(crate) use notice::describe_obstacle;
 pub use notice::{Notice, Reason};
-use proofs::Need;
+use proofs::NeededRepair;
 pub(crate) use proofs::scaled_during;
 pub use standing::Inactive;
 pub use waits::Waits;
@@ -116,13 +116,14 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
             return decision;
         }
     }
-    let needs = proofs::needs(context, waits);
+    let needed_repairs = proofs::needed_repairs(context, waits);
     let concerns = proofs::find_concerns(context);
     let mut begun = journal.unfinished().map(|run| run.resolved_intent.repairs.clone()).unwrap_or_default();
-    waits.forget_cleared_faults(context, &needs, &concerns);
-    decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
+    waits.forget_cleared_faults(context, &needed_repairs, &concerns);
+    decision.needed =
+        needed_repairs.iter().map(|needed| needed.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
-    decision.notices.extend(needs.iter().map(|need| Notice::for_need(context, need)));
+    decision.notices.extend(needed_repairs.iter().map(|needed| Notice::for_needed_repair(context, needed)));
     decision.notices.extend(
         journal.guard.breakers.iter().map(|(repair, open)| Notice::for_suspended_repair(*repair, open)),
     );
@@ -132,7 +133,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
             decision.notices.insert(Notice::for_concern(concern));
         }
     }
-    let due = decision.due_needs(context, waits, &needs, &mut begun);
+    let due = decision.due_repairs(context, waits, &needed_repairs, &mut begun);
     if decision.inactive.is_none() && decision.task.is_none() {
         decision.choose_task(context, waits, &due, begun);
     }
@@ -160,14 +161,19 @@ impl Decision {
     ///
     /// Otherwise, updates the decision with either a task to open the breaker, or a notice and a time to retry. An
     /// open breaker needs no update, because `decide` already reports it.
-    fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
-        match limits::find_blocking_limit(context, repair, needs) {
+    fn is_within_limits(
+        &mut self,
+        context: GuardContext<'_>,
+        repair: Repair,
+        needed_repairs: &[&NeededRepair],
+    ) -> bool {
+        match limits::find_blocking_limit(context, repair, needed_repairs) {
             None => return true,
             Some(Limited::BreakerOpen) => {}
             Some(Limited::Exceeded(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
             Some(Limited::Until(time, why)) => {
                 self.is_due(time, context.now);
-                self.notices.insert(Notice::blocked(repair, why, needs));
+                self.notices.insert(Notice::blocked(repair, why, needed_repairs));
             }
         }
         false
@@ -177,29 +183,32 @@ impl Decision {
     /// over, and the limits allow them. A repair is made for all of its subjects, or for none.
     ///
     /// Unfinished repairs that are not allowed to resume are removed from `begun`.
-    fn due_needs<'a>(
+    fn due_repairs<'a>(
         &mut self,
         context: GuardContext<'_>,
         waits: &mut Waits,
-        all_needs: &'a [Need],
+        all_needed_repairs: &'a [NeededRepair],
         begun: &mut Proofs,
-    ) -> Vec<&'a Need> {
+    ) -> Vec<&'a NeededRepair> {
         let mut due = Vec::new();
         for repair in Repair::ALL.iter().copied() {
-            let needs: Vec<&Need> = all_needs.iter().filter(|need| need.repair == repair).collect();
+            let needed_repairs: Vec<&NeededRepair> =
+                all_needed_repairs.iter().filter(|needed| needed.repair == repair).collect();
             let resumes = repair.ignores_obstacles_once_begun() && begun.contains_key(&repair);
-            let wait_ends =
-                needs.iter().map(|need| waits.wait_deadline(&need.key(), need.wait, context.now)).max();
+            let wait_ends = needed_repairs
+                .iter()
+                .map(|needed| waits.wait_deadline(&needed.key(), needed.wait, context.now))
+                .max();
             let Some(wait_ends) = wait_ends else { continue };
             if !context.is_repair_configured(repair) {
                 continue;
             }
             let has_waited = self.is_due(wait_ends, context.now);
-            if !resumes && let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()) {
-                self.notices.insert(Notice::blocked(repair, why, &needs));
+            if !resumes && let Some(why) = needed_repairs.iter().find_map(|needed| needed.obstacle.as_ref()) {
+                self.notices.insert(Notice::blocked(repair, why, &needed_repairs));
                 begun.retain(|unfinished, _| !repair.shares_obstacles_with(*unfinished));
-            } else if has_waited && self.is_within_limits(context, repair, &needs) {
-                due.extend(needs);
+            } else if has_waited && self.is_within_limits(context, repair, &needed_repairs) {
+                due.extend(needed_repairs);
             } else {
                 begun.retain(|unfinished, _| !repair.is_side_effect_of(*unfinished));
             }
@@ -217,11 +226,11 @@ impl Decision {
         &mut self,
         context: GuardContext<'_>,
         waits: &mut Waits,
-        due: &[&Need],
+        due: &[&NeededRepair],
         mut begun: Proofs,
     ) {
-        let (renewals, others): (Vec<&Need>, Vec<&Need>) =
-            due.iter().partition(|need| need.repair.must_run_first());
+        let (renewals, others): (Vec<&NeededRepair>, Vec<&NeededRepair>) =
+            due.iter().partition(|needed| needed.repair.must_run_first());
         if !renewals.is_empty() {
             self.task = self.plan_repair(context, waits, &renewals, Proofs::new());
         }
@@ -239,18 +248,18 @@ impl Decision {
         }
     }
 
-    /// Plans one run for `needs` and the unfinished repairs in `begun`. The plan counts the needs against the guard's
+    /// Plans one run for `needed_repairs` and the unfinished repairs in `begun`. The plan counts the needs against the guard's
     /// limits. If vetting rejects the plan, adds a notice and returns `None`. For example, the plan could be blocked,
     /// or have a step that is forbidden to the guard.
     fn plan_repair(
         &mut self,
         context: GuardContext<'_>,
         waits: &mut Waits,
-        needs: &[&Need],
+        needed_repairs: &[&NeededRepair],
         begun: Proofs,
     ) -> Option<Task> {
         let GuardContext { desired, observed, now, .. } = context;
-        let (scope, mut intent) = scope_and_intent(context, needs, begun.clone());
+        let (scope, mut intent) = scope_and_intent(context, needed_repairs, begun.clone());
         intent.scope = Some(scope.clone());
         let recorded = observed
             .live
@@ -258,25 +267,28 @@ impl Decision {
             .found()
             .into_iter()
             .flat_map(|journal| journal.guard.repairs_within(DAY, now));
-        let added = needs.iter().filter_map(|need| limits::counter_entry_for(context, need));
+        let added = needed_repairs.iter().filter_map(|needed| limits::counter_entry_for(context, needed));
         let counters: Vec<_> = recorded.cloned().chain(added).collect();
         let plan = plan(PlanInputs {
             guard_counters: Some(&counters),
             ..PlanInputs::new(desired, observed, &intent, now)
         });
         if let Some(why) = vetting::objection(context, &scope, &plan) {
-            self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
+            self.notices
+                .extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needed_repairs)));
             return None;
         }
         // The proof of a lost volume may be too old to justify deleting the PVC, so first recreate the pod to get a
         // fresh proof. We do this after vetting, to avoid repeatedly recreating the pod of a member that cannot be
         // replaced anyway.
-        if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.stale_proof?))) {
-            waits.record_retry(id, need.pod.as_deref()?, now);
-            let need = need
+        if let Some((needed, (ordinal, id))) =
+            needed_repairs.iter().find_map(|needed| Some((*needed, needed.stale_proof?)))
+        {
+            waits.record_retry(id, needed.pod.as_deref()?, now);
+            let needed = needed
                 .clone()
                 .with_pod_recreation_only(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");
-            return self.plan_repair(context, waits, &[&need], begun);
+            return self.plan_repair(context, waits, &[&needed], begun);
         }
         Some(Task::Repair(scope.repairs, Box::new(plan)))
     }
@@ -285,11 +297,19 @@ impl Decision {
 /// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a user
 /// would type. If a need only asks for a new pod, the scope is reduced to recreating that pod, and no member is
 /// replaced.
-fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
+fn scope_and_intent(
+    context: GuardContext<'_>,
+    needed_repairs: &[&NeededRepair],
+    begun: Proofs,
+) -> (Scope, Intent) {
     let GuardContext { desired, roster, .. } = context;
-    let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
-    for repair in needs.iter().map(|need| need.repair) {
-        let proofs = needs.iter().filter(|need| need.repair == repair).map(|need| need.proof.as_str());
+    let mut scope =
+        Scope { repairs: begun, recreate: needed_repairs.iter().find_map(|needed| needed.recreate) };
+    for repair in needed_repairs.iter().map(|needed| needed.repair) {
+        let proofs = needed_repairs
+            .iter()
+            .filter(|needed| needed.repair == repair)
+            .map(|needed| needed.proof.as_str());
         scope.repairs.insert(repair, proofs.collect::<Vec<_>>().join("; "));
     }
     if scope.recreate.is_some() {
@@ -310,9 +330,10 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     let needs_snapshot = |repair: Repair| {
         repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)
     };
-    let replaced = needs.iter().filter(|need| need.repair.replaces() && scope.recreate.is_none());
+    let replaced =
+        needed_repairs.iter().filter(|needed| needed.repair.replaces() && scope.recreate.is_none());
     let intent = Intent {
-        replace: replaced.map(|need| need.subject.clone()).collect(),
+        replace: replaced.map(|needed| needed.subject.clone()).collect(),
         skip_snapshot: !scope.any(needs_snapshot)
             || desired.stack.guard.as_ref().is_some_and(|guard| guard.skip_snapshot),
         ..Intent::default()

@@ -21,7 +21,7 @@ use crate::{
     value::{certificate::Side, object::Kind},
     world::{
         observed::{Live, Members, Observed, Pod},
-        rules::{links, placement::may_karpenter_manage_unread_nodes},
+        rules::{peer_connections, placement::may_karpenter_manage_unread_nodes},
     },
 };
 
@@ -115,7 +115,7 @@ pub(crate) enum Read {
     /// The members' metrics, which show their peer connections.
     Metrics,
     /// Like `Metrics`, but with the followers' logs, which show a broken connection minutes before the metrics do.
-    Links,
+    PeerConnections,
 }
 
 /// A set of reads that run concurrently.
@@ -231,7 +231,7 @@ pub(crate) fn missing_reads(
         return &for_changes(&observed.live) - done;
     }
     let is_unhealthy = matches!(&observed.members, Members::Read(etcd_state)
-        if etcd_state.is_anybody_silent() || !etcd_state.alarms.is_empty() || links::responding_voters(etcd_state).any(|(_, status)| status.leader.0 == 0));
+        if etcd_state.has_unresponsive_member() || !etcd_state.alarms.is_empty() || peer_connections::responding_voters(etcd_state).any(|(_, status)| status.leader.0 == 0));
     let mut problems = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.problem);
     let is_stranded = problems.any(|problem| problem.is_volume_affinity_conflict());
     // A suggested command, such as a restore, might stop all pods. An autoscaler could then remove the emptied nodes,
@@ -248,8 +248,8 @@ pub(crate) fn missing_reads(
         vanished::creates_empty_cluster(plan, live) || retention::depends_on_snapshots(plan, desired, live);
     let stops = stops::data_to_fetch(desired, observed, plan);
     let mut reads = select_reads([
-        (Links, stops.links),
-        (Metrics, is_unhealthy && !stops.links && !done.contains(&Links)),
+        (PeerConnections, stops.peer_connections),
+        (Metrics, is_unhealthy && !stops.peer_connections && !done.contains(&PeerConnections)),
         (ReleaseBeforeAdoption, intent.end == Some(Ending::Release) && has_foreign_pods(&observed.live)),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
         (SavedSnapshotThoroughly, plan.checks.iter().any(|check| check.name == Check::SNAPSHOT)),
@@ -316,8 +316,8 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),
         (Peers, !observed.handshakes.values().any(|handshakes| handshakes.contains_key(&Side::Peer))),
         (
-            Links,
-            matches!(&observed.members, Members::Read(etcd_state) if links::confirmed_failures(etcd_state).is_empty()),
+            PeerConnections,
+            matches!(&observed.members, Members::Read(etcd_state) if peer_connections::confirmed_failures(etcd_state).is_empty()),
         ),
     ]);
     reads.extend(check::eviction::pod_to_dry_run(desired, observed).map(Successor));

@@ -21,7 +21,7 @@ use crate::{
         roster::Roster,
         rules::{
             admission::{self, Admission},
-            links,
+            peer_connections,
             stopping::{Evidence, Obstacle, Stop, obstacles},
         },
     },
@@ -134,7 +134,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
         | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }
@@ -193,7 +193,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
         | Action::RestartTogether { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }
@@ -213,7 +213,7 @@ pub(super) fn stops_of_plan(names: &Names, plan: &Draft) -> Vec<Stop> {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Wanted {
     /// Whether to fetch the members' metrics and logs, which show which peers each member is connected to.
-    pub links: bool,
+    pub peer_connections: bool,
     /// The ordinal of a member whose replacement pod should be dry-run.
     pub pod: Option<usize>,
 }
@@ -223,7 +223,7 @@ pub(crate) fn data_to_fetch(desired: &Desired, observed: &Observed, plan: &Draft
     let stops = stops_of_plan(&desired.names, plan);
     let has_dry_run = pod_dry_run(desired, observed, &stops).is_some();
     Wanted {
-        links: stops.iter().any(|stop| stop.others_serve),
+        peer_connections: stops.iter().any(|stop| stop.others_serve),
         pod: if has_dry_run { None } else { ordinal_to_dry_run(observed, &stops) },
     }
 }
@@ -284,7 +284,7 @@ pub(super) fn check(
             "this tool cannot reach enough members",
         ));
     } else if serving.iter().any(|stop| stop.others_serve) {
-        let hidden = links::why_logs_hide_failures(&observed.live, &names.stateful_set());
+        let hidden = peer_connections::why_logs_hide_failures(&observed.live, &names.stateful_set());
         plan.checks.extend(peer_connectivity_check(roster, hidden));
     }
     let [pod_check_name, _] = Check::DRY_RUNS;
@@ -402,8 +402,8 @@ fn assess_stops<'s, 'e>(
 /// Recreating that pod may restore the connection, so a warning is enough. The executor checks again before
 /// it stops the next member.
 fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[Stop]) -> bool {
-    let Obstacle::Cut(cut) = obstacle else { return false };
-    earlier_stops.iter().any(|stop| stop.deletes_pod && cut.ends.contains(&stop.name))
+    let Obstacle::PeerFailure(failure) = obstacle else { return false };
+    earlier_stops.iter().any(|stop| stop.deletes_pod && failure.ends.contains(&stop.name))
 }
 
 /// Returns a blocking reason for each voter that the plan restarts, if Kubernetes has lost contact with that voter.
@@ -431,7 +431,7 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
 
 fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
     let code = match obstacle {
-        Obstacle::Cut(_) => Code::MembersCut,
+        Obstacle::PeerFailure(_) => Code::MembersCut,
         Obstacle::Refused(_) => Code::PodRefused,
         Obstacle::Held(_) => Code::Finalizer,
         Obstacle::Flawed(..) | Obstacle::TrustMismatch(_) => Code::ExistingCertificate,
@@ -466,8 +466,8 @@ fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -
     if etcd_state.membership.voters() <= 2 {
         return None;
     }
-    let gaps = links::reported_failures(etcd_state);
-    let (outcome, detail) = if gaps.iter().any(|gap| gap.is_cut) {
+    let gaps = peer_connections::reported_failures(etcd_state);
+    let (outcome, detail) = if gaps.iter().any(|gap| gap.is_confirmed) {
         (Outcome::Fail, "links between members".to_owned())
     } else if let Some(reason) = missing_peer_metrics(etcd_state) {
         (Outcome::Unchecked, reason)
@@ -483,7 +483,7 @@ fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -
 
 /// If we have no connection metrics for one of the responding voters, returns the reason.
 fn missing_peer_metrics(etcd_state: &EtcdState) -> Option<String> {
-    links::responding_voters(etcd_state).find_map(|(name, _)| match etcd_state.metrics.get(name) {
+    peer_connections::responding_voters(etcd_state).find_map(|(name, _)| match etcd_state.metrics.get(name) {
         None => Some(NOBODY_ASKED.to_owned()),
         Some(Err(reason)) => Some(format!("the metrics of {name} cannot be read: {reason}")),
         Some(Ok(metrics)) if metrics.connected.is_none() => {

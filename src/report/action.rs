@@ -11,7 +11,7 @@ pub fn describe(action: &Action) -> String {
         Action::Adopt { object, .. } => format!("adopt {}", object.key),
         Action::RemoveField { key, field, .. } => format!("remove {field} from {key}"),
         Action::AdoptCluster { cluster_id } => format!("record cluster {cluster_id}"),
-        Action::SetAside { release, .. } => format!("hide release {release} from Helm"),
+        Action::HideHelmRelease { release, .. } => format!("hide release {release} from Helm"),
         Action::TakeOutOfRelease { release, .. } => format!("take etcd out of Helm release {release}"),
         Action::DisarmStopHook { name, .. } => format!("disable the preStop hook of {name}"),
         Action::BeginBootstrap => "record the start of the bootstrap".to_owned(),

@@ -104,7 +104,7 @@ pub fn recent_changes(
         let created = member.pod.and_then(|pod| pod.created).filter(|created| Some(*created) > applied_at);
         changes.extend(created.and_then(|at| if_recent(at, format!("pod {} was created", member.name))));
         let not_ready =
-            member.silent_node().map(|node| format!("{node}, the node of {}, is not Ready", member.name));
+            member.not_ready_node().map(|node| format!("{node}, the node of {}, is not Ready", member.name));
         changes.extend(not_ready.map(|text| Changed { at: None, text }));
     }
     keep_newest_changes(changes)

@@ -14,7 +14,7 @@ use crate::{
     world::{
         observed::{Members, Observed},
         roster::Roster,
-        rules::links,
+        rules::peer_connections,
     },
 };
 
@@ -136,7 +136,8 @@ pub(crate) fn of_stack(desired: &Desired, observed: &Observed, now: Timestamp) -
         let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
         let voters = roster.voters();
         let statuses = || etcd_state.statuses.values().flatten();
-        let can_lose = links::can_lose(&healthy, voters, &links::confirmed_failures(etcd_state));
+        let can_lose =
+            peer_connections::can_lose(&healthy, voters, &peer_connections::confirmed_failures(etcd_state));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
         result.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
         let largest =

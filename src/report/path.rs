@@ -1,4 +1,4 @@
-//! The results of checking each stage (`Link`) of a request's network path. Findings are of three kinds:
+//! The results of checking each stage (`PathStage`) of a request's network path. Findings are of three kinds:
 //!
 //! - [`Seen`]: a timestamped observation. It claims no more than its source can show.
 //! - [`Changed`]: a recent change. It is reported as a fact, never as a cause.
@@ -7,7 +7,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::value::{certificate::Side, link::Link, message::Message};
+use crate::value::{certificate::Side, message::Message, path_stage::PathStage};
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -69,7 +69,8 @@ pub struct Checked {
     /// Whether the stage is on the client path or between peers.
     pub side: Side,
     /// The stage.
-    pub link: Link,
+    #[serde(rename = "link")]
+    pub stage: PathStage,
     /// The result of the check.
     #[serde(flatten)]
     pub verdict: Verdict,
@@ -103,15 +104,15 @@ impl Verdict {
 }
 
 impl Checked {
-    pub(crate) fn client_stage(link: Link, verdict: Verdict) -> Self {
-        Checked { side: Side::Client, link, verdict }
+    pub(crate) fn client_stage(stage: PathStage, verdict: Verdict) -> Self {
+        Checked { side: Side::Client, stage, verdict }
     }
 
     /// Returns `None` if there are no failures, because peer stages are only listed when they fail.
-    pub(crate) fn failed_peer_stage(link: Link, failures: Vec<Failure>) -> Option<Self> {
+    pub(crate) fn failed_peer_stage(stage: PathStage, failures: Vec<Failure>) -> Option<Self> {
         (!failures.is_empty()).then_some(Checked {
             side: Side::Peer,
-            link,
+            stage,
             verdict: Verdict::Failed { failures },
         })
     }

@@ -26,9 +26,9 @@ use crate::{
     value::{
         binding::COPY_OF,
         crash_log::truncate_middle,
-        link::Link,
         member::Id,
         message::{Message, message},
+        path_stage::PathStage,
     },
     world::{
         observed::{Journal, Lookup, Observed},
@@ -37,8 +37,14 @@ use crate::{
 };
 
 /// The stages in the order in which a read passes them. etcd waits for a quorum before it checks permissions.
-const STAGE_ORDER: [Link; 6] =
-    [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
+const STAGE_ORDER: [PathStage; 6] = [
+    PathStage::Name,
+    PathStage::Connection,
+    PathStage::Tls,
+    PathStage::Quorum,
+    PathStage::Login,
+    PathStage::Member,
+];
 
 /// One container's request.
 pub struct Attempt {
@@ -101,11 +107,11 @@ pub struct Probed {
 enum AttemptOutcome {
     Passed,
     /// The request failed at this stage with this error.
-    Failed(Link, String),
+    Failed(PathStage, String),
     /// etcdctl sent nothing, because loading its certificates failed with this error.
     Unsent(String),
     /// The request passed every stage before the given stage. The text explains why the remaining results are unknown.
-    Undecided(Link, &'static str),
+    Undecided(PathStage, &'static str),
     /// The request failed with an error that matches no stage.
     Unclassified(String),
 }
@@ -181,17 +187,19 @@ pub fn diagnose_attempts(
     let Probing { desired, observed, status, sender, .. } = probing;
     let outcomes: Vec<(&str, AttemptOutcome)> =
         attempts.iter().map(|attempt| (attempt.target(), classify_attempt(probing, attempt))).collect();
-    let is_in_use = |checked: &Checked| match checked.link {
-        Link::Tls => desired.uses_tls() || checked.has_failed(),
-        Link::Login => status.auth != Some(false) || checked.has_failed(),
+    let is_in_use = |checked: &Checked| match checked.stage {
+        PathStage::Tls => desired.uses_tls() || checked.has_failed(),
+        PathStage::Login => status.auth != Some(false) || checked.has_failed(),
         _ => true,
     };
-    let path =
-        STAGE_ORDER.into_iter().map(|link| Checked::client_stage(link, stage_verdict(link, &outcomes, now)));
+    let path = STAGE_ORDER
+        .into_iter()
+        .map(|stage| Checked::client_stage(stage, stage_verdict(stage, &outcomes, now)));
     // A single request usually reaches a member even if some of the Service's endpoints are wrong. The probe can
     // therefore miss routing failures, so include those that `status` found.
-    let is_routing_failure =
-        |checked: &&Checked| matches!(checked.link, Link::Service | Link::Endpoints) && checked.has_failed();
+    let is_routing_failure = |checked: &&Checked| {
+        matches!(checked.stage, PathStage::Service | PathStage::Endpoints) && checked.has_failed()
+    };
     let path = status.path.iter().filter(is_routing_failure).cloned().chain(path);
     let egress: Vec<&Value> =
         own_policies.found().into_iter().flatten().filter(|policy| restricts(policy, "Egress")).collect();
@@ -273,14 +281,14 @@ fn classify_attempt(
     // etcdctl logs the real error for each retry. Its last line only says that it gave up.
     let last_line = attempt.log.lines().next_back().unwrap_or("nothing was printed");
     let mut errors = entries.iter().rev().filter_map(|entry| entry["error"].as_str()).chain([last_line]);
-    match errors.find_map(|error| Some((Link::failed_stage(error)?, error))) {
-        Some((Link::Login, error))
+    match errors.find_map(|error| Some((PathStage::failed_stage(error)?, error))) {
+        Some((PathStage::Login, error))
             if error.ends_with("permission denied") && sender.readable_key(desired).is_none() =>
         {
-            AttemptOutcome::Undecided(Link::Login, "the stack file does not let this user read any key")
+            AttemptOutcome::Undecided(PathStage::Login, "the stack file does not let this user read any key")
         }
-        Some((Link::Tls, error)) if entries.is_empty() => AttemptOutcome::Unsent(innermost_error(error)),
-        Some((link, error)) => AttemptOutcome::Failed(link, innermost_error(error)),
+        Some((PathStage::Tls, error)) if entries.is_empty() => AttemptOutcome::Unsent(innermost_error(error)),
+        Some((stage, error)) => AttemptOutcome::Failed(stage, innermost_error(error)),
         None => AttemptOutcome::Unclassified(truncate_middle(last_line)),
     }
 }
@@ -299,41 +307,41 @@ fn check_cluster_and_member_ids(
 ) -> AttemptOutcome {
     let [cluster, id] = ["cluster_id", "member_id"].map(|field| Id(header[field].as_u64().unwrap_or(0)));
     let Some((journal, recorded)) = journal.and_then(|journal| Some((journal, journal.cluster_id?))) else {
-        return AttemptOutcome::Undecided(Link::Member, "the expected cluster ID is unknown");
+        return AttemptOutcome::Undecided(PathStage::Member, "the expected cluster ID is unknown");
     };
     match member.and_then(|name| journal.members.get(name)) {
         _ if cluster != recorded => {
-            AttemptOutcome::Failed(Link::Member, format!("cluster {cluster} answers, not {recorded}"))
+            AttemptOutcome::Failed(PathStage::Member, format!("cluster {cluster} answers, not {recorded}"))
         }
         Some(record) if record.id != id => {
-            AttemptOutcome::Failed(Link::Member, format!("member {id} answers, not {}", record.id))
+            AttemptOutcome::Failed(PathStage::Member, format!("member {id} answers, not {}", record.id))
         }
         _ => AttemptOutcome::Passed,
     }
 }
 
-fn stage_verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> Verdict {
-    let position = |link: &Link| STAGE_ORDER.iter().position(|other| other == link);
+fn stage_verdict(stage: PathStage, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> Verdict {
+    let position = |stage: &PathStage| STAGE_ORDER.iter().position(|other| other == stage);
     let failed = outcomes.iter().filter_map(|(target, outcome)| match outcome {
-        AttemptOutcome::Failed(at, text) if *at == link => Some((*target, text.as_str())),
-        AttemptOutcome::Unsent(text) if link == Link::Tls => Some((*target, text.as_str())),
+        AttemptOutcome::Failed(at, text) if *at == stage => Some((*target, text.as_str())),
+        AttemptOutcome::Unsent(text) if stage == PathStage::Tls => Some((*target, text.as_str())),
         _ => None,
     });
     let unchecked_reason = outcomes.iter().find_map(|(_, outcome)| match outcome {
         AttemptOutcome::Passed => None,
         AttemptOutcome::Failed(at, _) => {
-            (position(at) < position(&link)).then_some("a request failed at an earlier stage")
+            (position(at) < position(&stage)).then_some("a request failed at an earlier stage")
         }
-        AttemptOutcome::Undecided(at, why) => (position(at) <= position(&link)).then_some(*why),
+        AttemptOutcome::Undecided(at, why) => (position(at) <= position(&stage)).then_some(*why),
         AttemptOutcome::Unsent(_) => Some("no request was sent"),
         AttemptOutcome::Unclassified(_) => Some("a request has failed with an unrecognised error"),
     });
-    let problem = |target: &str| match link {
-        Link::Name => format!("the pod cannot look up {target}"),
-        Link::Connection => format!("the pod cannot connect to {target}"),
-        Link::Tls => format!("the pod cannot complete a handshake with {target}"),
-        Link::Quorum => format!("the pod cannot complete a quorum read from {target}"),
-        Link::Login => format!("the user is refused by {target}"),
+    let problem = |target: &str| match stage {
+        PathStage::Name => format!("the pod cannot look up {target}"),
+        PathStage::Connection => format!("the pod cannot connect to {target}"),
+        PathStage::Tls => format!("the pod cannot complete a handshake with {target}"),
+        PathStage::Quorum => format!("the pod cannot complete a quorum read from {target}"),
+        PathStage::Login => format!("the user is refused by {target}"),
         _ => format!("the wrong cluster or member answers for {target}"),
     };
     Verdict::from_failures_or(

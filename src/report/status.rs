@@ -27,7 +27,7 @@ use crate::{
     world::{
         observed::{FailedRead, Journal, KnownSnapshot, Live, Members, Observed},
         roster::Roster,
-        rules::{links, restarts},
+        rules::{peer_connections, restarts},
     },
 };
 
@@ -274,10 +274,12 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     let voters = etcd_state.map(|etcd_state| etcd_state.membership.voters());
     let healthy = plan::healthy::voters(desired, observed, &roster, now);
-    let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
-        etcd_state.into_iter().flat_map(links::reported_failures).partition(|gap| gap.is_cut);
+    let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) = etcd_state
+        .into_iter()
+        .flat_map(peer_connections::reported_failures)
+        .partition(|gap| gap.is_confirmed);
     let healthy_voters = healthy.len();
-    let can_lose = voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures));
+    let can_lose = voters.map(|voters| peer_connections::can_lose(&healthy, voters, &connection_failures));
     let alarms = etcd_state.map(|etcd_state| etcd_state.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();

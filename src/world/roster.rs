@@ -14,7 +14,7 @@ use crate::{
         observed::{
             DryRun, EtcdState, Members, Node, Observed, Pod, PodProblem, Pvc, journal::RecordedMember,
         },
-        rules::{health, links},
+        rules::{health, peer_connections},
     },
 };
 
@@ -23,8 +23,8 @@ mod diagnosis;
 mod endpoints;
 mod unreached;
 
+pub(crate) use diagnosis::DataLossProof;
 use diagnosis::Diagnosis;
-pub(crate) use diagnosis::Proof;
 pub(crate) use endpoints::{Endpoint, Mismatch};
 
 /// A stack's members, indexed by ordinal, together with the status of the etcd cluster.
@@ -173,7 +173,8 @@ impl<'a> Roster<'a> {
     /// one unresponsive voter is still voting.
     pub(crate) fn relies_on_unresponsive_voters(&self) -> bool {
         self.etcd_state.is_some_and(|etcd_state| {
-            etcd_state.linearizable && links::responding_voters(etcd_state).count() < quorum(self.voters())
+            etcd_state.linearizable
+                && peer_connections::responding_voters(etcd_state).count() < quorum(self.voters())
         })
     }
 
@@ -198,8 +199,8 @@ impl<'a> Roster<'a> {
 
     /// Returns the responding voter that has applied the most raft entries.
     pub(crate) fn most_up_to_date_voter(&self) -> Option<&MemberFacts<'a>> {
-        let (_, status) =
-            links::responding_voters(self.etcd_state?).max_by_key(|(_, status)| status.raft_applied_index)?;
+        let (_, status) = peer_connections::responding_voters(self.etcd_state?)
+            .max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
     }
 
@@ -252,7 +253,7 @@ impl MemberFacts<'_> {
     }
 
     /// Returns the name of the member's node if it is NotReady. Such a node cannot confirm that a pod has stopped.
-    pub fn silent_node(&self) -> Option<&str> {
+    pub fn not_ready_node(&self) -> Option<&str> {
         self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
     }
 
@@ -263,7 +264,7 @@ impl MemberFacts<'_> {
 
     /// Returns the last output of the member's crashed process, if its pod is currently not running.
     pub(crate) fn crash_output(&self) -> Option<&str> {
-        self.pod_problem()?.last_words.as_deref()
+        self.pod_problem()?.log_tail.as_deref()
     }
 
     /// Returns the member's etcd status, or `None` if it did not respond or was not queried.

@@ -174,8 +174,8 @@ impl OnCall {
             _ if says("cannot be fixed") => {
                 let reconnected = self.world.clone();
                 reconnected.by_hand(|state| state.obstacles.severed.clear());
-                let repairs_cut = advises_network_repair(next) && !state.obstacles.severed.is_empty();
-                !repairs_cut && !heals_with_new_pods(reconnected)
+                let repairs_connection = advises_network_repair(next) && !state.obstacles.severed.is_empty();
+                !repairs_connection && !heals_with_new_pods(reconnected)
             }
             _ if says("no cause outside its volume") => {
                 !state.problems.hung.is_empty() || !state.problems.damaged.is_empty()
@@ -314,7 +314,7 @@ impl OnCall {
         let mut named = self.world.read().problems.without_kubelet.clone();
         named.retain(|one| line.contains(&format!("node-{one}")));
         let problems = &mut self.world.state.borrow_mut().problems;
-        problems.silent.retain(|one| !named.contains(one));
+        problems.on_not_ready_nodes.retain(|one| !named.contains(one));
         problems.without_kubelet.retain(|one| !named.contains(one));
         !named.is_empty()
     }
@@ -335,7 +335,7 @@ impl OnCall {
 
     fn delete_node(&self, node: &str) {
         self.world.by_hand(|state| {
-            state.problems.silent.remove(&ordinal(node));
+            state.problems.on_not_ready_nodes.remove(&ordinal(node));
             state.pods.remove(&ordinal(node));
             state.problems.stranded.extend(state.pvcs.get(&ordinal(node)).map(|pvc| pvc.uid.clone()));
         });

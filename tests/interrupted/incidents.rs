@@ -151,7 +151,7 @@ impl Incident {
         let members = usize::from(world.desired.stack.members);
         let has_set = world.read().objects.contains_key(&world.desired.names.stateful_set());
         let is_in_reach = |ordinal: &usize| {
-            world.pvc_of(*ordinal).is_some() && !world.read().problems.silent.contains(ordinal)
+            world.pvc_of(*ordinal).is_some() && !world.read().problems.on_not_ready_nodes.contains(ordinal)
         };
         match self {
             Incident::Wiped(ordinal) if is_in_reach(ordinal) => world.wipe(*ordinal),
@@ -247,14 +247,14 @@ impl Incident {
                 Incident::Hung(ordinal).changes(state, quota, limit);
             }
             Incident::KubeletDead(ordinal) => {
-                let was_heard = state.problems.silent.insert(ordinal);
+                let was_heard = state.problems.on_not_ready_nodes.insert(ordinal);
                 state.problems.without_kubelet.extend(was_heard.then_some(ordinal));
             }
             Incident::NodeLost(ordinal) => {
                 let pod = state.pods.get_mut(&ordinal)?;
                 (pod.phase, pod.served) = (Phase::Waiting(state.now), false);
                 state.problems.without_kubelet.remove(&ordinal);
-                state.problems.silent.insert(ordinal);
+                state.problems.on_not_ready_nodes.insert(ordinal);
             }
             Incident::Removed(ordinal) => {
                 let via =

@@ -67,7 +67,7 @@ impl State {
         }
         for ordinal in 0..self.urls.len() {
             let is_due = self.runs(ordinal)
-                && !self.problems.silent.contains(&ordinal)
+                && !self.problems.on_not_ready_nodes.contains(&ordinal)
                 && self.pods[&ordinal].started_at.is_some_and(|at| at + LIFETIME <= self.now);
             let words = if is_due && self.problems.killed.contains(&ordinal) {
                 STOPPED_BY_OTHER

@@ -78,8 +78,9 @@ impl State {
         let is_gone = |pod: &Pod| pod.leaves.is_some_and(|leaves| leaves <= now);
         let lost = self.pods.iter().filter(|(_, pod)| is_gone(pod) && pod.without_volume);
         lost.for_each(|(ordinal, _)| drop(self.pvcs.remove(ordinal)));
-        let stays =
-            |ordinal| self.problems.silent.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal);
+        let stays = |ordinal| {
+            self.problems.on_not_ready_nodes.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal)
+        };
         self.pods.retain(|ordinal, pod| !is_gone(pod) || stays(*ordinal));
         let stays = |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_pvcs.contains(&ordinal);
         self.pvcs.retain(|ordinal, pvc| !pvc.terminating || stays(*ordinal));

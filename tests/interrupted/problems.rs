@@ -61,7 +61,7 @@ pub struct SimulatedProblems {
     /// Whether no snapshot can be stored.
     pub bucket_is_down: bool,
     /// Members whose nodes do not answer.
-    pub silent: BTreeSet<usize>,
+    pub on_not_ready_nodes: BTreeSet<usize>,
     /// Those of them where only the kubelet has ended, so that a person can start it again.
     pub without_kubelet: BTreeSet<usize>,
     /// The uids of claims whose node was deleted.
@@ -132,7 +132,7 @@ impl State {
         let waits_for_mount =
             |pod: &Pod| self.problems.mount_retries.contains_key(&pod.uid) && !self.can_start(ordinal, pod);
         !self.pods.get(&ordinal).is_some_and(waits_for_mount)
-            && !self.problems.silent.contains(&ordinal)
+            && !self.problems.on_not_ready_nodes.contains(&ordinal)
             && !self.is_stranded(ordinal)
             && self.pod_problem(ordinal).is_none()
     }
@@ -153,7 +153,7 @@ impl State {
     }
 
     fn is_repelled(&self, ordinal: usize) -> bool {
-        self.problems.repelled.contains(&ordinal) && !self.problems.silent.contains(&ordinal)
+        self.problems.repelled.contains(&ordinal) && !self.problems.on_not_ready_nodes.contains(&ordinal)
     }
 
     pub fn is_stranded(&self, ordinal: usize) -> bool {
@@ -169,7 +169,7 @@ impl State {
         has_secrets
             && is_due
             && !self.is_held_by_platform(ordinal)
-            && !self.problems.silent.contains(&ordinal)
+            && !self.problems.on_not_ready_nodes.contains(&ordinal)
             && !self.is_unschedulable(ordinal)
     }
 
@@ -178,7 +178,7 @@ impl State {
         let problem = |reason: &str, message: &str, exit_code| PodProblem {
             reason: reason.to_owned(),
             message: message.to_owned(),
-            last_words: None,
+            log_tail: None,
             exit_code,
         };
         if self.is_stranded(ordinal) {
@@ -209,7 +209,7 @@ impl State {
 
     /// Fails if the tool has no way to this member, or no certificate that it accepts.
     pub fn lets_the_tool_in(&self, ordinal: usize) -> Result<(), Failure> {
-        if self.problems.silent.contains(&ordinal) && self.runs(ordinal) {
+        if self.problems.on_not_ready_nodes.contains(&ordinal) && self.runs(ordinal) {
             return Err(Failure::NotNow("no connection".into()));
         }
         let has_one = !self.problems.pruned || self.secrets.contains_key(&self.names.operator_secret());
@@ -233,7 +233,7 @@ impl State {
 
     /// The keys in the database on a volume, if that can be read.
     pub fn on_volume(&self, ordinal: usize) -> Option<&Vec<u64>> {
-        let is_reached = !self.is_stranded(ordinal) && !self.problems.silent.contains(&ordinal);
+        let is_reached = !self.is_stranded(ordinal) && !self.problems.on_not_ready_nodes.contains(&ordinal);
         let data =
             self.data(ordinal).filter(|data| self.problems.damaged.get(&data.id) != Some(&Damage::Database));
         data.filter(|_| is_reached && !self.is_foreign(ordinal)).map(|data| &data.log.keys)

@@ -73,7 +73,7 @@ fn simulated_wiped_voter_cannot_start_unless_the_initial_cluster_names_it() {
     open(&world, 2, &[0, 1, 2]);
     world.let_time_pass(300);
     assert!(!world.runs(1));
-    let words = world.pod_of(1).and_then(|pod| pod.problem?.last_words);
+    let words = world.pod_of(1).and_then(|pod| pod.problem?.log_tail);
     assert_eq!(
         words.as_deref(),
         Some("couldn't find local name \"orders-1\" in the initial cluster configuration")
@@ -135,7 +135,7 @@ fn simulated_member_exits_permanently_once_removed() {
     assert_eq!(remove(&world, 0, 2), Ok(()));
     world.let_time_pass(60);
     assert!(!world.runs(2));
-    let words = world.pod_of(2).and_then(|pod| pod.problem?.last_words);
+    let words = world.pod_of(2).and_then(|pod| pod.problem?.log_tail);
     assert_eq!(words.as_deref(), Some("the member has been permanently removed from the cluster"));
 }
 

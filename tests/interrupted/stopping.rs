@@ -21,16 +21,16 @@ const FAULTS: [(&str, Fault, Option<&str>); 6] = [
     ("a cut", |state| state.obstacles.severed = [(0, 2)].into(), Some("plan::members_cut")),
     (
         "a cut that a log confirms",
-        |state| state.obstacles = Obstacles { shows_logs: true, ..half_seen_cut() },
+        |state| state.obstacles = Obstacles { shows_logs: true, ..half_seen_peer_failure() },
         Some("plan::members_cut"),
     ),
-    ("a cut that one member misses", |state| state.obstacles = half_seen_cut(), None),
+    ("a cut that one member misses", |state| state.obstacles = half_seen_peer_failure(), None),
     ("a webhook that is down", |state| state.obstacles.refuses_pods = true, Some("plan::pod_refused")),
     ("a finalizer on a pod", |state| state.obstacles.held_pods = [LEADER].into(), Some("plan::finalizer")),
     ("a finalizer on a claim", |state| state.obstacles.held_pvcs = [LEADER].into(), Some("plan::finalizer")),
 ];
 
-fn half_seen_cut() -> Obstacles {
+fn half_seen_peer_failure() -> Obstacles {
     Obstacles { severed: [(0, 2)].into(), overcounts: true, ..Obstacles::default() }
 }
 

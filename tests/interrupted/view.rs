@@ -359,10 +359,10 @@ impl State {
             revision: Some(pod.revision.clone()),
             owner: pod.owner.clone(),
             problem: self.pod_problem(ordinal).or_else(|| {
-                problem.map(|(reason, message, last_words)| PodProblem {
+                problem.map(|(reason, message, log_tail)| PodProblem {
                     reason: reason.to_owned(),
                     message: message.to_owned(),
-                    last_words,
+                    log_tail,
                     exit_code: pod.words.is_some().then_some(1),
                 })
             }),
@@ -373,7 +373,7 @@ impl State {
     pub fn node(&self, name: &str) -> Node {
         Node {
             name: name.to_owned(),
-            ready: !self.problems.silent.iter().any(|ordinal| name == format!("node-{ordinal}")),
+            ready: !self.problems.on_not_ready_nodes.iter().any(|ordinal| name == format!("node-{ordinal}")),
             schedulable: true,
             traits: Some(Traits::default()),
             zone: None,

@@ -269,12 +269,12 @@ impl World for Simulator {
         self.call(&format!("delete {key}"), |state| state.delete(key, uid)).await
     }
 
-    async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
-        let set_aside = |state: &mut State| {
+    async fn hide_helm_release(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
+        let hide_release = |state: &mut State| {
             state.previous_owner.iter_mut().for_each(|owner| owner.release = None);
             Ok(())
         };
-        self.call(&format!("set {release} aside"), set_aside).await
+        self.call(&format!("set {release} aside"), hide_release).await
     }
 
     async fn take_out(&self, _: &str, release: &str, objects: &BTreeSet<String>) -> Result<(), Failure> {
@@ -573,7 +573,7 @@ impl World for Simulator {
                 state.rules.violations.push("the journal was written after its end".into());
             }
             let had_one = state.journal.as_ref().is_some_and(|old| old.cluster_id.is_some());
-            if had_one && journal.cluster_id.is_none() && journal.set_aside.is_empty() {
+            if had_one && journal.cluster_id.is_none() && journal.dormant_clusters.is_empty() {
                 state.judge_forgetting();
             }
             state.journal = Some(journal.clone());

@@ -67,7 +67,7 @@ const UNRECORDED: [(&str, Plant); 14] = [
         pod.problem = Some(PodProblem {
             reason: "CrashLoopBackOff".into(),
             message: "back-off 20s".into(),
-            last_words: Some(json!({ "level": "fatal", "msg": text }).to_string()),
+            log_tail: Some(json!({ "level": "fatal", "msg": text }).to_string()),
             exit_code: Some(1),
         });
     }),
@@ -106,7 +106,7 @@ fn add_event(live: &mut Live, reason: &str, message: &str) {
 }
 
 /// Makes the first member unresponsive if its pod is not Ready. A member that responds needs no diagnosis.
-fn silence_unready_member(observed: &mut Observed) {
+fn make_unready_member_unresponsive(observed: &mut Observed) {
     if let Some(pod) = first_pod(&mut observed.live).filter(|pod| !pod.ready)
         && let Members::Read(etcd_state) = &mut observed.members
     {
@@ -133,7 +133,7 @@ fn text_that_recordings_leave_out_stays_text() {
             for text in plant::texts("run") {
                 let mut observed = scene::observed(&scene.recording).expect("a recording");
                 plant(&mut observed.live, &text);
-                silence_unready_member(&mut observed);
+                make_unready_member_unresponsive(&mut observed);
                 scene.check(observed, place, &mut leaks);
             }
         }

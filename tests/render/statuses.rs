@@ -281,7 +281,7 @@ fn status_reports_crash_looping_pods_as_down_when_etcd_is_unreachable() {
         pod.problem = Some(PodProblem {
             reason: "CrashLoopBackOff".into(),
             message: "back-off".into(),
-            last_words: None,
+            log_tail: None,
             exit_code: None,
         });
     }
@@ -351,8 +351,8 @@ fn status_explains_why_each_member_is_unhealthy() {
             status.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
         problems.chain(status.problems.texts()).collect::<Vec<_>>()
     };
-    let silent = why(|etcd_state| drop(etcd_state.statuses.insert(name(0), Err("refused".into()))));
-    assert_eq!(silent, ["orders-0 does not answer this tool, although its pod is Ready: refused"]);
+    let unresponsive = why(|etcd_state| drop(etcd_state.statuses.insert(name(0), Err("refused".into()))));
+    assert_eq!(unresponsive, ["orders-0 does not answer this tool, although its pod is Ready: refused"]);
     let corrupt = why(|etcd_state| {
         let errors = vec!["etcdserver: corrupt".to_owned()];
         etcd_state.statuses.insert(name(0), Ok(Status { errors, ..status(0) }));
@@ -447,12 +447,12 @@ fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
     };
     let completed = |pod: &mut Pod| {
         let (reason, message) = ("Completed".into(), "exit code 0".into());
-        pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
+        pod.problem = Some(PodProblem { reason, message, log_tail: None, exit_code: None });
     };
     assert_eq!(problem(completed), "has exited and is being restarted");
     let deleted = problem(|pod| {
         let (reason, message) = ("Completed".into(), "exit code 0".into());
-        pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
+        pod.problem = Some(PodProblem { reason, message, log_tail: None, exit_code: None });
         pod.terminating = true;
     });
     assert_eq!(deleted, "is being deleted; the StatefulSet will recreate it");

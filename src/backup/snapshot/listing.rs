@@ -18,7 +18,7 @@ use std::{
 };
 
 use super::{
-    PROOF, Proof, StoredSnapshot, TRAILER,
+    DrillProof, PROOF, StoredSnapshot, TRAILER,
     described::{Described, MAX_DESCRIPTION_BYTES, Undescribed},
     destroyed::DestroyMark,
     marks, named, require_trailer,
@@ -170,7 +170,7 @@ impl Entry {
                 let uncompressed_bytes = is_compressed(&self.name).then_some(bytes);
                 return StoredSnapshot {
                     uncompressed_bytes,
-                    ..self.snapshot.with_proof(Proof::of(proof, &sha256))
+                    ..self.snapshot.with_proof(DrillProof::of(proof, &sha256))
                 };
             }
             Err(why) => why,

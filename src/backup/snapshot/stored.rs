@@ -84,7 +84,7 @@ impl StoredSnapshot {
     }
 
     /// Fills in the fields that come from the snapshot's proof.
-    pub(crate) fn with_proof(self, proof: Option<Proof>) -> Self {
+    pub(crate) fn with_proof(self, proof: Option<DrillProof>) -> Self {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
         let decryption = proof.as_ref().map(|proof| proof.decryption.unwrap_or(Decryption::NotRecorded));
         let decryption = decryption.filter(|_| is_encrypted(&self.path));
@@ -94,7 +94,7 @@ impl StoredSnapshot {
 
 /// The record of a successful drill.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Proof {
+pub(crate) struct DrillProof {
     /// `None` in format 1. Later formats only add fields, so every release can read every proof.
     format: Option<u32>,
     sha256: String,
@@ -107,10 +107,10 @@ pub(crate) struct Proof {
     proves_log: bool,
 }
 
-impl Proof {
+impl DrillProof {
     /// Parses a proof. Returns `None` if it is invalid or was written for a different SHA-256.
     pub fn of(json: &[u8], sha256: &str) -> Option<Self> {
-        serde_json::from_slice::<Proof>(json).ok().filter(|proof| proof.sha256 == sha256)
+        serde_json::from_slice::<DrillProof>(json).ok().filter(|proof| proof.sha256 == sha256)
     }
 }
 
@@ -141,7 +141,7 @@ pub fn outdated<'a>(all: &'a [StoredSnapshot], cluster_id: &str, keep: usize) ->
 
 /// Records that this snapshot was restored and read.
 pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
-    let proof = Proof {
+    let proof = DrillProof {
         format: Some(PROOF_FORMAT),
         sha256: sha256.to_owned(),
         proven_at: now,
@@ -153,8 +153,8 @@ pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()>
 
 /// Adds to the proof of a local snapshot whether its encrypted copy in a bucket decrypts.
 pub(crate) fn record_decryption(path: &Path, decryption: Decryption) -> io::Result<()> {
-    let proof: Proof = serde_json::from_slice(&input::file(proof_of(path), limit::PROOF)?)?;
-    let proof = Proof { format: Some(PROOF_FORMAT), decryption: Some(decryption), ..proof };
+    let proof: DrillProof = serde_json::from_slice(&input::file(proof_of(path), limit::PROOF)?)?;
+    let proof = DrillProof { format: Some(PROOF_FORMAT), decryption: Some(decryption), ..proof };
     fs::write(proof_of(path), serde_json::to_string(&proof)?)
 }
 
@@ -279,7 +279,7 @@ mod tests {
         ] {
             let json = fs::read(format!("tests/fixtures/proofs/{format}.json")).unwrap();
             let snapshot = StoredSnapshot { path: path.into(), ..StoredSnapshot::default() };
-            let snapshot = snapshot.with_proof(Proof::of(&json, &"5a".repeat(32)));
+            let snapshot = snapshot.with_proof(DrillProof::of(&json, &"5a".repeat(32)));
             assert_eq!(
                 (snapshot.is_dependable(), snapshot.decryption),
                 (true, decryption),

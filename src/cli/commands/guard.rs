@@ -10,7 +10,7 @@ use crate::{
         arguments::{Global, Guard as Arguments},
         exit::Exit,
         files::applied,
-        metrics::{Served, serve},
+        metrics::{EndpointState, serve},
         process,
         terminal::{output::Output, signal::Signals},
     },
@@ -44,17 +44,17 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
     let mut signals = Signals::listen();
     let shared = status.clone();
     let clock = global.connection.clock.clone();
-    let served = move || {
+    let endpoint_state = move || {
         let status = shared.get();
         let problem = (!status.is_ready()).then_some("the guard is not making repairs");
-        Served {
+        EndpointState {
             samples: status.samples(clock.now()),
             problem,
             obstacles: status.obstacles(),
             gaps: Vec::new(),
         }
     };
-    serve(PORT, served)
+    serve(PORT, endpoint_state)
         .await
         .map_err(|error| output.error(format!("cannot serve metrics: {error}"), None))?;
     output.set_target(Target::named(namespace, stack));

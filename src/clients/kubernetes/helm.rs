@@ -108,7 +108,7 @@ fn describe_release(
 impl Writer {
     /// Hides a release from Helm by removing its `owner` label, so that Helm cannot delete its objects. The
     /// revisions are kept, and restoring the label undoes this.
-    pub async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Error> {
+    pub async fn hide_helm_release(&self, namespace: &str, release: &str) -> Result<(), Error> {
         for revision in list_revisions(&self.http, namespace, release, Content::Metadata).await? {
             let without = json!({ "metadata": { "labels": { OWNER: null } } });
             self.http.send(Method::PATCH, &path::patch(&revision.key), Content::Merge(&without)).await?;

@@ -287,7 +287,7 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
     redact_container_status(&mut status);
     let now = status.pointer("/state/terminated");
     let terminated = last_termination(&status);
-    let last_words = terminated
+    let log_tail = terminated
         .and_then(|terminated| string_at(terminated, "/message"))
         .map(|words| words.trim().to_owned());
     let exit_code = terminated.and_then(|terminated| terminated["exitCode"].as_i64());
@@ -296,7 +296,7 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
     let restarting = || {
         let reason = "Restarting".to_owned();
         let message = "it has not passed its startup probe".to_owned();
-        let problem = PodProblem { reason, message, last_words: last_words.clone(), exit_code };
+        let problem = PodProblem { reason, message, log_tail: log_tail.clone(), exit_code };
         Some(problem).filter(|problem| status["started"] == false && problem.shows_data_loss())
     };
     if let Some(waiting) = status.pointer("/state/waiting") {
@@ -308,7 +308,7 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
         let oom_killed = terminated.is_some_and(|terminated| terminated["reason"] == OUT_OF_MEMORY);
         let reason = if oom_killed { OUT_OF_MEMORY.to_owned() } else { reason };
         let message = string_at(waiting, "/message").unwrap_or_default();
-        return Some(PodProblem { reason, message, last_words, exit_code });
+        return Some(PodProblem { reason, message, log_tail, exit_code });
     }
     let Some(ended) = now else { return restarting() };
     // A deleted pod gets SIGKILL (exit code 137) if it is slow to stop. That is not a failure.
@@ -317,12 +317,7 @@ fn why_not_running(value: &Value) -> Option<PodProblem> {
         return None;
     }
     let message = format!("exit code {}", ended["exitCode"]);
-    Some(PodProblem {
-        reason: string_at(ended, "/reason").unwrap_or_default(),
-        message,
-        last_words,
-        exit_code,
-    })
+    Some(PodProblem { reason: string_at(ended, "/reason").unwrap_or_default(), message, log_tail, exit_code })
 }
 
 /// Builds a `PodProblem` from a pod's status or condition, neither of which has an exit code.
@@ -330,7 +325,7 @@ fn parse_reason_and_message(value: &Value) -> PodProblem {
     PodProblem {
         reason: string_at(value, "/reason").unwrap_or_default(),
         message: string_at(value, "/message").unwrap_or_default(),
-        last_words: None,
+        log_tail: None,
         exit_code: None,
     }
 }
@@ -424,12 +419,12 @@ mod tests {
     fn pod_problem(
         reason: &str,
         message: &str,
-        last_words: Option<&str>,
+        log_tail: Option<&str>,
         exit_code: Option<i64>,
     ) -> PodProblem {
         let reason = reason.to_owned();
         let message = message.to_owned();
-        PodProblem { reason, message, last_words: last_words.map(str::to_owned), exit_code }
+        PodProblem { reason, message, log_tail: log_tail.map(str::to_owned), exit_code }
     }
 
     #[test]

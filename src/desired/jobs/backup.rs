@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::{
     SHARED, append, disk,
-    drill::{RestoredCluster, copy},
+    drill::{RestoredCluster, restored_cluster},
     install,
     receive::{self, key},
     schedule::{self, CLIENT_TLS, endpoints},
@@ -222,7 +222,7 @@ impl BackupContainers {
         spec["terminationGracePeriodSeconds"] = json!(10);
         if self.is_proven {
             let RestoredCluster { restore, mut serve, volumes } =
-                copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
+                restored_cluster(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
             serve["restartPolicy"] = json!("Always");
             append(&mut spec["initContainers"], [restore, serve]);
             append(&mut spec["volumes"], volumes);

@@ -32,7 +32,8 @@ const WAL_VOLUME_SIZE: Quantity = Quantity::mebi(128);
 /// ```
 pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     let mut pod = pod(stack, names, &format!("drill-{run}"));
-    let RestoredCluster { restore, serve, volumes } = copy(stack, names, &received_snapshot_path());
+    let RestoredCluster { restore, serve, volumes } =
+        restored_cluster(stack, names, &received_snapshot_path());
     let spec = &mut pod.body["spec"];
     append(&mut spec["volumes"], volumes);
     append(&mut spec["initContainers"], [restore]);
@@ -53,7 +54,7 @@ pub struct RestoredCluster {
 }
 
 /// Builds the containers that restore `file` into the shared directory and serve it.
-pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
+pub fn restored_cluster(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
     let data_dir = format!("{SHARED}/copy");
     let peers = "http://127.0.0.1:2580";
     let is_plain = stack.tls.clients == ClientTls::Off;

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{
     append, disk,
-    drill::{RestoredCluster, copy},
+    drill::{RestoredCluster, restored_cluster},
     receive::key,
     schedule,
     stage::{ContainerKind, colocate_with_member, colocated_resources},
@@ -36,8 +36,11 @@ pub fn volume_reader_pod(
     data_dir: &str,
     is_mounted: bool,
 ) -> Object {
-    let RestoredCluster { mut restore, mut serve, volumes } =
-        copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), data_dir)));
+    let RestoredCluster { mut restore, mut serve, volumes } = restored_cluster(
+        stack,
+        names,
+        &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), data_dir)),
+    );
     // Unlike a snapshot, a database file has no trailing hash.
     append(&mut restore["args"], [json!("--skip-hash-check")]);
     append(

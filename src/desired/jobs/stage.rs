@@ -45,7 +45,7 @@ pub struct Staging {
 }
 
 /// The key of the holder pod, which stages a snapshot on its own volume.
-pub fn holder(names: &Names) -> ObjectKey {
+pub fn holder_pod_key(names: &Names) -> ObjectKey {
     key(names, "incoming")
 }
 
@@ -86,7 +86,7 @@ pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Sta
         spec["volumes"] =
             items(&spec["volumes"]).filter(|volume| volume["name"] != "data").cloned().collect();
         spec["containers"][0]["volumeMounts"] = json!([shared_mount()]);
-        pod.key = holder(names);
+        pod.key = holder_pod_key(names);
         pod.body["metadata"]["name"] = json!(pod.key.name);
     }
     pod

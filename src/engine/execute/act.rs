@@ -49,7 +49,9 @@ impl<W: World> Run<'_, W> {
                 self.remove_field(key, uid, field, managers).await
             }
             Action::AdoptCluster { cluster_id } => self.adopt_cluster(*cluster_id).await,
-            Action::SetAside { namespace, release } => Ok(self.world.set_aside(namespace, release).await?),
+            Action::HideHelmRelease { namespace, release } => {
+                Ok(self.world.hide_helm_release(namespace, release).await?)
+            }
             Action::TakeOutOfRelease { namespace, release, objects } => {
                 self.retry_transient_failures(SOON, async |run| {
                     Ok(run.world.take_out(namespace, release, objects).await)

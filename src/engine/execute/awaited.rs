@@ -165,12 +165,12 @@ impl<W: World> Run<'_, W> {
     /// Checks that the PVC with this UID is gone. A new PVC with the same name is ignored.
     async fn why_pvc_not_gone(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
         let pvc = self.read_member_pvc(ordinal).await?.filter(|pvc| pvc.uid == uid);
-        Ok(pvc.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
+        Ok(pvc.map(|_| format!("{} to be deleted", self.names.describe_storage(ordinal))))
     }
 
     /// Checks that the PVC with this UID has been replaced by a new one, and that the member has a pod again.
     async fn why_pvc_not_recreated(&mut self, ordinal: usize, pvc_uid: &str) -> Result<Option<String>, Halt> {
-        let holder = self.names.holder(ordinal);
+        let storage = self.names.describe_storage(ordinal);
         Ok(match self.read_member_pvc(ordinal).await? {
             Some(pvc) if pvc.uid != pvc_uid && !pvc.terminating => {
                 let is_missing = self.pod(ordinal).await?.is_none();
@@ -178,9 +178,9 @@ impl<W: World> Run<'_, W> {
             }
             Some(_) => match self.pod(ordinal).await? {
                 Some(pod) if pod.terminating => Some(describe_pod_deletion_wait(&pod)),
-                _ => Some(format!("{holder} to be deleted")),
+                _ => Some(format!("{storage} to be deleted")),
             },
-            None => Some(format!("{holder} to be recreated")),
+            None => Some(format!("{storage} to be recreated")),
         })
     }
 

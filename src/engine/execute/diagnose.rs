@@ -273,11 +273,11 @@ mod tests {
         Pod { node: Some("node-1".to_owned()), ready: false, restarts: 3, ..healthy }
     }
 
-    fn crashed_pod(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
+    fn crashed_pod(reason: &str, exit_code: Option<i64>, log_tail: Option<&str>) -> Pod {
         let reason = reason.to_owned();
         let message = "back-off 40s restarting failed container".to_owned();
-        let last_words = last_words.map(str::to_owned);
-        Pod { problem: Some(PodProblem { reason, message, last_words, exit_code }), ..pod() }
+        let log_tail = log_tail.map(str::to_owned);
+        Pod { problem: Some(PodProblem { reason, message, log_tail, exit_code }), ..pod() }
     }
 
     #[test]

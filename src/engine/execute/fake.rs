@@ -176,7 +176,7 @@ fn learner(ordinal: usize, peer_url: String) -> Member {
 
 /// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
 pub fn pod_error(reason: &str) -> PodProblem {
-    PodProblem { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
+    PodProblem { reason: reason.to_owned(), message: String::new(), log_tail: None, exit_code: None }
 }
 
 fn pod(name: &str, ordinal: usize) -> Pod {
@@ -353,7 +353,7 @@ impl World for Fake {
         Ok(())
     }
 
-    async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
+    async fn hide_helm_release(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
         self.state().log.push(format!("set {release} aside"));
         Ok(())
     }

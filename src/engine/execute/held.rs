@@ -85,7 +85,7 @@ impl<'a, W: World> Held<'a, W> {
         fn remove_at(key: &ObjectKey, uid: &str, version: &str, pointer: &str) -> ();
         fn delete(key: &ObjectKey, uid: &str) -> ();
         fn hurry_members() -> ();
-        fn set_aside(namespace: &str, release: &str) -> ();
+        fn hide_helm_release(namespace: &str, release: &str) -> ();
         fn take_out(namespace: &str, release: &str, objects: &BTreeSet<String>) -> ();
         fn run_in(ordinal: usize, container: &str, script: &str) -> ();
         fn delete_as_read(object: &Object) -> ();

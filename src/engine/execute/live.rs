@@ -371,8 +371,8 @@ impl World for LiveWorld {
         Ok(futures::future::try_join_all(members.map(delete)).await.map(drop)?)
     }
 
-    async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure> {
-        self.writer.set_aside(namespace, release).await.map_err(Failure::from)
+    async fn hide_helm_release(&self, namespace: &str, release: &str) -> Result<(), Failure> {
+        self.writer.hide_helm_release(namespace, release).await.map_err(Failure::from)
     }
 
     async fn take_out(

@@ -18,7 +18,7 @@ use crate::{
     world::{
         observed::{EtcdState, Lookup},
         rules::{
-            certificates, links,
+            certificates, peer_connections,
             stopping::{Evidence, Obstacle, Stop, obstacles},
         },
     },
@@ -81,8 +81,8 @@ impl<W: World> Run<'_, W> {
         if members.is_empty() {
             return Ok(None);
         }
-        let needs_links = members.iter().any(|(stop, ..)| stop.others_serve);
-        let etcd_state = self.read_voter_statuses(needs_links).await?;
+        let needs_peer_connections = members.iter().any(|(stop, ..)| stop.others_serve);
+        let etcd_state = self.read_voter_statuses(needs_peer_connections).await?;
         let returning = members.iter().find(|(stop, ..)| stop.needs_a_pod());
         let admission =
             OptionFuture::from(returning.map(|(stop, ..)| self.world.successor(stop.ordinal))).await;
@@ -121,13 +121,13 @@ impl<W: World> Run<'_, W> {
     ///
     /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
     /// metrics and its log. A stale log line only delays the step, because the caller keeps checking.
-    async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdState>, Halt> {
+    async fn read_voter_statuses(&mut self, needs_peer_connections: bool) -> Result<Option<EtcdState>, Halt> {
         let Retryable::Succeeded(membership) = self.try_read_member_list(None).await? else {
             return Ok(None);
         };
         let alarms = self.read_active_alarms().await.unwrap_or_default();
         let mut etcd_state = self.read_voter_health(&membership, alarms).await;
-        if needs_links {
+        if needs_peer_connections {
             self.add_peer_connections(&mut etcd_state).await;
         }
         Ok(Some(etcd_state))
@@ -135,26 +135,26 @@ impl<W: World> Run<'_, W> {
 
     async fn add_peer_connections(&self, etcd_state: &mut EtcdState) {
         let ordinal = |name: &String| self.names.ordinal_named(name);
-        let voters =
-            links::responding_voters(etcd_state).filter_map(|(name, _)| Some((name, ordinal(name)?)));
+        let voters = peer_connections::responding_voters(etcd_state)
+            .filter_map(|(name, _)| Some((name, ordinal(name)?)));
         let metrics = voters.map(async |(name, ordinal)| {
             (name.clone(), self.world.metrics(ordinal).await.map_err(|failure| failure.to_string()))
         });
-        let followers = links::followers_to_check(etcd_state);
+        let followers = peer_connections::followers_to_check(etcd_state);
         let logs = followers.iter().filter_map(|name| Some((name, ordinal(name)?)));
         let logs = logs.map(async |(name, ordinal)| (name.clone(), self.world.unreached(ordinal).await));
         let (metrics, logged) = join(join_all(metrics), join_all(logs)).await;
         etcd_state.metrics = metrics.into_iter().collect();
-        if !links::reported_failures(etcd_state).is_empty() {
+        if !peer_connections::reported_failures(etcd_state).is_empty() {
             let pods = etcd_state.metrics.keys().filter_map(ordinal).map(|ordinal| self.world.pod(ordinal));
             let pods = Vec::from_iter(join_all(pods).await.iter().filter_map(Lookup::found).cloned());
-            links::excuse_one_way_connections(etcd_state, &pods);
+            peer_connections::excuse_one_way_connections(etcd_state, &pods);
         }
-        for name in links::members_with_relevant_logs(etcd_state) {
+        for name in peer_connections::members_with_relevant_logs(etcd_state) {
             if let (Some(ordinal), Some(Ok(metrics))) = (ordinal(&name), etcd_state.metrics.get_mut(&name)) {
                 metrics.unreached = self.world.unreached(ordinal).await;
             }
         }
-        links::add_mutual_failures(etcd_state, &logged.into_iter().collect());
+        peer_connections::add_mutual_failures(etcd_state, &logged.into_iter().collect());
     }
 }

@@ -88,7 +88,7 @@ impl<W: World> Run<'_, W> {
     /// used are dropped from the journal, so that no member starts from an outdated copy.
     async fn record_move(&mut self, fence: Fence, phase: Phase, copied: Option<Copied>) -> Result<(), Halt> {
         if copied.is_none() {
-            self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
+            self.journal.dormant_clusters.retain(|_, dormant| !dormant.is_new);
         }
         self.journal.moving = Some(Moving { fence, phase, copied });
         self.write_journal().await

@@ -20,7 +20,7 @@ use crate::{
     },
     world::{
         observed::Pvc,
-        rules::pvcs::{Doubt, doubt},
+        rules::pvcs::{PvcProblem, pvc_problem},
     },
 };
 
@@ -161,7 +161,7 @@ impl<W: World> Run<'_, W> {
             None => Ok(()),
             Some(_) => Err(Halt::because(format!(
                 "{} already exists, but a joining member needs an empty volume",
-                self.names.holder(ordinal)
+                self.names.describe_storage(ordinal)
             ))),
         }
     }
@@ -171,7 +171,7 @@ impl<W: World> Run<'_, W> {
         match self.read_member_pvc(ordinal).await? {
             Some(pvc) if pvc.uid == uid => Err(Halt::because(format!(
                 "{} still belongs to the removed member, but a joining member needs an empty volume",
-                self.names.holder(ordinal)
+                self.names.describe_storage(ordinal)
             ))),
             _ => Ok(()),
         }
@@ -180,16 +180,17 @@ impl<W: World> Run<'_, W> {
     /// Fails unless the PVC at each of these ordinals is known to hold its member's data.
     async fn require_pvcs_hold_data(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            if let Some(doubt) = self.why_pvc_not_trusted(*ordinal).await? {
+            if let Some(problem) = self.why_pvc_not_trusted(*ordinal).await? {
                 // A run can be killed between promoting a member and recording it. Starting that member is safe if
                 // the cluster has a quorum: the cluster is sealed, so the member cannot start without its data.
-                if doubt == Doubt::Unrecorded && self.try_read_member_list(None).await?.has_succeeded() {
+                if problem == PvcProblem::Unrecorded && self.try_read_member_list(None).await?.has_succeeded()
+                {
                     continue;
                 }
-                let holder = self.names.holder(*ordinal);
+                let storage = self.names.describe_storage(*ordinal);
                 let name = self.names.member(*ordinal);
                 return Err(Halt::because(format!(
-                    "{holder} {doubt}: {name} would come back without its data"
+                    "{storage} {problem}: {name} would come back without its data"
                 )));
             }
         }
@@ -210,7 +211,7 @@ impl<W: World> Run<'_, W> {
                 )));
             }
             if terminating {
-                return Err(Halt::because(format!("PVC `{name}` {}", Doubt::Terminating)));
+                return Err(Halt::because(format!("PVC `{name}` {}", PvcProblem::Terminating)));
             }
         }
         Ok(())
@@ -220,17 +221,17 @@ impl<W: World> Run<'_, W> {
     ///
     /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
     /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.
-    pub(super) async fn why_pvc_not_trusted(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
+    pub(super) async fn why_pvc_not_trusted(&mut self, ordinal: usize) -> Result<Option<PvcProblem>, Halt> {
         let pvc = self.read_member_pvc(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
-        let doubt = doubt(pvc.as_ref(), recorded, self.journal.cluster_id);
+        let problem = pvc_problem(pvc.as_ref(), recorded, self.journal.cluster_id);
         // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
         let bootstrap_uid = self.journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.as_ref());
         let is_bootstrap_pvc = pvc.is_some_and(|pvc| Some(&pvc.uid) == bootstrap_uid);
-        Ok(match doubt {
-            Some(Doubt::Recreated) => None,
-            Some(Doubt::Unrecorded) if is_bootstrap_pvc && self.journal.members.is_empty() => None,
-            doubt => doubt,
+        Ok(match problem {
+            Some(PvcProblem::Recreated) => None,
+            Some(PvcProblem::Unrecorded) if is_bootstrap_pvc && self.journal.members.is_empty() => None,
+            problem => problem,
         })
     }
 }

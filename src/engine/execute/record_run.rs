@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
             self.journal.place = place;
         } else if !self.journal.has_data() && self.journal.place != place {
             // The data location has changed, so the members would not find a snapshot restored to the old location.
-            self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
+            self.journal.dormant_clusters.retain(|_, dormant| !dormant.is_new);
             self.journal.place = place;
         }
         // If the journal was deleted, use the cluster ID that the planner found elsewhere. An adoption records the ID

@@ -20,7 +20,7 @@ use crate::{
         object::{Kind, Object},
         quantity::count,
     },
-    world::{observed::journal, rules::pvcs::Doubt},
+    world::{observed::journal, rules::pvcs::PvcProblem},
 };
 
 impl<W: World> Run<'_, W> {
@@ -167,8 +167,8 @@ impl<W: World> Run<'_, W> {
                 .is_some_and(|run| run.resolved_intent.replace.contains_key(&self.names.member(ordinal)));
             match self.why_pvc_not_trusted(ordinal).await? {
                 None => {}
-                Some(Doubt::Absent) if is_member => {}
-                Some(Doubt::Another | Doubt::Unrecorded)
+                Some(PvcProblem::Absent) if is_member => {}
+                Some(PvcProblem::Another | PvcProblem::Unrecorded)
                     if is_member && (is_replaced || self.journal.is_restoring_previous()) => {}
                 Some(_) => return Ok(false),
             }

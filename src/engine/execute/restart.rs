@@ -15,7 +15,7 @@ use super::{
 use crate::{
     plan::{Command, Precondition, RestartReason},
     value::{member::Role, message::message},
-    world::{observed::Pod, rules::pvcs::Doubt},
+    world::{observed::Pod, rules::pvcs::PvcProblem},
 };
 
 /// The reasons that Kubernetes reports for a container whose process has exited.
@@ -138,12 +138,12 @@ impl<W: World> Run<'_, W> {
             )));
         }
         match self.why_pvc_not_trusted(ordinal).await? {
-            None | Some(Doubt::Unrecorded) => Ok(()),
-            Some(doubt) => Err(Halt::because(message!(
-                "PVC `{pvc}` {doubt}: restarting `{name}` could lose its data; {replace} \
+            None | Some(PvcProblem::Unrecorded) => Ok(()),
+            Some(problem) => Err(Halt::because(message!(
+                "PVC `{pvc}` {problem}: restarting `{name}` could lose its data; {replace} \
                  rebuilds it from the other members",
                 pvc = self.names.pvc(ordinal).name,
-                doubt,
+                problem,
                 name,
                 replace = Command::replace(&name),
             ))),

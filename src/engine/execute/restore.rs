@@ -14,8 +14,8 @@
 use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{
-        ORDINALS, SNAPSHOT_LABEL, bootstrap_data_dir, for_snapshot, holder, is_job_of, restored_data_dir,
-        restorer, snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
+        ORDINALS, SNAPSHOT_LABEL, bootstrap_data_dir, for_snapshot, holder_pod_key, is_job_of,
+        restored_data_dir, restorer, snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
     },
     plan::{Expects, Plan, SnapshotFile},
     value::{
@@ -72,7 +72,7 @@ impl<W: World> Run<'_, W> {
             leftovers.extend([snapshot_pod_key(self.names), volume_reader_key(self.names)]);
         }
         if abandons_restore(&self.journal, &plan.steps) {
-            leftovers.extend([restorer(self.names), holder(self.names)]);
+            leftovers.extend([restorer(self.names), holder_pod_key(self.names)]);
         }
         for key in leftovers {
             if let Some(uid) = self.delete_helper_pod(&key).await? {
@@ -118,7 +118,7 @@ impl<W: World> Run<'_, W> {
     /// Fails if the holder pod no longer has the staged snapshot, so that the members are not stopped for nothing.
     /// The check is skipped if the journal already has a restored, unused data directory.
     pub(super) async fn require_snapshot_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
-        if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
+        if self.journal.dormant_clusters.values().any(|dormant| dormant.is_new) {
             return Ok(());
         }
         let pod = self
@@ -166,7 +166,7 @@ impl<W: World> Run<'_, W> {
         if self.find_restored_data_dir(&file.sha256).await?.is_none() {
             let pvc_uid = self.prepare_restore_pvc(pvc).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
-            if let Some(held) = self.read_live_object(&holder(self.names)).await?
+            if let Some(held) = self.read_live_object(&holder_pod_key(self.names)).await?
                 && is_of_use(&held, &pod, SNAPSHOT_LABEL)
                 && progress(&held) == Progress::Holds
             {
@@ -178,14 +178,14 @@ impl<W: World> Run<'_, W> {
             if matches!(restored, Err(Halt::Stopped { .. }))
                 && self.is_waiting_to_start(&restorer(self.names)).await
             {
-                self.delete_helper_pod(&holder(self.names)).await?;
+                self.delete_helper_pod(&holder_pod_key(self.names)).await?;
             }
             let uid = restored?;
             self.record_restored_data_dir(restored_data_dir(&uid), &file.sha256, pvc_uid).await?;
         }
         // Neither pod writes to the restored data directory any more, so the first member need not wait until they
         // are gone.
-        for key in [restorer(self.names), holder(self.names)] {
+        for key in [restorer(self.names), holder_pod_key(self.names)] {
             self.delete_helper_pod(&key).await?;
         }
         // The restore took a while, and someone may have started members meanwhile.
@@ -206,7 +206,7 @@ impl<W: World> Run<'_, W> {
                     && bootstrap.pvc_uid.as_ref() == Some(&pvc.uid)
             })
         };
-        Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(data_dir, _)| data_dir.clone()))
+        Ok(self.journal.dormant_clusters.iter().find(has_snapshot).map(|(data_dir, _)| data_dir.clone()))
     }
 
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes
@@ -261,8 +261,8 @@ impl<W: World> Run<'_, W> {
         let was_used = self.journal.cluster_id.is_some() || self.journal.bootstrap.is_some();
         let in_use = in_use.or(was_used.then(|| self.names.default_data_dir()));
         self.journal.data_dir = self.journal.data_dir.take().or(in_use.map(str::to_owned));
-        self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
-        self.journal.set_aside.insert(data_dir, restored);
+        self.journal.dormant_clusters.retain(|_, dormant| !dormant.is_new);
+        self.journal.dormant_clusters.insert(data_dir, restored);
         self.write_journal().await
     }
 
@@ -271,7 +271,7 @@ impl<W: World> Run<'_, W> {
     pub(super) fn data_dir_to_use(&self, live: Option<&Object>) -> Option<String> {
         let new = self
             .journal
-            .set_aside
+            .dormant_clusters
             .iter()
             .find(|(_, dormant)| dormant.is_new)
             .map(|(data_dir, _)| data_dir.clone());

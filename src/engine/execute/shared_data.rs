@@ -21,7 +21,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         let Some(pod) = self.pod(0).await?.filter(has_exited) else { return Ok(()) };
-        let log = pod.problem.as_ref().and_then(|problem| problem.last_words.as_deref());
+        let log = pod.problem.as_ref().and_then(|problem| problem.log_tail.as_deref());
         if !log.is_some_and(data_directory::has_met_shared_data) {
             return Ok(());
         }

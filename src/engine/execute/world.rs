@@ -105,7 +105,7 @@ pub trait World {
     /// do nothing.
     async fn hurry_members(&self) -> Result<(), Failure>;
     /// Disables the Helm release of an adopted cluster. Does nothing if it is already disabled.
-    async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure>;
+    async fn hide_helm_release(&self, namespace: &str, release: &str) -> Result<(), Failure>;
     /// Removes these objects from every revision of a Helm release that still lists them.
     async fn take_out(
         &self,

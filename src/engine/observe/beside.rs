@@ -14,7 +14,7 @@ use crate::{
     value::member::Status,
     world::{
         observed::{Members, Observed},
-        rules::links,
+        rules::peer_connections,
     },
 };
 
@@ -46,7 +46,7 @@ impl Pulse {
             return responses.values().all(Option::is_none).then(|| before.clone());
         };
         // The etcd status does not show whether a failed peer connection has recovered.
-        if !links::confirmed_failures(&etcd_state).is_empty() {
+        if !peer_connections::confirmed_failures(&etcd_state).is_empty() {
             return None;
         }
         let shape = |status: &Status| (status.member_id, status.role, status.leader, status.errors.clone());

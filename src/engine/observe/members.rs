@@ -80,7 +80,7 @@ fn has_member_before_3_5(etcd_state: &EtcdState, is_adopted: bool) -> bool {
     if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
-    (is_adopted && etcd_state.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
+    (is_adopted && etcd_state.has_unresponsive_member()) || reported.into_iter().any(Version::is_before_3_5)
 }
 
 /// TLS handshake results, each with the member's name and the side (client or peer) that was probed.

@@ -18,7 +18,7 @@ use crate::{
     },
     world::{
         observed::{EtcdState, Members, Observed},
-        rules::links,
+        rules::peer_connections,
     },
 };
 
@@ -45,16 +45,20 @@ pub async fn read_with_follower_logs(
         let logs = read_follower_logs(reader, &desired.names, &etcd_state);
         let (metrics, logged) = join(read(reader, desired, observed, clients), logs).await;
         etcd_state.metrics = metrics;
-        links::add_mutual_failures(&mut etcd_state, &logged);
-        if are_logs_fresh || !links::has_cut_that_depends_on_logs(&etcd_state) {
+        peer_connections::add_mutual_failures(&mut etcd_state, &logged);
+        if are_logs_fresh || !peer_connections::has_failure_that_depends_on_logs(&etcd_state) {
             return etcd_state.metrics;
         }
         sleep(STALE_LOG_PAUSE).await;
     }
 }
 
-async fn read_follower_logs(reader: &Reader, names: &Names, etcd_state: &EtcdState) -> links::LoggedFailures {
-    let requests = links::followers_to_check(etcd_state).into_iter().filter_map(|name| {
+async fn read_follower_logs(
+    reader: &Reader,
+    names: &Names,
+    etcd_state: &EtcdState,
+) -> peer_connections::LoggedFailures {
+    let requests = peer_connections::followers_to_check(etcd_state).into_iter().filter_map(|name| {
         let pod = names.pod(names.ordinal_named(&name)?);
         Some(async move { (name, reader.unreachable_peers_from_log(&pod).await) })
     });
@@ -72,17 +76,18 @@ pub async fn read(
         return BTreeMap::new();
     };
     // Metrics come over HTTP/1.1, so each member gets another connection.
-    reader.preconnect_for_forwards(links::responding_voters(etcd_state).count());
+    reader.preconnect_for_forwards(peer_connections::responding_voters(etcd_state).count());
     let clients =
         if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
-    let requests = links::responding_voters(etcd_state).filter_map(|(name, _)| clients.get_key_value(name));
+    let requests =
+        peer_connections::responding_voters(etcd_state).filter_map(|(name, _)| clients.get_key_value(name));
     let requests = requests.map(async |(name, client)| {
         (name.clone(), client.metrics().await.map_err(|error| error.to_string()))
     });
     let mut etcd_state =
         EtcdState { metrics: join_all(requests).await.into_iter().collect(), ..etcd_state.clone() };
-    links::excuse_one_way_connections(&mut etcd_state, pods);
-    for name in links::members_with_relevant_logs(&etcd_state) {
+    peer_connections::excuse_one_way_connections(&mut etcd_state, pods);
+    for name in peer_connections::members_with_relevant_logs(&etcd_state) {
         if let (Some(ordinal), Some(Ok(metrics))) =
             (names.ordinal_named(&name), etcd_state.metrics.get_mut(&name))
         {
@@ -90,10 +95,11 @@ pub async fn read(
         }
     }
     let answering: BTreeSet<Id> =
-        links::responding_voters(&etcd_state).map(|(_, status)| status.member_id).collect();
+        peer_connections::responding_voters(&etcd_state).map(|(_, status)| status.member_id).collect();
     let voters = etcd_state.membership.members.iter().filter(|member| member.role == Role::Voter);
     let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
-    let logs_warnings = links::why_logs_hide_failures(&observed.live, &names.stateful_set()).is_none();
+    let logs_warnings =
+        peer_connections::why_logs_hide_failures(&observed.live, &names.stateful_set()).is_none();
     // The guard has no permission to read logs.
     if !logs_warnings || reader.has_direct_pod_access() {
         return etcd_state.metrics;

@@ -107,7 +107,7 @@ pub async fn gather(
     // The members' responses are still valid, but the reads that depend on the desired objects must be
     // repeated.
     let mut observed = Observed { dry_runs: Default::default(), ..kept.observed.clone() };
-    survey.done.retain(|read| [Read::Peers, Read::Metrics, Read::Links].contains(read));
+    survey.done.retain(|read| [Read::Peers, Read::Metrics, Read::PeerConnections].contains(read));
     let mut again = &reads::for_changes(&observed.live) - &survey.done;
     again.extend([Read::Setbacks, Read::RecoveringPod]);
     survey.read(again, &desired, &mut observed).await?;

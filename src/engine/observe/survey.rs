@@ -32,7 +32,9 @@ use crate::{
         etcd,
         kubernetes::{Error, Reader},
     },
-    desired::{Desired, ORDINALS, holder, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key},
+    desired::{
+        Desired, ORDINALS, holder_pod_key, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key,
+    },
     plan::{
         Draft, Intent, Restore, adjust_to_live, adoptions, draft, objects_to_dry_run,
         reads::{self, Milestone, Read, Reads},
@@ -391,8 +393,9 @@ impl<'a> Survey<'a> {
                 // them first.
                 let is_unfinished =
                     live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
-                let left = is_unfinished
-                    .then(|| [restorer, holder, snapshot_pod_key, volume_reader_key].map(|pod| pod(names)));
+                let left = is_unfinished.then(|| {
+                    [restorer, holder_pod_key, snapshot_pod_key, volume_reader_key].map(|pod| pod(names))
+                });
                 // The pod that has looked for the final snapshot may still be terminating.
                 let pods = left.into_iter().flatten().chain(relay_pod_keys(names));
                 let ours: Vec<_> = live.objects.keys().cloned().chain(pvcs).chain(pods).collect();
@@ -473,7 +476,7 @@ impl<'a> Survey<'a> {
             Read::Metrics => {
                 deferred_update(metrics::read(reader, desired, observed, clients).await, store_metrics)
             }
-            Read::Links => deferred_update(
+            Read::PeerConnections => deferred_update(
                 Box::pin(metrics::read_with_follower_logs(reader, desired, observed, clients)).await,
                 store_metrics,
             ),

@@ -1,4 +1,4 @@
-//! Renders the checks of each stage (`Link`) of the network path to etcd, such as DNS or TLS.
+//! Renders the checks of each stage (`PathStage`) of the network path to etcd, such as DNS or TLS.
 //!
 //! A failure is followed by evidence (`seen:`), probable causes (`likely:`) and recent changes (`changed:`).
 
@@ -16,8 +16,8 @@ pub(super) type Problem = (Message, Vec<Message>);
 
 fn stage_name(checked: &Checked) -> String {
     match checked.side {
-        Side::Client => checked.link.to_string(),
-        Side::Peer => format!("{} between members", checked.link),
+        Side::Client => checked.stage.to_string(),
+        Side::Peer => format!("{} between members", checked.stage),
     }
 }
 

@@ -6,10 +6,9 @@ use crate::{report::probe::Probed, value::command::Target};
 /// Renders a probe's findings. `from` says where the probe pod ran, and `target` names the stack in suggested
 /// commands.
 pub fn probe(probed: &Probed, from: &str, target: &Target, style: Style) -> String {
-    let failures = probed
-        .path
-        .iter()
-        .flat_map(|link| link.failures().iter().map(move |failure| path::describe_failure(link, failure)));
+    let failures = probed.path.iter().flat_map(|checked| {
+        checked.failures().iter().map(move |failure| path::describe_failure(checked, failure))
+    });
     let unclassified =
         probed.unclassified.iter().map(|failure| ((&failure.problem).into(), path::failure_details(failure)));
     let mut problems: Vec<path::Problem> = failures.chain(unclassified).collect();

@@ -19,9 +19,9 @@ use crate::{
     },
     value::{
         command::{Command, Target},
-        link::Link,
         member::Role,
         message::{Message, message},
+        path_stage::PathStage,
         repair::Repair,
     },
 };
@@ -165,13 +165,16 @@ pub(super) fn collect_problems(status: &ClusterStatus) -> Vec<Problem> {
         Some((problem, explained.chain(clues).collect()))
     };
     let cluster_problem = |problem: &Message| {
-        let mut failures =
-            status.path.iter().flat_map(|link| link.failures().iter().map(move |failure| (link, failure)));
-        let found = failures
-            .find(|(link, failure)| Message::from(&failure.problem) == *problem && link.link != Link::Quorum);
+        let mut failures = status
+            .path
+            .iter()
+            .flat_map(|checked| checked.failures().iter().map(move |failure| (checked, failure)));
+        let found = failures.find(|(checked, failure)| {
+            Message::from(&failure.problem) == *problem && checked.stage != PathStage::Quorum
+        });
         found.map_or_else(
             || (problem.clone(), Vec::new()),
-            |(link, failure)| path::describe_failure(link, failure),
+            |(checked, failure)| path::describe_failure(checked, failure),
         )
     };
     let mut all: Vec<Problem> = status.members.iter().filter_map(member_problem).collect();
@@ -279,7 +282,7 @@ pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let unmarked = |name, words: String| Fact { name, mark: String::new(), words: words.into() };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
     let address = status.address.clone().map(|address| unmarked("address", address));
-    let links = path::stage_summary_rows(&status.path).into_iter().map(|(name, words)| Fact {
+    let stages = path::stage_summary_rows(&status.path).into_iter().map(|(name, words)| Fact {
         name,
         mark: String::new(),
         words,
@@ -298,7 +301,7 @@ pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
         Some(pending_changes_fact(&status.pending, style)),
         drift_fact(status.changed_by_others, style),
     ];
-    address.into_iter().chain(links).chain(all.into_iter().flatten()).collect()
+    address.into_iter().chain(stages).chain(all.into_iter().flatten()).collect()
 }
 
 fn describe_guard_repairs(repairs: &[Repair]) -> String {

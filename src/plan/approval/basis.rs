@@ -196,7 +196,7 @@ fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
         | Action::RestartTogether { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }

@@ -227,7 +227,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         Action::CreateNamespace { .. }
         | Action::RemoveField { .. }
         | Action::AdoptCluster { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginBootstrap
         | Action::DiscardBootstrapPvc { .. }

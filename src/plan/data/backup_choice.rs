@@ -251,7 +251,7 @@ fn serves_restored_data(action: &Action, names: &Names) -> bool {
         | Action::RestartTogether { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }

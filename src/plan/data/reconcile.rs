@@ -179,13 +179,13 @@ fn compare_freshness(
     // A finished run has switched data directories and annotated the PVCs.
     let is_annotated = journal.cluster_id.is_some() && journal.cluster_id == annotations.cluster_id;
     if is_annotated
-        && journal.set_aside.contains_key(recorded_data_dir)
+        && journal.dormant_clusters.contains_key(recorded_data_dir)
         && journal.unfinished_restore().is_none()
     {
         return Freshness::JournalIsNewer;
     }
     // The volume record includes a restore that is missing from the journal.
-    if has_dormant_cluster && !journal.set_aside.contains_key(recorded_data_dir) {
+    if has_dormant_cluster && !journal.dormant_clusters.contains_key(recorded_data_dir) {
         return Freshness::RecordIsNewer;
     }
     Freshness::Unknown
@@ -211,7 +211,7 @@ fn add_unknown_data_dir(journal: &mut Journal, data_dir: &str, annotations: &Pvc
     let was_restored = journal.data_dir.is_some()
         || annotations.data_dir.is_some()
         || data_dir.starts_with(&restored_data_dir(""));
-    if data_dir == active || journal.set_aside.contains_key(data_dir) || !was_restored {
+    if data_dir == active || journal.dormant_clusters.contains_key(data_dir) || !was_restored {
         return;
     }
     if journal.data_dir.is_none() {
@@ -223,13 +223,13 @@ fn add_unknown_data_dir(journal: &mut Journal, data_dir: &str, annotations: &Pvc
         journal.cluster_id = annotations.cluster_id;
         journal.data_dir = Some(active);
     }
-    journal.set_aside.insert(data_dir.to_owned(), DormantCluster::default());
+    journal.dormant_clusters.insert(data_dir.to_owned(), DormantCluster::default());
 }
 
 /// Makes the cluster in the ConfigMap's directory the journal's current cluster, because that is the data that
 /// members start on.
 fn switch_to_configmap_data_dir(journal: &mut Journal, served: &mut Served, data_dir: &str) {
-    let Some(target) = journal.set_aside.get(data_dir) else { return };
+    let Some(target) = journal.dormant_clusters.get(data_dir) else { return };
     let is_switched_by_run = target.is_new || is_rolling_back_to(journal, data_dir);
     if !is_switched_by_run {
         if let Some(left) = &journal.data_dir {

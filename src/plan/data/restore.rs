@@ -288,7 +288,7 @@ pub(super) fn active_data_dir(desired: &Desired, live: &Live) -> Option<String> 
 pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
         Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_) => None,
-        Source::DataDir(data_dir) => live.journal.found()?.set_aside.get(data_dir)?.cluster_id,
+        Source::DataDir(data_dir) => live.journal.found()?.dormant_clusters.get(data_dir)?.cluster_id,
     }
 }
 
@@ -451,7 +451,7 @@ pub fn check_restore_preconditions(context: PlanContext<'_>, recreate: bool) -> 
 /// Blocks a restore while a member's node is NotReady. The kubelet would never confirm that the pod has stopped, and
 /// the other members would stay down while the run waited.
 fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
-    let (name, node) = roster.members().find_map(|member| Some((&member.name, member.silent_node()?)))?;
+    let (name, node) = roster.members().find_map(|member| Some((&member.name, member.not_ready_node()?)))?;
     let help = Help::with_last_resort(format!("bring {node} back"), "it is gone for good", "delete the node");
     Some(cannot_restore(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }

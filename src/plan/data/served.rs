@@ -200,7 +200,7 @@ fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str
 /// Describes a data directory by its cluster ID. If the ID is unknown, names the snapshot that was restored into the
 /// directory.
 fn describe_data_dir_contents(journal: &Journal, record: &VolumeRecord, data_dir: &str) -> String {
-    let (bootstrap, cluster) = match journal.set_aside.get(data_dir) {
+    let (bootstrap, cluster) = match journal.dormant_clusters.get(data_dir) {
         Some(dormant) => (&dormant.bootstrap, dormant.cluster_id),
         None => (&journal.bootstrap, journal.cluster_id),
     };
@@ -303,7 +303,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         | Action::RevokeCertificates { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }

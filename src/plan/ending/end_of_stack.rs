@@ -156,7 +156,7 @@ pub fn deletes(plan: &Draft) -> BTreeSet<Kind> {
         | Action::RestartTogether { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::SetPeerUrls { .. }
         | Action::Snapshot
         | Action::StageSnapshot { .. }

@@ -12,7 +12,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{
     GuardContext,
-    proofs::{Need, required_wait},
+    proofs::{NeededRepair, required_wait},
 };
 use crate::{
     value::repair::Repair,
@@ -37,16 +37,16 @@ pub enum Limited {
     Until(Timestamp, String),
 }
 
-/// Returns the journal entry that counts the repair of `need` against the limits. Returns `None` if the need is exempt.
+/// Returns the journal entry that counts the repair of `needed` against the limits. Returns `None` if the need is exempt.
 /// Also returns `None` if an earlier attempt was counted, so that retries do not use up the limits.
 ///
 /// An earlier attempt is recognized by the need's identity. If the need has no identity, an unfinished run of the same
 /// repair counts as an earlier attempt.
-pub fn counter_entry_for(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
-    let Need { repair, subject, identity, .. } = need;
+pub fn counter_entry_for(context: GuardContext<'_>, needed: &NeededRepair) -> Option<Counted> {
+    let NeededRepair { repair, subject, identity, .. } = needed;
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
     let is_new = match identity.as_str() {
-        _ if need.is_exempt_from_limits => false,
+        _ if needed.is_exempt_from_limits => false,
         "" => {
             context.journal.unfinished().is_none_or(|run| !run.resolved_intent.repairs.contains_key(repair))
         }
@@ -62,14 +62,19 @@ pub fn counter_entry_for(context: GuardContext<'_>, need: &Need) -> Option<Count
 
 /// Returns the limit that currently prevents `repair`, if any.
 ///
-/// To check whether an unfinished repair can resume, pass an empty `needs`. Only an open breaker or a recent failure
+/// To check whether an unfinished repair can resume, pass an empty `needed_repairs`. Only an open breaker or a recent failure
 /// prevents resuming.
-pub fn find_blocking_limit(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
+pub fn find_blocking_limit(
+    context: GuardContext<'_>,
+    repair: Repair,
+    needed_repairs: &[&NeededRepair],
+) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {
         return Some(Limited::BreakerOpen);
     }
-    let new: Vec<Counted> = needs.iter().filter_map(|need| counter_entry_for(context, need)).collect();
+    let new: Vec<Counted> =
+        needed_repairs.iter().filter_map(|needed| counter_entry_for(context, needed)).collect();
     let wait_after = |last: Timestamp, time: SignedDuration, why: &str| {
         let until = last.saturating_add(time).ok().filter(|until| *until > now)?;
         Some(Limited::Until(

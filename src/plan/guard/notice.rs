@@ -4,7 +4,7 @@ use std::{cmp::Ordering, fmt};
 
 use super::{
     GuardContext,
-    proofs::{Concern, Need},
+    proofs::{Concern, NeededRepair},
 };
 use crate::{
     desired::{
@@ -103,10 +103,10 @@ impl Notice {
 
     /// Reports a proven need: the proof, whether and when the guard repairs the fault, and the command that repairs
     /// it by hand.
-    pub(super) fn for_need(context: GuardContext<'_>, need: &Need) -> Self {
-        let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
-        let who = match (may_repair, need.wait.as_secs()) {
-            (false, _) if context.is_repair_configured(need.repair) => {
+    pub(super) fn for_needed_repair(context: GuardContext<'_>, needed: &NeededRepair) -> Self {
+        let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(needed.repair));
+        let who = match (may_repair, needed.wait.as_secs()) {
+            (false, _) if context.is_repair_configured(needed.repair) => {
                 "The guard will not repair this fault, because `guard.mode` does not allow repairs".to_owned()
             }
             (false, _) => {
@@ -116,15 +116,20 @@ impl Notice {
             (true, 0) => "The guard repairs it".to_owned(),
             (true, seconds) => format!("The guard repairs the fault if it persists for {seconds} s"),
         };
-        let reason = if may_repair && need.repair == Repair::Replicas {
+        let reason = if may_repair && needed.repair == Repair::Replicas {
             Reason::ScaleRefused
         } else {
             Reason::RepairNeeded
         };
         Notice::about(
             reason,
-            need.repair,
-            message!("{proof}. {who}. By hand: {command}", proof = need.proof, who, command = need.command),
+            needed.repair,
+            message!(
+                "{proof}. {who}. By hand: {command}",
+                proof = needed.proof,
+                who,
+                command = needed.command
+            ),
         )
     }
 
@@ -144,12 +149,12 @@ impl Notice {
         Notice { obstacle: Some(obstacle), ..notice }
     }
 
-    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needs` has no entry for the repair,
+    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needed_repairs` has no entry for the repair,
     /// the repair is left over from an unfinished run.
-    pub(super) fn blocked(repair: Repair, why: impl Into<Message>, needs: &[&Need]) -> Self {
+    pub(super) fn blocked(repair: Repair, why: impl Into<Message>, needed_repairs: &[&NeededRepair]) -> Self {
         let why = why.into();
-        let message = match needs.iter().find(|need| need.repair == repair) {
-            Some(need) => message!("{repair}: {proof}, but {why}", repair, proof = need.proof, why),
+        let message = match needed_repairs.iter().find(|needed| needed.repair == repair) {
+            Some(needed) => message!("{repair}: {proof}, but {why}", repair, proof = needed.proof, why),
             None => message!("{repair}: the repair is unfinished, but {why}", repair, why),
         };
         let obstacle = Obstacle { text: message.text(), is_of_access: false, unreached: Vec::new() };

@@ -1,7 +1,7 @@
 //! Finds the faults that the guard can prove. An unresponsive member is not proof by itself, and a condition that
 //! cannot be checked counts as false.
 //!
-//! A proven fault becomes a `Need`. A need may have an *obstacle*: a reason why repairing the fault now would be
+//! A proven fault becomes a `NeededRepair`. A need may have an *obstacle*: a reason why repairing the fault now would be
 //! unsafe. A fault that the guard cannot repair becomes a `Concern`, which is only reported.
 //!
 //! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That proves
@@ -41,7 +41,7 @@ pub use size::{has_former_member_pvc, scaled_during};
 
 /// A repair that is proven to be needed, for one subject.
 #[derive(Clone, Debug)]
-pub struct Need {
+pub struct NeededRepair {
     pub repair: Repair,
     /// The member or the Secret; empty for the whole cluster.
     pub subject: String,
@@ -80,10 +80,10 @@ pub struct Concern {
     pub unreached: Vec<Unreached>,
 }
 
-impl Need {
+impl NeededRepair {
     /// Creates a cluster-wide need that a plain `apply` would repair.
     fn new(context: GuardContext<'_>, repair: Repair, proof: String) -> Self {
-        Need {
+        NeededRepair {
             repair,
             subject: String::new(),
             identity: String::new(),
@@ -102,13 +102,20 @@ impl Need {
     pub fn with_pod_recreation_only(self, ordinal: usize, why: &str) -> Self {
         let proof = format!("{}; {why}", self.proof);
         let wait = SignedDuration::ZERO;
-        Need { proof, wait, recreate: Some(ordinal), stale_proof: None, is_exempt_from_limits: true, ..self }
+        NeededRepair {
+            proof,
+            wait,
+            recreate: Some(ordinal),
+            stale_proof: None,
+            is_exempt_from_limits: true,
+            ..self
+        }
     }
 
     /// Returns the key that identifies the need in `Waits`. It is stable across observations.
     pub fn key(&self) -> String {
         match &self.pod {
-            Some(uid) => Need::key_of_lost_volume(uid),
+            Some(uid) => NeededRepair::key_of_lost_volume(uid),
             None => format!("{} {} {}", self.repair, self.subject, self.identity),
         }
     }
@@ -138,12 +145,12 @@ fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
 }
 
 /// Returns all proven needs, including those whose repair the stack file does not allow.
-pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
-    let mut needs = certificate_renewal_needs(context);
-    needs.extend(members::lost_member_needs(context, waits));
-    needs.extend(full_database_need(context));
-    needs.extend(size::scaling_needs(context));
-    needs
+pub fn needed_repairs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<NeededRepair> {
+    let mut needed_repairs = certificate_repairs(context);
+    needed_repairs.extend(members::lost_member_repairs(context, waits));
+    needed_repairs.extend(full_database_repair(context));
+    needed_repairs.extend(size::scaling_repairs(context));
+    needed_repairs
 }
 
 /// Returns true if any member has lost the data that it kept in its pod. The member need not have a new pod yet.
@@ -153,12 +160,12 @@ pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> 
 }
 
 /// Returns a need for each leaf certificate that is due for renewal. The guard never renews a CA.
-fn certificate_renewal_needs(context: GuardContext<'_>) -> Vec<Need> {
+fn certificate_repairs(context: GuardContext<'_>) -> Vec<NeededRepair> {
     let due = leaves_to_renew(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
         let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, context.now)));
-        let need = Need::new(context, Repair::Certificates, proof);
-        Need { subject: key.name.clone(), identity: leaf.sha256.clone(), ..need }
+        let needed = NeededRepair::new(context, Repair::Certificates, proof);
+        NeededRepair { subject: key.name.clone(), identity: leaf.sha256.clone(), ..needed }
     })
     .collect()
 }
@@ -167,7 +174,7 @@ fn certificate_renewal_needs(context: GuardContext<'_>) -> Vec<Need> {
 /// its size. Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
 ///
 /// The repair is `space` if defragmenting frees enough, and otherwise `history`, which also deletes old values.
-fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
+fn full_database_repair(context: GuardContext<'_>) -> Option<NeededRepair> {
     if !context.roster.has_space_alarm() {
         return None;
     }
@@ -178,10 +185,10 @@ fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
     let (repair, than) =
         if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
     let proof = format!("etcd has raised NOSPACE, and {than} {NEARLY_FULL_PERCENT}% of the quota is in use");
-    Some(Need {
+    Some(NeededRepair {
         obstacle: health_obstacle(context, None),
         command: Command::maintain(),
-        ..Need::new(context, repair, proof)
+        ..NeededRepair::new(context, repair, proof)
     })
 }
 

@@ -15,7 +15,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{
     GuardContext,
-    proofs::{Concern, Need},
+    proofs::{Concern, NeededRepair},
 };
 use crate::{value::member::Id, world::roster::MemberFacts};
 
@@ -83,7 +83,7 @@ impl Waits {
     pub(super) fn forget_cleared_faults(
         &mut self,
         context: GuardContext<'_>,
-        needs: &[Need],
+        needed_repairs: &[NeededRepair],
         concerns: &[Concern],
     ) {
         let is_down = |member: &&MemberFacts<'_>| member.listed.is_some() && member.response().is_none();
@@ -91,9 +91,11 @@ impl Waits {
         let is_still_down = |member: &Id| down.iter().any(|facts| facts.id() == Some(*member));
         self.first_pods.retain(|member, _| is_still_down(member));
         self.retries.retain(|member, _| is_still_down(member));
-        let crashing = down.iter().filter_map(|member| Some(Need::key_of_lost_volume(&member.pod?.uid)));
+        let crashing =
+            down.iter().filter_map(|member| Some(NeededRepair::key_of_lost_volume(&member.pod?.uid)));
         let concerns = concerns.iter().map(|concern| concern.key.clone());
-        let held: Vec<String> = needs.iter().map(Need::key).chain(concerns).chain(crashing).collect();
+        let held: Vec<String> =
+            needed_repairs.iter().map(NeededRepair::key).chain(concerns).chain(crashing).collect();
         self.since.retain(|key, _| held.contains(key));
     }
 }

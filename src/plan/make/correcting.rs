@@ -59,7 +59,8 @@ fn stuck_bootstrap(context: PlanContext<'_>) -> Option<&BootstrapRecord> {
     let cannot_start =
         |pod: &Pod| !pod.ready && (pod.phase == "Pending" || pod.terminating || pod.problem.is_some());
     let is_down = context.roster.etcd_state.is_none() && live.pods.found()?.iter().all(cannot_start);
-    let is_first_cluster = context.starts_empty() && journal.set_aside.is_empty() && journal.moving.is_none();
+    let is_first_cluster =
+        context.starts_empty() && journal.dormant_clusters.is_empty() && journal.moving.is_none();
     let has_pvcs = !context.desired.names.data_in_pods && live.pvcs.found().is_some();
     if is_down && is_first_cluster && has_pvcs { journal.bootstrap.as_ref() } else { None }
 }

@@ -138,7 +138,7 @@ fn build_restore_state(
         let cluster = live
             .journal
             .found()
-            .and_then(|journal| journal.set_aside.get(data_dir))
+            .and_then(|journal| journal.dormant_clusters.get(data_dir))
             .cloned()
             .unwrap_or_default();
         // Check again that the data directory is usable, because an unfinished run could have chosen it long ago.

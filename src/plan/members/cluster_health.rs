@@ -29,7 +29,7 @@ use crate::{
         roster::{MemberFacts, Roster},
         rules::{
             health::{Health, TooFew, Voter},
-            links, space,
+            peer_connections, space,
         },
     },
 };
@@ -231,7 +231,7 @@ fn lowers_quota(PlanContext { desired, observed, .. }: PlanContext<'_>) -> bool 
 fn needs_healthy_voters(state: &State, precondition: &Precondition) -> bool {
     match precondition {
         Precondition::VotersHealthy | Precondition::Removable { .. } | Precondition::MayPause { .. } => true,
-        Precondition::MayRestart { ordinal, .. } => !state.silent.contains(ordinal),
+        Precondition::MayRestart { ordinal, .. } => !state.unresponsive.contains(ordinal),
         _ => false,
     }
 }
@@ -311,16 +311,16 @@ fn blocked_by_unhealthy_voters(
         .iter()
         .filter_map(|member| Some(format!("{}: {}", member.name, member.describe_why_down()?)))
         .collect();
-    let cuts: Vec<String> = roster
+    let peer_failures: Vec<String> = roster
         .etcd_state
         .iter()
-        .flat_map(|etcd_state| links::confirmed_failures(etcd_state))
-        .map(|cut| cut.to_string())
+        .flat_map(|etcd_state| peer_connections::confirmed_failures(etcd_state))
+        .map(|failure| failure.to_string())
         .collect();
     let help = if roster.seems_healthy_but_unreachable() {
         TRY_AGAIN.to_owned()
-    } else if pod_problems.is_empty() && !cuts.is_empty() {
-        format!("first fix the network ({})", cuts.join("; "))
+    } else if pod_problems.is_empty() && !peer_failures.is_empty() {
+        format!("first fix the network ({})", peer_failures.join("; "))
     } else if resolved_intent.maintain && (pod_problems.is_empty() || !resolved_intent.replace.is_empty()) {
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
          `--maintain`"
@@ -487,8 +487,9 @@ pub fn unhealthy_voters(
     let is_sick =
         |member: &&MemberFacts<'_>| roster.etcd_state.is_none() || roster.member_problem(member).is_some();
     let sick: Vec<&MemberFacts<'_>> = roster.members().filter(votes).filter(is_sick).collect();
-    let silent = sick.iter().filter(|member| !member.may_be_serving()).map(|member| member.ordinal).collect();
-    (sick.iter().map(|member| member.ordinal).collect(), silent)
+    let unresponsive =
+        sick.iter().filter(|member| !member.may_be_serving()).map(|member| member.ordinal).collect();
+    (sick.iter().map(|member| member.ordinal).collect(), unresponsive)
 }
 
 /// Returns the voters that have fallen behind the leader.

@@ -175,7 +175,7 @@ fn bootstrapped_state(
     let members: BTreeMap<usize, Listed> =
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
     let replace = pending_replacements(context, &ids);
-    let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
+    let (sick, unresponsive) = cluster_health::unhealthy_voters(roster, &members);
     let has_lost_pvc = |member: &MemberFacts<'_>| {
         members.contains_key(&member.ordinal) && member.recorded_pvc_problem().is_some()
     };
@@ -209,7 +209,7 @@ fn bootstrapped_state(
         members,
         replace,
         sick,
-        silent,
+        unresponsive,
         ..base
     });
     state.rollout = pending_rollout(context, template, &outlived.soon, &state);
@@ -258,7 +258,7 @@ fn skip_restarts_that_lose_data(mut state: State) -> State {
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
         state.refusing.retain(|ordinal| !left.contains(ordinal));
         state.sick.extend(&left);
-        state.silent.extend(left);
+        state.unresponsive.extend(left);
     }
     state
 }

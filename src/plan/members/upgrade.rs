@@ -91,7 +91,7 @@ pub fn is_downgrade(context: PlanContext<'_>) -> bool {
     let wanted = context.desired.stack.version;
     RunningVersions::of(context).is_some_and(|running| {
         let enables = !running.has_data_format_of(wanted)
-            || (running.is_starting_version_change(wanted) && !running.is_anybody_silent);
+            || (running.is_starting_version_change(wanted) && !running.has_unresponsive_member);
         let continues = running.downgrade == Some(major_minor(wanted)) && !running.is_deadlocked(wanted);
         continues || (!running.is_at_or_below(wanted) && enables)
     })
@@ -188,7 +188,7 @@ fn data_format_steps(
         false
             if running.is_starting_version_change(wanted)
                 && running.can_roll_back_by_restart(wanted)
-                && !running.is_anybody_silent =>
+                && !running.has_unresponsive_member =>
         {
             vec![wait_for_data_format(running.oldest, Direction::Up), downgrade_data_format_step(wanted)]
         }
@@ -235,9 +235,9 @@ impl Upgrade {
 
 /// The etcd versions and data formats that the members report.
 struct RunningVersions {
-    is_anybody_silent: bool,
+    has_unresponsive_member: bool,
     /// The roles of the stack's own members that do not answer; unknown members are not included.
-    silent_roles: Vec<Role>,
+    unresponsive_roles: Vec<Role>,
     minors: BTreeSet<u16>,
     oldest: Version,
     /// The version in the live pod template.
@@ -257,10 +257,10 @@ impl RunningVersions {
         let versions = etcd_state.versions();
         let oldest = *versions.first()?;
         let template = running_version(context.desired, &context.observed.live);
-        let silent = context.roster.members().filter(|member| member.response().is_none());
+        let unresponsive = context.roster.members().filter(|member| member.response().is_none());
         Some(RunningVersions {
-            is_anybody_silent: etcd_state.is_anybody_silent(),
-            silent_roles: silent.filter_map(|member| Some(member.listed?.role)).collect(),
+            has_unresponsive_member: etcd_state.has_unresponsive_member(),
+            unresponsive_roles: unresponsive.filter_map(|member| Some(member.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,
             template,
@@ -293,7 +293,7 @@ impl RunningVersions {
     fn is_deadlocked(&self, wanted: Version) -> bool {
         self.all_run_minor_version(wanted)
             && self.downgrade == Some(major_minor(wanted))
-            && self.silent_roles == [Role::Learner]
+            && self.unresponsive_roles == [Role::Learner]
     }
 
     /// Returns true if this plan starts a new version change, as opposed to resuming or abandoning one.
@@ -312,7 +312,7 @@ impl RunningVersions {
 
     /// Returns true if the user is reverting a downgrade that is stuck because its last member did not start.
     fn abandons_downgrade(&self, wanted: Version) -> bool {
-        let is_stuck = self.is_anybody_silent && self.downgrade == Some(major_minor(self.oldest));
+        let is_stuck = self.has_unresponsive_member && self.downgrade == Some(major_minor(self.oldest));
         is_stuck && wanted > self.oldest && self.is_change_unstarted(wanted)
     }
 
@@ -364,7 +364,7 @@ fn block_if_version_unreachable(context: PlanContext<'_>, running: &RunningVersi
     }
     // If an upgrade got stuck at its last voter, the data still has the older format, so rolling back is allowed.
     let before = context.observed.live.version_before();
-    let is_stuck = running.silent_roles.contains(&Role::Voter)
+    let is_stuck = running.unresponsive_roles.contains(&Role::Voter)
         && (!running.is_starting_version_change(wanted)
             || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < running.oldest.minor && !wanted.supported() && !is_stuck)

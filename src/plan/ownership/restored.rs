@@ -10,7 +10,7 @@ use crate::{
     value::{field, object::Object},
     world::{
         observed::{Live, Lookup, Members, Observed, journal::Adopted},
-        rules::pvcs::{Doubt, doubt},
+        rules::pvcs::{PvcProblem, pvc_problem},
     },
 };
 
@@ -47,7 +47,7 @@ pub fn pvcs(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
         let journal = live.journal.found()?;
         let pvc = live.pvc(&object.name)?;
         let record = journal.members.get(&desired.names.member(ordinal));
-        let is_recreated = doubt(Some(pvc), record, journal.cluster_id) == Some(Doubt::Recreated);
+        let is_recreated = pvc_problem(Some(pvc), record, journal.cluster_id) == Some(PvcProblem::Recreated);
         is_recreated.then(|| Adopted { object, uid: pvc.uid.clone() })
     };
     (0..ORDINALS).filter_map(restored_pvc).collect()

@@ -39,16 +39,16 @@ pub fn advise_on_not_ready_nodes(PlanContext { roster, .. }: PlanContext<'_>) ->
         roster.members().filter_map(MemberFacts::not_ready_node_if_unresponsive).collect::<BTreeSet<_>>(),
     );
     let node_list = nodes.join(" and ");
-    let silent_voters = roster
+    let unresponsive_voters = roster
         .members()
         .filter(|member| member.is_voter() && member.not_ready_node_if_unresponsive().is_some())
         .count();
-    let may_serve = roster.relies_on_unresponsive_voters() || 2 * silent_voters > roster.voters();
+    let may_serve = roster.relies_on_unresponsive_voters() || 2 * unresponsive_voters > roster.voters();
     let delete_nodes =
         kubectl_remedy(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere");
     let what = if !voting.is_empty() {
         let node = |member: &&MemberFacts<'_>| {
-            member.silent_node().map_or(format!("the former node of {}", member.name), str::to_owned)
+            member.not_ready_node().map_or(format!("the former node of {}", member.name), str::to_owned)
         };
         format!(
             "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so do \

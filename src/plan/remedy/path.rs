@@ -16,7 +16,7 @@ use crate::{
     value::{message::message, object::Kind},
     world::{
         roster::{Endpoint, MemberFacts, Mismatch},
-        rules::{causes::Cause, links, stopping::Obstacle},
+        rules::{causes::Cause, peer_connections, stopping::Obstacle},
     },
 };
 
@@ -107,14 +107,14 @@ pub fn recreate_pod_without_routes(
 
 /// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
 pub fn fix_peer_connection(PlanContext { roster, .. }: PlanContext<'_>) -> Option<Remedy> {
-    let cut = links::confirmed_failures(roster.etcd_state?).into_iter().next()?;
-    let mut ends = cut.ends.clone();
+    let failure = peer_connections::confirmed_failures(roster.etcd_state?).into_iter().next()?;
+    let mut ends = failure.ends.clone();
     ends.sort();
     Some(Remedy::ByHand {
         what: message!(
             "reconnect {members}: {help}",
             members = ends.join(" and "),
-            help = Obstacle::Cut(cut).help()
+            help = Obstacle::PeerFailure(failure).help()
         ),
     })
 }

@@ -17,7 +17,7 @@ use crate::{
     world::{
         observed::{Observed, Revision},
         roster::{MemberFacts, Roster},
-        rules::links,
+        rules::peer_connections,
     },
 };
 
@@ -44,9 +44,10 @@ pub fn revert_if_dialing_fails(
     context @ PlanContext { desired, roster, .. }: PlanContext<'_>,
     plain_plan: &Plan,
 ) -> Option<Advice> {
-    let cuts = links::confirmed_failures(roster.etcd_state?);
-    let cannot_dial =
-        |member: &MemberFacts<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == member.name);
+    let peer_failures = peer_connections::confirmed_failures(roster.etcd_state?);
+    let cannot_dial = |member: &MemberFacts<'_>| {
+        peer_failures.iter().any(|failure| failure.is_one_way && failure.ends[0] == member.name)
+    };
     let (names, fields) = template_difference(context.observed, roster, cannot_dial)?;
     let stops = stops::stops_of_plan(&desired.names, plain_plan);
     let stays = |member: &MemberFacts<'_>| {

@@ -13,8 +13,8 @@ use crate::{
     stack::Network,
     value::{
         command::Command,
-        link::Link,
         message::{Message, message},
+        path_stage::PathStage,
         quantity::join_with_and,
     },
     world::rules::policies::is_client_blocked,
@@ -55,8 +55,10 @@ pub(super) fn advise_reverting_edit(probing: Probing<'_>, probed: &Probed, now: 
     let Probing { plan, desired, observed, .. } = probing;
     // An edit to the members cannot explain a DNS failure, or a NetworkPolicy that excludes the namespace. Reverting
     // the edit would restart the members for nothing.
-    let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link);
-    if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_namespace_excluded(probing) {
+    let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.stage);
+    if failed == Some(PathStage::Name)
+        || failed == Some(PathStage::Connection) && is_namespace_excluded(probing)
+    {
         return None;
     }
     let mut observed = observed.clone();
@@ -78,8 +80,11 @@ pub(super) fn describe_next_step(
     now: Timestamp,
 ) -> Message {
     let run_status = message!("run {status}", status = Command::tool("status"));
-    let mut own_faults =
-        status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
+    let mut own_faults = status
+        .path
+        .iter()
+        .filter(|checked| checked.stage != PathStage::Connection)
+        .flat_map(Checked::failures);
     if let Some(fault) = own_faults.next() {
         return message!(
             "{run_status} for advice on this problem: {problem}",
@@ -98,47 +103,47 @@ pub(super) fn describe_next_step(
         outcomes.len() > 1 && outcomes[1..].iter().all(|(_, outcome)| *outcome == AttemptOutcome::Passed);
     let restarted = restarted_members(probing, now).join(", ");
     let is_closed = outcomes.iter().any(|(_, outcome)| match outcome {
-        AttemptOutcome::Failed(Link::Connection, error) => {
+        AttemptOutcome::Failed(PathStage::Connection, error) => {
             error.ends_with("EOF") || error.ends_with("reset by peer")
         }
         _ => false,
     });
     let label_hint =
         "If a policy admits pods by their labels, give the probe the application's labels with `--label`";
-    let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
+    let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.stage) {
         _ if is_stale => {
             message!("run {apply} to update the application's Secret", apply = Command::plain_apply())
         }
-        Some(Link::Tls | Link::Login) if has_pending_changes => message!(
+        Some(PathStage::Tls | PathStage::Login) if has_pending_changes => message!(
             "run {apply}, which shows how the cluster differs from the stack file, and asks before changing \
              anything",
             apply = Command::plain_apply(),
         ),
-        Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => message!(
+        Some(PathStage::Connection | PathStage::Quorum) if !restarted.is_empty() => message!(
             "{run_status}, because {restarted} restarted during the probe or just before it",
             run_status,
             restarted,
         ),
-        Some(Link::Connection | Link::Quorum) if !status.restarting.is_empty() => {
+        Some(PathStage::Connection | PathStage::Quorum) if !status.restarting.is_empty() => {
             message!("{run_status} for advice on the restarts", run_status)
         }
-        Some(Link::Name) => message!(
+        Some(PathStage::Name) => message!(
             "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy \
              blocks port 53. {label_hint}",
             namespace,
             label_hint,
         ),
-        Some(Link::Connection) if only_service_fails => message!(
+        Some(PathStage::Connection) if only_service_fails => message!(
             "check kube-proxy, or its replacement, on the pod's node: the pod can reach the members \
              directly, but not through the Service"
         ),
-        Some(Link::Connection) if is_namespace_excluded(probing) => message!(
+        Some(PathStage::Connection) if is_namespace_excluded(probing) => message!(
             "add {entry} to `network.allow_clients` and apply. That setting currently blocks the namespace \
              `{namespace}`",
             entry = Network::allow_namespace_entry(namespace),
             namespace,
         ),
-        Some(Link::Connection)
+        Some(PathStage::Connection)
             if let Some(finding) = describe_if_only_own_node_answers(probing, outcomes) =>
         {
             message!(
@@ -148,28 +153,28 @@ pub(super) fn describe_next_step(
                 finding,
             )
         }
-        Some(Link::Connection) if is_closed => message!(
+        Some(PathStage::Connection) if is_closed => message!(
             "find out what accepts connections from {namespace} and then closes them. The likely cause is a \
              proxy, such as a service mesh sidecar that enforces a policy. Using the wrong URL scheme (http \
              or https) causes the same error",
             namespace,
         ),
-        Some(Link::Connection) => message!(
+        Some(PathStage::Connection) => message!(
             "allow traffic on port {port} from pods in {namespace} to the members: check NetworkPolicies in \
              both namespaces, firewalls, routes and the MTU. {label_hint}",
             port,
             namespace,
             label_hint,
         ),
-        Some(Link::Tls) => message!(
+        Some(PathStage::Tls) => message!(
             "replace the certificate named in the error, or add its CA to the CA bundle of the client or \
              member that rejects it"
         ),
-        Some(Link::Login) => message!(
+        Some(PathStage::Login) => message!(
             "run {plan} to check whether the etcd user, password and roles match the stack file",
             plan = Command::tool("plan"),
         ),
-        Some(Link::Member) => {
+        Some(PathStage::Member) => {
             message!("check DNS and the Service: requests are reaching the wrong etcd cluster or member")
         }
         _ => run_status,
@@ -194,7 +199,7 @@ fn describe_if_only_own_node_answers(
     let members = outcomes.iter().filter_map(|(target, outcome)| Some((observed.live.pod(target)?, outcome)));
     let (local, remote): (Vec<_>, Vec<_>) = members.partition(|(pod, _)| pod.node.as_deref() == Some(node));
     let is_unreachable =
-        |outcome: &AttemptOutcome| matches!(outcome, AttemptOutcome::Failed(Link::Connection, _));
+        |outcome: &AttemptOutcome| matches!(outcome, AttemptOutcome::Failed(PathStage::Connection, _));
     let is_split = local.iter().all(|(_, outcome)| **outcome == AttemptOutcome::Passed)
         && remote.iter().all(|(_, outcome)| is_unreachable(outcome));
     let names = join_with_and(&Vec::from_iter(local.iter().map(|(pod, _)| pod.name.as_str())));

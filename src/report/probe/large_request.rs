@@ -6,7 +6,7 @@ use super::{AttemptOutcome, Probed, Probing, classify_attempt};
 use crate::{
     plan::Remedy,
     report::path::{Checked, Failure, Seen, Verdict},
-    value::link::Link,
+    value::path_stage::PathStage,
 };
 
 /// Fails the connection stage, and gives advice, if the large request got no response on an established connection.
@@ -16,13 +16,13 @@ pub(super) fn add_result(probing: Probing<'_>, probed: &mut Probed, now: Timesta
     match classify_attempt(probing, attempt) {
         AttemptOutcome::Passed | AttemptOutcome::Undecided(..) => {}
         // etcdctl reports a lost request like a missing quorum, but the small reads have just had a quorum.
-        AttemptOutcome::Failed(Link::Quorum, error) if error == "context deadline exceeded" => {
+        AttemptOutcome::Failed(PathStage::Quorum, error) if error == "context deadline exceeded" => {
             let seen = Seen::new("etcdctl to the Service", now, error);
             let failure =
                 Failure::new("small requests pass, but a request of 10 KB times out".to_owned(), seen);
             let verdict = Verdict::from_failures_or(vec![failure], Verdict::Ok);
-            if let Some(stage) = probed.path.iter_mut().find(|stage| stage.link == Link::Connection) {
-                *stage = Checked::client_stage(Link::Connection, verdict);
+            if let Some(stage) = probed.path.iter_mut().find(|stage| stage.stage == PathStage::Connection) {
+                *stage = Checked::client_stage(PathStage::Connection, verdict);
             }
             let what = format!(
                 "check the MTU of the pod network, and of any tunnel between the pods in {} and the members: full \

@@ -99,7 +99,7 @@ fn describe_problem(
         return Some("is Ready, but does not answer".to_owned());
     }
     if facts.is_unresponsive_but_voting() {
-        let node = facts.silent_node().unwrap_or("its former node");
+        let node = facts.not_ready_node().unwrap_or("its former node");
         return Some(format!(
             "still votes, but its status cannot be read: the kubelet of {node} is not responding"
         ));
@@ -135,7 +135,7 @@ fn describe_problem(
 fn describe_stopped_pod(facts: &MemberFacts<'_>, will_be_recreated: bool) -> Option<String> {
     let pod = facts.pod?;
     if pod.terminating
-        && let Some(node) = facts.silent_node()
+        && let Some(node) = facts.not_ready_node()
     {
         return Some(format!(
             "is on {node}, which is not Ready: the pod will be recreated when the node recovers or you \

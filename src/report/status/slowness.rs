@@ -46,7 +46,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let recent = unless_starved(killed.is_some_and(is_recent));
     let since_start = unless_starved(killed.is_some());
     let disk = slow_disk_finding(recent, since_start);
-    let link = slow_peer_connection_note(since_start, &status.members);
+    let connection_note = slow_peer_connection_note(since_start, &status.members);
     let urgent: Vec<String> = frequent_elections_warning(recent).into_iter().chain(memory_warning).collect();
     let uncounted = if urgent.is_empty() { incomplete_log_note(recent, stack) } else { None };
     match disk {
@@ -54,7 +54,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
         Some(DiskFinding { is_urgent: false, line }) => status.notes.push(line.into()),
         None => {}
     }
-    status.add_notes(link.into_iter().chain(uncounted));
+    status.add_notes(connection_note.into_iter().chain(uncounted));
     status.add_attention(urgent);
 }
 
@@ -109,11 +109,11 @@ fn slow_peer_connection_note(measured: &Measured<'_>, all: &[MemberStatus]) -> O
             .find(|member| member.id == Some(id) && member.healthy == Some(true))
             .map(|member| &member.name)
     };
-    let links = measured.iter().flat_map(|(member, figures)| {
+    let connections = measured.iter().flat_map(|(member, figures)| {
         let trips = figures.round_trip.iter();
         trips.filter_map(|(id, latency)| Some((p99_above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))
     });
-    let (took, from, to) = links.max()?;
+    let (took, from, to) = connections.max()?;
     Some(format!(
         "the peer connection from {from} to {to} is slow: since {from} started, 1% of its round trips took \
          over {} ms (etcd alerts at {} ms). Check the network and the CPU load on both members' nodes",

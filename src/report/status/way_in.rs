@@ -1,6 +1,6 @@
 //! Checks the network path from clients to etcd, for `status`.
 //!
-//! A client request passes through several stages, each represented by a `Link`: DNS, the Service, its
+//! A client request passes through several stages, each represented by a `PathStage`: DNS, the Service, its
 //! endpoints, the TCP connection, TLS and authentication. This tool connects through port-forwards, which bypass
 //! that path, so etcd can look healthy to us while no client can reach it.
 //!
@@ -19,9 +19,9 @@ use crate::{
     value::{
         certificate::Side,
         field,
-        link::Link,
         message::message,
         object::{Kind, items},
+        path_stage::PathStage,
     },
     world::{
         observed::{Live, Lookup, Pod, guard::Unreached},
@@ -93,21 +93,21 @@ pub fn check_client_path(
         .map(|report| guard_connection_failure(report, live, now))
         .collect();
     let tls = Verdict::from_failures_or(tls, needs_probe_with(logs));
-    let mut links = vec![
-        Checked::client_stage(Link::Name, needs_probe()),
-        Checked::client_stage(Link::Service, Verdict::from_failures_or(service, Verdict::Ok)),
-        Checked::client_stage(Link::Endpoints, endpoints),
+    let mut stages = vec![
+        Checked::client_stage(PathStage::Name, needs_probe()),
+        Checked::client_stage(PathStage::Service, Verdict::from_failures_or(service, Verdict::Ok)),
+        Checked::client_stage(PathStage::Endpoints, endpoints),
         Checked::client_stage(
-            Link::Connection,
+            PathStage::Connection,
             Verdict::from_failures_or(from_guard, needs_probe_with(policies)),
         ),
     ];
     if desired.uses_tls() {
-        links.push(Checked::client_stage(Link::Tls, tls));
+        stages.push(Checked::client_stage(PathStage::Tls, tls));
     }
-    links.push(Checked::client_stage(Link::Login, needs_probe()));
-    links.extend(Checked::failed_peer_stage(Link::Endpoints, to_failures(of_peers)));
-    links
+    stages.push(Checked::client_stage(PathStage::Login, needs_probe()));
+    stages.extend(Checked::failed_peer_stage(PathStage::Endpoints, to_failures(of_peers)));
+    stages
 }
 
 fn lookup_error_message<T>(lookup: &Lookup<T>) -> Option<String> {

@@ -8,12 +8,12 @@ use super::{MemberStatus, health::quorum_problem};
 use crate::{
     report::path::{Checked, Failure, Seen, Verdict},
     value::{
-        link::Link,
         member::{Id, quorum},
+        path_stage::PathStage,
     },
     world::{
         roster::Roster,
-        rules::{causes::Cause, links},
+        rules::{causes::Cause, peer_connections},
     },
 };
 
@@ -36,7 +36,7 @@ pub fn check_cluster_stages(
             let seen = Seen::new(
                 THIS_TOOL,
                 now,
-                format!("{} voters answer", links::responding_voters(etcd_state).count()),
+                format!("{} voters answer", peer_connections::responding_voters(etcd_state).count()),
             );
             Verdict::from_failures_or(
                 Vec::from_iter(
@@ -50,15 +50,15 @@ pub fn check_cluster_stages(
     };
     let mut all = vec![
         Checked::client_stage(
-            Link::Member,
+            PathStage::Member,
             Verdict::from_failures_or(unhealthy, if is_known { Verdict::Ok } else { unreached() }),
         ),
-        Checked::client_stage(Link::Quorum, quorum),
+        Checked::client_stage(PathStage::Quorum, quorum),
     ];
     all.extend(
         peer_failures(roster, now)
             .into_iter()
-            .filter_map(|(link, failures)| Checked::failed_peer_stage(link, failures)),
+            .filter_map(|(stage, failures)| Checked::failed_peer_stage(stage, failures)),
     );
     all
 }
@@ -105,25 +105,29 @@ fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
 
 /// Finds peer connection failures in the members' metrics and logs. No probe pod is needed, because members probe
 /// each other every five seconds.
-fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
-    let mut failures: BTreeMap<Link, Vec<Failure>> = BTreeMap::new();
-    for cut in roster.etcd_state.into_iter().flat_map(links::confirmed_failures) {
-        let link = cut.error.as_deref().and_then(Link::failed_stage).filter(|link| *link <= Link::Tls);
-        let [first, second] = &cut.ends;
+fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<PathStage, Vec<Failure>> {
+    let mut failures: BTreeMap<PathStage, Vec<Failure>> = BTreeMap::new();
+    for failure in roster.etcd_state.into_iter().flat_map(peer_connections::confirmed_failures) {
+        let stage = failure
+            .error
+            .as_deref()
+            .and_then(PathStage::failed_stage)
+            .filter(|stage| *stage <= PathStage::Tls);
+        let [first, second] = &failure.ends;
         let seen = Seen::new(format!("the metrics of {first}"), now, format!("no connection to {second}"));
         failures
-            .entry(link.unwrap_or(Link::Connection))
+            .entry(stage.unwrap_or(PathStage::Connection))
             .or_default()
-            .push(Failure::new(cut.to_string(), seen));
+            .push(Failure::new(failure.to_string(), seen));
     }
     for member in roster.members() {
-        if let Some(cause @ Cause::Link(link, line)) = member.cause_from_evidence() {
+        if let Some(cause @ Cause::PeerRequestFailed(stage, line)) = member.cause_from_evidence() {
             let seen = Seen::new("a member's log", line.at, &line.text);
             let failure = Failure::new(
                 format!("a request between {} and another member has failed", member.name),
                 seen,
             );
-            failures.entry(*link).or_default().push(failure.with_likely_cause(Some(cause.to_string())));
+            failures.entry(*stage).or_default().push(failure.with_likely_cause(Some(cause.to_string())));
         }
     }
     failures

@@ -14,7 +14,7 @@ pub enum MemberProblem {
     /// The member has no pod.
     NoPod,
     /// The member is unresponsive. Contains the reason.
-    Silent(String),
+    Unresponsive(String),
     /// The member's status contains errors other than alarms.
     Errors(Vec<String>),
     /// The member belongs to a different cluster. Contains that cluster's ID.
@@ -77,7 +77,7 @@ impl fmt::Display for MemberProblem {
             MemberProblem::Unknown => f.write_str("does not belong to this stack"),
             MemberProblem::NeverStarted => f.write_str("has never started"),
             MemberProblem::NoPod => f.write_str("has no pod"),
-            MemberProblem::Silent(reason) => write!(f, "does not answer: {reason}"),
+            MemberProblem::Unresponsive(reason) => write!(f, "does not answer: {reason}"),
             MemberProblem::Errors(errors) => write!(f, "reports {}", errors.join(", ")),
             MemberProblem::OtherCluster(id) => write!(f, "belongs to cluster {id}"),
             MemberProblem::OtherMember { reported, listed } => {

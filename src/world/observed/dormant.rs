@@ -16,7 +16,7 @@ impl Journal {
     /// Makes the dormant cluster in `data_dir` current, and the current cluster dormant. Does nothing if no dormant
     /// cluster is recorded for that data directory.
     pub fn use_data_dir(&mut self, data_dir: &str) {
-        let Some(next) = self.set_aside.remove(data_dir) else { return };
+        let Some(next) = self.dormant_clusters.remove(data_dir) else { return };
         let auth = if next.is_new { self.auth_after_restore() } else { next.auth };
         let old_version = self.data_dir.as_deref().and_then(|data_dir| self.version_being_replaced(data_dir));
         let old_version = old_version.map(str::to_owned).or_else(|| self.version.clone());
@@ -36,7 +36,7 @@ impl Journal {
         if outgoing.cluster_id.is_some() || !next.is_new {
             self.before = Some(before.clone());
         }
-        self.set_aside.insert(before, outgoing);
+        self.dormant_clusters.insert(before, outgoing);
     }
 
     /// During the bootstrap of an empty cluster, records that the members use `data_dir`. That is a named directory, or
@@ -58,8 +58,9 @@ impl Journal {
     /// dormant.
     pub(crate) fn set_previous_to_last_served_directory(&mut self, served: &Served) {
         let active = self.data_dir.as_deref().unwrap_or_default();
-        if let Some(data_dir) =
-            served.directories_other_than(active).find(|data_dir| self.set_aside.contains_key(*data_dir))
+        if let Some(data_dir) = served
+            .directories_other_than(active)
+            .find(|data_dir| self.dormant_clusters.contains_key(*data_dir))
         {
             self.before = Some(data_dir.to_owned());
         }
@@ -108,7 +109,7 @@ impl Journal {
     pub(crate) fn has_lost_moved_data(&self, pvcs: &[Pvc]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
         let mut bootstraps =
-            self.set_aside.values().flat_map(|cluster| &cluster.bootstrap).chain(&self.bootstrap);
+            self.dormant_clusters.values().flat_map(|cluster| &cluster.bootstrap).chain(&self.bootstrap);
         is_stopped
             && bootstraps.any(|bootstrap| {
                 bootstrap.pvc_uid.as_ref().is_some_and(|uid| !Pvc::is_listed_with_volume(pvcs, uid))
@@ -123,7 +124,7 @@ impl Journal {
         moving.copied = None;
         self.bootstrap = None;
         self.data_dir = None;
-        self.set_aside.clear();
+        self.dormant_clusters.clear();
     }
 
     /// Whether the volumes hold data that members are allowed to start on. If so, the data's location must not change.
@@ -140,7 +141,7 @@ impl Journal {
 
     /// Counts the clusters that the members have used, including the current one.
     pub fn clusters(&self) -> usize {
-        1 + self.set_aside.values().filter(|cluster| !cluster.is_new).count()
+        1 + self.dormant_clusters.values().filter(|cluster| !cluster.is_new).count()
     }
 
     /// Whether the current cluster was restored from a snapshot.
@@ -151,7 +152,7 @@ impl Journal {
     /// Returns the data directory and the cluster that `--restore previous` returns to.
     pub fn previous(&self) -> Option<(&str, &DormantCluster)> {
         let data_dir = self.before.as_deref()?;
-        let previous = self.set_aside.get(data_dir)?;
+        let previous = self.dormant_clusters.get(data_dir)?;
         Some((data_dir, previous))
     }
 
@@ -165,7 +166,8 @@ impl Journal {
         if self.cluster_id == Some(id) {
             return self.data_dir.as_deref();
         }
-        let (data_dir, _) = self.set_aside.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
+        let (data_dir, _) =
+            self.dormant_clusters.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
         Some(data_dir)
     }
 
@@ -197,8 +199,11 @@ mod tests {
             data_dir: Some("data".into()),
             cluster_id: Some(Id(1)),
             members: [("orders-0".to_owned(), member("a"))].into(),
-            set_aside: [("new".to_owned(), DormantCluster { is_new: true, ..DormantCluster::default() })]
-                .into(),
+            dormant_clusters: [(
+                "new".to_owned(),
+                DormantCluster { is_new: true, ..DormantCluster::default() },
+            )]
+            .into(),
             ..Journal::default()
         };
         let mut journal = first.clone();
@@ -229,7 +234,7 @@ mod tests {
             let mut journal = Journal {
                 data_dir: Some("first".into()),
                 before: Some("data".into()),
-                set_aside: [(
+                dormant_clusters: [(
                     "second".to_owned(),
                     DormantCluster { is_new: true, ..DormantCluster::default() },
                 )]

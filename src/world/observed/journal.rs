@@ -117,8 +117,8 @@ pub struct Journal {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub left: BTreeSet<String>,
     /// The dormant clusters, by data directory.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub set_aside: BTreeMap<String, DormantCluster>,
+    #[serde(rename = "set_aside", default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub dormant_clusters: BTreeMap<String, DormantCluster>,
     /// The guard's counters and circuit breakers.
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     pub guard: GuardRecord,

@@ -49,7 +49,7 @@ pub struct EtcdState {
 
 impl EtcdState {
     /// Whether any listed member is unresponsive, including members that have no pod.
-    pub fn is_anybody_silent(&self) -> bool {
+    pub fn has_unresponsive_member(&self) -> bool {
         let has_responded = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
         !self.membership.members.iter().all(|member| has_responded(member.id))
     }

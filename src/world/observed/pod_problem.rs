@@ -18,7 +18,8 @@ pub struct PodProblem {
     /// The message from Kubernetes or from the process.
     pub message: String,
     /// The tail of the process's output, if it has exited.
-    pub last_words: Option<String>,
+    #[serde(rename = "last_words")]
+    pub log_tail: Option<String>,
     /// The process's exit code, if it has exited.
     pub exit_code: Option<i64>,
 }
@@ -31,7 +32,7 @@ impl PodProblem {
 
     /// Whether the crash log shows that the member's data is lost.
     pub(crate) fn shows_data_loss(&self) -> bool {
-        let loss = self.last_words.as_deref().and_then(crash_log::loss);
+        let loss = self.log_tail.as_deref().and_then(crash_log::loss);
         // If the process was killed, its last log lines may be unrelated to its exit.
         let was_killed = self.is_out_of_memory_kill() || self.exit_code == Some(SIGKILL_EXIT_CODE);
         !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
@@ -40,7 +41,7 @@ impl PodProblem {
     /// Whether the process has exited without logging a fault that we recognize, and is only waiting to be restarted.
     pub(crate) fn is_unexplained_exit(&self) -> bool {
         ["Completed", "Error", "CrashLoopBackOff"].contains(&self.reason.as_str())
-            && self.last_words.as_deref().and_then(crash_log::explain_fault).is_none()
+            && self.log_tail.as_deref().and_then(crash_log::explain_fault).is_none()
     }
 
     /// Whether the image cannot be pulled.
@@ -71,7 +72,7 @@ impl PodProblem {
     /// Returns the operating system error in the crash log, if any. The log of an OOM-killed process is ignored,
     /// because the process could not log why it exited.
     pub(crate) fn logged_os_error(&self) -> Option<OsError> {
-        let os_error = crash_log::find_os_error(self.last_words.as_deref()?);
+        let os_error = crash_log::find_os_error(self.log_tail.as_deref()?);
         if self.is_out_of_memory_kill() { None } else { os_error }
     }
 
@@ -90,14 +91,14 @@ impl PodProblem {
         if self.exit_code == Some(SIGKILL_EXIT_CODE) {
             let killed =
                 "it was killed (SIGKILL), either after a failed probe or by another process on its node";
-            return self.last_words.as_deref().and_then(crash_log::explain_fault).or(Some(killed));
+            return self.log_tail.as_deref().and_then(crash_log::explain_fault).or(Some(killed));
         }
-        crash_log::meaning(self.last_words.as_deref()?)
+        crash_log::meaning(self.log_tail.as_deref()?)
     }
 
     /// Returns the process's last log message. `None` if there is none, or if the process was OOM-killed.
     pub fn said(&self) -> Option<String> {
-        let said = crash_log::said(self.last_words.as_deref()?);
+        let said = crash_log::said(self.log_tail.as_deref()?);
         (!said.is_empty() && !self.is_out_of_memory_kill()).then_some(said)
     }
 
@@ -117,7 +118,7 @@ impl PodProblem {
     /// Whether the container keeps exiting with 0. Kubernetes then keeps no log excerpt, so only the log of the
     /// previous container shows the cause.
     pub(crate) fn is_unexplained_crash_loop(&self) -> bool {
-        self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none()
+        self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.log_tail.is_none()
     }
 
     /// The message without repetition and filler.
@@ -151,12 +152,7 @@ mod tests {
     use super::*;
 
     fn pod_problem(reason: &str, message: &str) -> PodProblem {
-        PodProblem {
-            reason: reason.to_owned(),
-            message: message.to_owned(),
-            last_words: None,
-            exit_code: None,
-        }
+        PodProblem { reason: reason.to_owned(), message: message.to_owned(), log_tail: None, exit_code: None }
     }
 
     #[test]
@@ -187,7 +183,7 @@ mod tests {
     #[test]
     fn the_summary_of_a_crashing_process_does_not_change_between_restarts() {
         let died = |reason: &str, message: &str| PodProblem {
-            last_words: Some("first\npanic: tocommit(9) is out of range".to_owned()),
+            log_tail: Some("first\npanic: tocommit(9) is out of range".to_owned()),
             exit_code: Some(2),
             ..pod_problem(reason, message)
         };
@@ -205,9 +201,8 @@ mod tests {
     #[test]
     fn summary_of_a_killed_process_ignores_routine_warnings() {
         let killed = |words: Option<&str>| {
-            let last_words = words.map(|words| format!(r#"{{"level":"warn","msg":"{words}"}}"#));
-            PodProblem { exit_code: Some(137), last_words, ..pod_problem("Error", "exit code 137") }
-                .describe()
+            let log_tail = words.map(|words| format!(r#"{{"level":"warn","msg":"{words}"}}"#));
+            PodProblem { exit_code: Some(137), log_tail, ..pod_problem("Error", "exit code 137") }.describe()
         };
         for words in [None, Some("apply request took too long")] {
             assert!(killed(words).starts_with("exit code 137: it was killed (SIGKILL)"), "{}", killed(words));

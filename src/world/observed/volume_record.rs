@@ -60,7 +60,7 @@ impl VolumeRecord {
     pub fn is_kept_for(journal: &Journal) -> bool {
         let has_switched =
             journal.data_dir.as_deref().is_some_and(|data_dir| !data_directory::is_named(data_dir));
-        has_switched || !journal.set_aside.is_empty() || journal.moving.is_some()
+        has_switched || !journal.dormant_clusters.is_empty() || journal.moving.is_some()
     }
 
     /// Whether the record should be written to these PVCs. `data_dir` is the active data directory.
@@ -121,7 +121,7 @@ fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_data_dir: O
 
     // The annotations only describe the active directory. If a restore has already switched to another one, the
     // recorded members are all we know about the old cluster, and `--restore previous` needs them.
-    if active_data_dir.is_some_and(|data_dir| journal.set_aside.contains_key(data_dir)) {
+    if active_data_dir.is_some_and(|data_dir| journal.dormant_clusters.contains_key(data_dir)) {
         return false;
     }
 
@@ -137,7 +137,7 @@ fn pvcs_can_identify_members(journal: &Journal, pvcs: &[Pvc], active_data_dir: O
 /// Returns true if the active cluster or a dormant one was restored from the snapshot with this SHA-256.
 fn has_cluster_restored_from(journal: &Journal, sha256: &str) -> bool {
     journal
-        .set_aside
+        .dormant_clusters
         .values()
         .filter_map(|cluster| cluster.bootstrap.as_ref())
         .chain(&journal.bootstrap)
@@ -180,7 +180,7 @@ fn journal_subset_to_store(journal: &Journal) -> Journal {
         members: journal.members.clone(),
         data_dir: journal.data_dir.clone(),
         before: journal.before.clone(),
-        set_aside: journal.set_aside.iter().map(trim_dormant).collect(),
+        dormant_clusters: journal.dormant_clusters.iter().map(trim_dormant).collect(),
         moving: journal.moving.clone(),
         ..Journal::default()
     }

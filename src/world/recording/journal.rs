@@ -48,8 +48,8 @@ pub struct Past {
     before: Option<String>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     left: BTreeSet<String>,
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    set_aside: BTreeMap<String, DormantCluster>,
+    #[serde(rename = "set_aside", default, skip_serializing_if = "BTreeMap::is_empty")]
+    dormant_clusters: BTreeMap<String, DormantCluster>,
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     guard: GuardRecord,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -88,7 +88,7 @@ impl Past {
             data_dir,
             before,
             left,
-            set_aside,
+            dormant_clusters,
             guard,
             moving,
             expect_required_since,
@@ -126,7 +126,7 @@ impl Past {
             data_dir,
             before,
             left,
-            set_aside,
+            dormant_clusters,
             guard,
             moving,
             expect_required_since,
@@ -148,7 +148,7 @@ impl Past {
             data_dir,
             before,
             left,
-            set_aside,
+            dormant_clusters,
             guard,
             moving,
             expect_required_since,
@@ -169,7 +169,7 @@ impl Past {
             data_dir,
             before,
             left,
-            set_aside,
+            dormant_clusters,
             guard,
             moving,
             expect_required_since,

@@ -25,10 +25,10 @@ use crate::{
         rules::{
             causes::{self, Cause},
             finalizers::Hold,
-            links::{self, Gap},
+            peer_connections::{self, Gap},
             placement::volume_on_deleted_node,
             pvcs::expansion::may_allow_expansion,
-            pvcs::{Doubt, doubt},
+            pvcs::{PvcProblem, pvc_problem},
         },
     },
 };
@@ -37,7 +37,7 @@ use crate::{
 #[derive(Debug, Default)]
 pub struct Diagnosis<'a> {
     /// What is wrong with the PVC. An unreadable PVC looks absent, so check `are_pvcs_read` too.
-    doubt: Option<Doubt>,
+    pvc_problem: Option<PvcProblem>,
     /// `false` if listing the PVCs failed.
     are_pvcs_read: bool,
     /// Whether the PVC is annotated with this cluster's ID. Any ID counts if the journal records none.
@@ -59,7 +59,7 @@ pub struct Diagnosis<'a> {
     /// Set if the member's volume holds, or may hold, the data of another member or cluster.
     identity_mismatch: Option<IdentityMismatch>,
     /// A confirmed connection failure between the member and another voter.
-    cut: Option<Gap>,
+    peer_failure: Option<Gap>,
     /// The Events and logs about the member, if it is not serving.
     evidence: Option<Evidence>,
     /// The cause of failure found in `evidence`.
@@ -82,10 +82,10 @@ impl<'a> Diagnosis<'a> {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
             causes::find_in_evidence(&member.name, evidence, &pods, &names.peer_url(member.ordinal))
         });
-        let cut = etcd_state
+        let peer_failure = etcd_state
             .into_iter()
-            .flat_map(links::confirmed_failures)
-            .find(|cut| cut.involves_member(&member.name));
+            .flat_map(peer_connections::confirmed_failures)
+            .find(|failure| failure.involves_member(&member.name));
         // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let has_os_error = log.any(|line| crash_log::find_os_error_message(&line.text).is_some());
@@ -106,10 +106,10 @@ impl<'a> Diagnosis<'a> {
             evidence,
             is_heard: etcd_state
                 .zip(member.id())
-                .is_some_and(|(etcd_state, id)| links::is_heard_by_peers(etcd_state, id)),
+                .is_some_and(|(etcd_state, id)| peer_connections::is_heard_by_peers(etcd_state, id)),
             identity_mismatch: mismatch.or(is_suspected_mismatch.then_some(IdentityMismatch::Unseen)),
             cause,
-            doubt: doubt(pvc, record, cluster),
+            pvc_problem: pvc_problem(pvc, record, cluster),
             are_pvcs_read: !matches!(live.pvcs, Lookup::Failed(_)),
             is_annotated: pvc.and_then(|pvc| pvc.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
             cannot_grow: pvc.is_some_and(|pvc| !may_allow_expansion(live, pvc)),
@@ -122,7 +122,7 @@ impl<'a> Diagnosis<'a> {
                 && pod.zip(record).is_some_and(|(pod, record)| record.pvc_uid != pod.uid),
             loss,
             is_corrupt: etcd_state.zip(member.id()).is_some_and(|(etcd_state, id)| etcd_state.is_corrupt(id)),
-            cut,
+            peer_failure,
         }
     }
 }
@@ -154,7 +154,7 @@ enum SignOfLife {
 }
 
 /// Proof that a member's data is lost.
-pub enum Proof<'a> {
+pub enum DataLossProof<'a> {
     /// The member kept its data in the pod, and the pod has been recreated.
     NewPod,
     /// etcd exited because its data is lost. The text explains its error message.
@@ -237,17 +237,17 @@ impl MemberFacts<'_> {
     ///
     /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
     /// because its own data might be intact on another volume.
-    pub(crate) fn proof_of_data_loss(&self) -> Option<Proof<'_>> {
+    pub(crate) fn proof_of_data_loss(&self) -> Option<DataLossProof<'_>> {
         let is_down = self.response().is_none()
             && !self.is_unresponsive_but_voting()
             && self.identity_mismatch().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
-            Some(Proof::NewPod)
+            Some(DataLossProof::NewPod)
         } else if self.pod_problem().is_some_and(PodProblem::shows_data_loss) {
-            self.describe_logged_data_loss().map(Proof::Exit)
+            self.describe_logged_data_loss().map(DataLossProof::Exit)
         } else if pod.phase == "Pending" && pod.node.is_none() {
-            self.diagnosis.volume_without_node.map(Proof::NodeDeleted)
+            self.diagnosis.volume_without_node.map(DataLossProof::NodeDeleted)
         } else {
             None
         }
@@ -263,12 +263,12 @@ impl MemberFacts<'_> {
     /// Whether the member is down and can never start again: its PVC or volume is gone, its crash message reports a
     /// loss, or it has another cluster's data. It [may still hold data](Self::may_hold_data).
     pub(crate) fn cannot_start_again(&self) -> bool {
-        let is_pvc_lost = match self.diagnosis.doubt {
-            Some(Doubt::Absent) => self.diagnosis.are_pvcs_read,
-            Some(Doubt::Terminating | Doubt::Another) => true,
+        let is_pvc_lost = match self.diagnosis.pvc_problem {
+            Some(PvcProblem::Absent) => self.diagnosis.are_pvcs_read,
+            Some(PvcProblem::Terminating | PvcProblem::Another) => true,
             // A recreated PVC may be bound to the original volume. Only the member's log can show that data is
             // missing.
-            Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
+            Some(PvcProblem::Recreated | PvcProblem::Unrecorded) | None => false,
         };
         self.response().is_none()
             && (is_pvc_lost
@@ -325,27 +325,27 @@ impl MemberFacts<'_> {
     ///
     /// Returns `None` if the PVC is fine, PVCs could not be read, or the journal has no record with this member's
     /// ID. A PVC that is being deleted is always reported.
-    pub(crate) fn recorded_pvc_problem(&self) -> Option<Doubt> {
+    pub(crate) fn recorded_pvc_problem(&self) -> Option<PvcProblem> {
         let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
         let is_known = is_recorded && self.diagnosis.are_pvcs_read;
-        self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
+        self.diagnosis.pvc_problem.filter(|problem| is_known || *problem == PvcProblem::Terminating)
     }
 
     /// Returns a PVC problem that could keep the member from starting again. `destroy` checks this before it restarts
     /// the pod to disconnect clients. Unlike `recorded_pvc_problem`, this also reports a PVC that is unreadable or was recorded
     /// for a former member.
-    pub(crate) fn pvc_problem_before_destroy(&self) -> Option<Doubt> {
-        self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
+    pub(crate) fn pvc_problem_before_destroy(&self) -> Option<PvcProblem> {
+        self.diagnosis.pvc_problem.filter(|problem| self.pod.is_some() && *problem != PvcProblem::Unrecorded)
     }
 
     /// Whether the recorded PVC was replaced by a new PVC that is not annotated with the cluster ID.
     pub(crate) fn has_new_unannotated_pvc(&self) -> bool {
-        self.diagnosis.doubt == Some(Doubt::Another)
+        self.diagnosis.pvc_problem == Some(PvcProblem::Another)
     }
 
     /// Whether the member's PVC is being deleted.
     pub(crate) fn is_pvc_terminating(&self) -> bool {
-        self.diagnosis.doubt == Some(Doubt::Terminating)
+        self.diagnosis.pvc_problem == Some(PvcProblem::Terminating)
     }
 
     /// Whether the PVC's volume was deleted, which leaves the PVC unusable.
@@ -357,7 +357,7 @@ impl MemberFacts<'_> {
 /// Deciding whether the member is really down, and why.
 impl MemberFacts<'_> {
     fn sign_of_life(&self) -> SignOfLife {
-        let has_lost_contact = self.silent_node().is_some() || self.is_volume_unreachable();
+        let has_lost_contact = self.not_ready_node().is_some() || self.is_volume_unreachable();
         if self.response().is_some() {
             SignOfLife::Answers
         } else if has_lost_contact && self.diagnosis.is_heard && self.identity_mismatch().is_none() {
@@ -405,7 +405,7 @@ impl MemberFacts<'_> {
     /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may
     /// still be running there.
     pub(crate) fn not_ready_node_if_unresponsive(&self) -> Option<&str> {
-        if self.response().is_none() { self.silent_node() } else { None }
+        if self.response().is_none() { self.not_ready_node() } else { None }
     }
 
     /// Whether the member is unresponsive, but the other voters still hear from it. Only applies if the member's node
@@ -471,9 +471,9 @@ impl MemberFacts<'_> {
     /// Describes a cause of failure that the pod's status does not show. In order of preference: a finalizer or a
     /// rejected pod, a broken peer connection, or a cause found in Events and logs.
     pub(crate) fn describe_cause_beyond_pod_status(&self) -> Option<String> {
-        let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
+        let peer_failure = || self.diagnosis.peer_failure.as_ref().map(Gap::to_string);
         self.describe_finalizer_or_rejection()
-            .or_else(cut)
+            .or_else(peer_failure)
             .or_else(|| self.cause_from_evidence().map(Cause::describe))
     }
 

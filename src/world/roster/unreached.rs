@@ -14,7 +14,7 @@ use crate::{
     value::member::quorum,
     world::{
         observed::{Live, guard::Unreached},
-        rules::links,
+        rules::peer_connections,
     },
 };
 
@@ -24,7 +24,7 @@ impl MemberFacts<'_> {
     pub(crate) fn query_error_if_otherwise_healthy(&self) -> Option<&str> {
         let looks_healthy = self.seems_to_serve()
             && self.pod?.is_running()
-            && self.silent_node().is_none()
+            && self.not_ready_node().is_none()
             && self.identity_mismatch().is_none()
             && self.cause_from_evidence().is_none();
         if looks_healthy { self.status?.as_ref().err().map(String::as_str) } else { None }
@@ -39,8 +39,8 @@ impl Roster<'_> {
         let Some(etcd_state) = self.etcd_state else { return false };
         let mut unresponsive =
             self.members().filter(|member| member.is_voter() && member.response().is_none());
-        links::responding_voters(etcd_state).count() < quorum(self.voters())
-            && links::responding_voters(etcd_state).all(|(_, status)| status.leader.0 != 0)
+        peer_connections::responding_voters(etcd_state).count() < quorum(self.voters())
+            && peer_connections::responding_voters(etcd_state).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
             && unresponsive.all(|member| member.query_error_if_otherwise_healthy().is_some())
     }

@@ -14,8 +14,8 @@ use jiff::SignedDuration;
 use crate::{
     value::{
         crash_log::{self, OsError},
-        link::Link,
         member_log::Line,
+        path_stage::PathStage,
     },
     world::observed::{Evidence, Pod, PodProblem},
 };
@@ -49,7 +49,7 @@ pub enum Cause {
     /// Writes to the member's disk stall.
     SlowDisk,
     /// A request between the member and a running peer failed. Holds the stage (DNS, TCP or TLS) and the log line.
-    Link(Link, Line),
+    PeerRequestFailed(PathStage, Line),
     /// The member's own kernel has no route for its requests. A filter would cause a timeout or a refusal instead.
     NoRoute,
     /// The member's pod is Ready, but the member has not opened its client port.
@@ -80,9 +80,9 @@ impl fmt::Display for Cause {
             Cause::SlowDisk => {
                 "writes to its disk stall for more than a second: check the disk, or move the member to another disk"
             }
-            Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS (a lookup failed on this member or on a peer)",
-            Cause::Link(Link::Tls, _) => "TLS connections between this member and a peer are failing",
-            Cause::Link(..) => "connections between its pod and another member are failing",
+            Cause::PeerRequestFailed(PathStage::Name, _) => "the members' names do not resolve in DNS (a lookup failed on this member or on a peer)",
+            Cause::PeerRequestFailed(PathStage::Tls, _) => "TLS connections between this member and a peer are failing",
+            Cause::PeerRequestFailed(..) => "connections between its pod and another member are failing",
             Cause::NoRoute => "the network of its own pod is broken: the pod has no route to other addresses",
             Cause::Unpublished => "it passes its probe but is not serving clients, because it cannot announce itself to the cluster",
             Cause::Unanswered => "it keeps failing to join, although other members are running",
@@ -98,7 +98,7 @@ pub(super) const EXPECTED_STARTUP_RESTARTS: i32 = 2;
 impl Cause {
     /// Whether this is a network problem between members, which would also affect a replacement member.
     pub(crate) fn is_network_failure(&self) -> bool {
-        matches!(self, Cause::Link(..) | Cause::NoRoute | Cause::Unanswered)
+        matches!(self, Cause::PeerRequestFailed(..) | Cause::NoRoute | Cause::Unanswered)
     }
 
     /// Whether the member's PVC is waiting for a volume.
@@ -151,19 +151,19 @@ impl Cause {
                 "stop the process that holds the lock on the database of {name}. The process may be on the \
                  member's node or on the file server. If no process holds the lock, check the disk"
             ),
-            Cause::Link(Link::Name, _) => {
+            Cause::PeerRequestFailed(PathStage::Name, _) => {
                 format!(
                     "fix DNS: check that the cluster's DNS server is running and that no NetworkPolicy \
                      blocks DNS traffic ({POLICIES})"
                 )
             }
-            Cause::Link(Link::Tls, _) => {
+            Cause::PeerRequestFailed(PathStage::Tls, _) => {
                 format!(
                     "fix the certificate that was rejected in the logs above. It belongs to {name} or \
                     one of its peers"
                 )
             }
-            Cause::Link(..) | Cause::Unanswered => format!(
+            Cause::PeerRequestFailed(..) | Cause::Unanswered => format!(
                 "reconnect {name} and its peers: check NetworkPolicies, firewalls, and the routes and the MTU between \
                  their nodes ({POLICIES})"
             ),
@@ -211,7 +211,7 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
     let is_current = |line: &&Line| now.duration_since(line.at) <= MAX_ERROR_AGE;
     let current = || evidence.log.iter().flatten().filter(is_current);
     let peer_reports = evidence.reports.iter().map(|(_, line)| line).filter(is_current);
-    let link = furthest_connection_failure(current().chain(peer_reports), pods);
+    let connection_failure = furthest_connection_failure(current().chain(peer_reports), pods);
     let when = |holds: bool, cause: Cause| holds.then_some(cause);
     let is_ready = pods.iter().any(|pod| pod.name == name && pod.ready);
     when(own_log().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
@@ -223,9 +223,13 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
         .or_else(|| when(current().any(|line| shows_no_local_route(&line.text)), Cause::NoRoute))
         // Check TLS first. If peers reject a member's TLS handshake, the member also fails to publish itself to the
         // cluster.
-        .or_else(|| link.clone().filter(|link| matches!(link, Cause::Link(Link::Tls, _))))
+        .or_else(|| {
+            connection_failure
+                .clone()
+                .filter(|cause| matches!(cause, Cause::PeerRequestFailed(PathStage::Tls, _)))
+        })
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
-        .or(link)
+        .or(connection_failure)
         .or_else(|| when(current().any(|line| line.text.starts_with("slow fdatasync")), Cause::SlowDisk))
 }
 
@@ -248,12 +252,14 @@ fn provisioning_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<
 /// Reaching a stage proves that the earlier stages work, even if they failed before.
 fn furthest_connection_failure<'a>(lines: impl Iterator<Item = &'a Line>, pods: &[&Pod]) -> Option<Cause> {
     let failures = lines.filter_map(|line| Some((failed_connection_stage(line, pods)?, line)));
-    failures.max_by_key(|(link, line)| (*link, line.at)).map(|(link, line)| Cause::Link(link, line.clone()))
+    failures
+        .max_by_key(|(stage, line)| (*stage, line.at))
+        .map(|(stage, line)| Cause::PeerRequestFailed(stage, line.clone()))
 }
 
 /// Returns the stage at which a peer connection failed in this log line. Ignores errors about clients, and errors
 /// that a stopped, hung or newly started peer would also cause.
-fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<Link> {
+fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<PathStage> {
     let is_established =
         |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD_GRACE_PERIOD);
     let pods: &[&Pod] = &Vec::from_iter(pods.iter().copied().filter(is_established));
@@ -261,12 +267,12 @@ fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Optio
     if text.contains("client endpoint") || crash_log::reports_root_cause(text) {
         return None;
     }
-    Link::failed_stage(text).filter(|link| match link {
-        Link::Name => {
+    PathStage::failed_stage(text).filter(|stage| match stage {
+        PathStage::Name => {
             pods.iter().any(|pod| pod.is_running() && text.contains(&format!("lookup {}.", pod.name)))
         }
-        Link::Connection => is_dropped_by_network(text, pods) || is_stalled_handshake(text),
-        Link::Tls => text.contains("x509: ") || text.contains("certificate"),
+        PathStage::Connection => is_dropped_by_network(text, pods) || is_stalled_handshake(text),
+        PathStage::Tls => text.contains("x509: ") || text.contains("certificate"),
         _ => false,
     })
 }
@@ -298,8 +304,8 @@ fn exit_cause(line: &Line) -> Option<Cause> {
 fn join_failure_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EXPECTED_STARTUP_RESTARTS)?;
-    let last_words = pod.problem.as_ref().and_then(|problem| problem.last_words.as_deref());
-    let has_failed_to_join = own_log().chain(last_words).any(|text| text.contains(crash_log::CANNOT_JOIN));
+    let log_tail = pod.problem.as_ref().and_then(|problem| problem.log_tail.as_deref());
+    let has_failed_to_join = own_log().chain(log_tail).any(|text| text.contains(crash_log::CANNOT_JOIN));
     if !has_failed_to_join || !pods.iter().any(|pod| pod.ready) {
         return None;
     }

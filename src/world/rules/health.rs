@@ -23,7 +23,7 @@ pub(crate) fn member_problem(etcd_state: &EtcdState, member: &Member, name: &str
     match etcd_state.statuses.get(name) {
         _ if member.name.is_empty() => Some(MemberProblem::NeverStarted),
         None => Some(MemberProblem::NoPod),
-        Some(Err(reason)) => Some(MemberProblem::Silent(reason.clone())),
+        Some(Err(reason)) => Some(MemberProblem::Unresponsive(reason.clone())),
         Some(Ok(status)) => {
             let leader = etcd_state.leader().unwrap_or(Id(0));
             MemberProblem::from_status(status, &etcd_state.membership, member.id, leader, etcd_state.due)
@@ -214,15 +214,15 @@ mod tests {
     use super::*;
 
     /// Builds a cluster in which the voters with the highest ordinals are unresponsive.
-    fn health(voters: usize, silent: usize) -> Health {
+    fn health(voters: usize, unresponsive: usize) -> Health {
         let voter = |ordinal: usize| Voter {
             name: format!("orders-{ordinal}"),
             id: Id(ordinal as u64),
             ordinal: Some(ordinal),
             peer_url: format!("https://orders-{ordinal}"),
-            complaint: (ordinal >= voters - silent).then(|| "does not answer".to_owned()),
-            problem: (ordinal >= voters - silent).then_some(MemberProblem::NoPod),
-            is_done_without: ordinal >= voters - silent,
+            complaint: (ordinal >= voters - unresponsive).then(|| "does not answer".to_owned()),
+            problem: (ordinal >= voters - unresponsive).then_some(MemberProblem::NoPod),
+            is_done_without: ordinal >= voters - unresponsive,
         };
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
     }
@@ -250,11 +250,16 @@ mod tests {
 
     #[test]
     fn unreachable_member_restarts_only_if_the_plan_allows_it() {
-        for (silent, unreachable, is_allowed) in [(1, false, false), (1, true, true), (2, true, false)] {
-            let mut health = health(3, silent);
+        for (unresponsive, unreachable, is_allowed) in [(1, false, false), (1, true, true), (2, true, false)]
+        {
+            let mut health = health(3, unresponsive);
             health.voters[2].is_done_without = false;
             let precondition = Precondition::MayRestart { ordinal: 2, full: false, unreachable };
-            assert_eq!(error_message(&health, &precondition).is_none(), is_allowed, "{silent} {unreachable}");
+            assert_eq!(
+                error_message(&health, &precondition).is_none(),
+                is_allowed,
+                "{unresponsive} {unreachable}"
+            );
         }
     }
 
@@ -314,9 +319,9 @@ mod tests {
             ),
             (3, 0, restarting(2), None),
         ];
-        for (voters, silent, precondition, expected) in table {
+        for (voters, unresponsive, precondition, expected) in table {
             assert_eq!(
-                error_message(&health(voters, silent), &precondition).as_deref(),
+                error_message(&health(voters, unresponsive), &precondition).as_deref(),
                 expected,
                 "{precondition:?}"
             );

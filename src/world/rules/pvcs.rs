@@ -4,8 +4,8 @@
 //! We compare the PVC's UID with the journal, and look for the cluster ID in its annotations.
 //!
 //! For example, the journal records the UID `a1` for `data-orders-0`, but the PVC now has the UID `b2`. If the PVC
-//! is annotated with this cluster's ID, the result is `Doubt::Recreated`, and the data may well be there. Otherwise
-//! it is `Doubt::Another`.
+//! is annotated with this cluster's ID, the result is `PvcProblem::Recreated`, and the data may well be there. Otherwise
+//! it is `PvcProblem::Another`.
 
 use thiserror::Error;
 
@@ -22,7 +22,7 @@ pub(crate) mod expansion;
 
 /// Why a PVC might not hold its member's data. Displays as a phrase to put after the PVC's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-pub enum Doubt {
+pub enum PvcProblem {
     /// The PVC does not exist.
     #[error("is gone")]
     Absent,
@@ -45,18 +45,22 @@ pub enum Doubt {
 ///
 /// A trusted PVC is not being deleted and has the recorded UID. If the member has no record, the PVC must be
 /// annotated with the ID `cluster` instead.
-pub fn doubt(pvc: Option<&Pvc>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
-    let Some(pvc) = pvc else { return Some(Doubt::Absent) };
+pub fn pvc_problem(
+    pvc: Option<&Pvc>,
+    recorded: Option<&RecordedMember>,
+    cluster: Option<Id>,
+) -> Option<PvcProblem> {
+    let Some(pvc) = pvc else { return Some(PvcProblem::Absent) };
     if pvc.terminating {
-        return Some(Doubt::Terminating);
+        return Some(PvcProblem::Terminating);
     }
     let is_annotated = cluster.is_some() && pvc.cluster_id == cluster;
     match recorded {
         Some(recorded) if recorded.pvc_uid == pvc.uid => None,
-        Some(_) if is_annotated => Some(Doubt::Recreated),
-        Some(_) => Some(Doubt::Another),
+        Some(_) if is_annotated => Some(PvcProblem::Recreated),
+        Some(_) => Some(PvcProblem::Another),
         None if is_annotated => None,
-        None => Some(Doubt::Unrecorded),
+        None => Some(PvcProblem::Unrecorded),
     }
 }
 
@@ -88,18 +92,18 @@ mod tests {
         let table = [
             (Some(pvc("its-own", Some(7))), true, None),
             (Some(pvc("its-own", None)), true, None),
-            (Some(pvc("other", Some(7))), true, Some(Doubt::Recreated)),
+            (Some(pvc("other", Some(7))), true, Some(PvcProblem::Recreated)),
             (Some(pvc("other", Some(7))), false, None),
-            (Some(pvc("other", None)), true, Some(Doubt::Another)),
-            (Some(pvc("other", Some(5))), true, Some(Doubt::Another)),
-            (Some(pvc("its-own", None)), false, Some(Doubt::Unrecorded)),
-            (Some(terminating), true, Some(Doubt::Terminating)),
-            (None, true, Some(Doubt::Absent)),
+            (Some(pvc("other", None)), true, Some(PvcProblem::Another)),
+            (Some(pvc("other", Some(5))), true, Some(PvcProblem::Another)),
+            (Some(pvc("its-own", None)), false, Some(PvcProblem::Unrecorded)),
+            (Some(terminating), true, Some(PvcProblem::Terminating)),
+            (None, true, Some(PvcProblem::Absent)),
         ];
         for (pvc, is_recorded, expected) in table {
-            let found = doubt(pvc.as_ref(), is_recorded.then_some(&recorded), Some(cluster));
+            let found = pvc_problem(pvc.as_ref(), is_recorded.then_some(&recorded), Some(cluster));
             assert_eq!(found, expected, "{pvc:?}, {is_recorded}");
         }
-        assert_eq!(doubt(Some(&pvc("its-own", None)), None, None), Some(Doubt::Unrecorded));
+        assert_eq!(pvc_problem(Some(&pvc("its-own", None)), None, None), Some(PvcProblem::Unrecorded));
     }
 }

@@ -164,12 +164,7 @@ mod tests {
     }
 
     fn pod_problem(reason: &str, message: &str, exit_code: Option<i64>) -> Option<PodProblem> {
-        Some(PodProblem {
-            reason: reason.to_owned(),
-            message: message.to_owned(),
-            last_words: None,
-            exit_code,
-        })
+        Some(PodProblem { reason: reason.to_owned(), message: message.to_owned(), log_tail: None, exit_code })
     }
 
     fn seconds_ago(seconds: i64) -> Option<Timestamp> {

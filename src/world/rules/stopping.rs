@@ -17,7 +17,7 @@ use super::{
     certificates::{self, Flaw, TrustMismatch},
     finalizers::Hold,
     health,
-    links::{self, Gap},
+    peer_connections::{self, Gap},
 };
 use crate::{
     value::{command::Command, object::ObjectKey},
@@ -57,7 +57,7 @@ pub struct Evidence<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
     /// Two of the remaining members cannot reach each other.
-    Cut(Gap),
+    PeerFailure(Gap),
     /// The API server would reject the replacement pod with this message.
     Refused(String),
     /// A third-party finalizer would block the deletion of the pod or PVC.
@@ -74,8 +74,10 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     if stop.others_serve
         && let Some(etcd_state) = evidence.etcd_state
     {
-        let cuts = links::confirmed_failures(etcd_state).into_iter();
-        obstacles.extend(cuts.filter(|cut| !cut.involves_member(&stop.name)).map(Obstacle::Cut));
+        let peer_failures = peer_connections::confirmed_failures(etcd_state).into_iter();
+        obstacles.extend(
+            peer_failures.filter(|failure| !failure.involves_member(&stop.name)).map(Obstacle::PeerFailure),
+        );
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
     let pvc = if stop.deletes_pvc { evidence.pvc.and_then(Hold::of_pvc) } else { None };
@@ -121,7 +123,7 @@ impl Evidence<'_> {
         };
         match etcd_state.statuses.get(&pod.name) {
             Some(Ok(_)) => {
-                links::responding_voters(etcd_state).any(|(name, _)| *name == pod.name)
+                peer_connections::responding_voters(etcd_state).any(|(name, _)| *name == pod.name)
                     && health::complaint(etcd_state, member, &pod.name).is_none()
             }
             _ => pod.ready,
@@ -133,7 +135,7 @@ impl Obstacle {
     /// Describes what would go wrong if the member `name` were stopped.
     pub fn describe_consequence(&self, name: &str) -> String {
         match self {
-            Obstacle::Cut(_) => format!("the other members may lose quorum without {name}"),
+            Obstacle::PeerFailure(_) => format!("the other members may lose quorum without {name}"),
             Obstacle::Held(_) => format!("{name} would stop, but its deletion would not finish"),
             Obstacle::Refused(_) | Obstacle::Flawed(..) => format!("{name} would not come back"),
             Obstacle::TrustMismatch(_) => format!("this tool would be unable to reconnect to {name}"),
@@ -143,11 +145,11 @@ impl Obstacle {
     /// What to do about the obstacle.
     pub fn help(&self) -> &'static str {
         match self {
-            Obstacle::Cut(Gap { is_one_way: true, .. }) => {
+            Obstacle::PeerFailure(Gap { is_one_way: true, .. }) => {
                 "revert the last change to the pod that cannot connect, or check whether DNS, \
                  NetworkPolicies or a proxy block its outgoing connections"
             }
-            Obstacle::Cut(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
+            Obstacle::PeerFailure(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
             Obstacle::Refused(_) => "fix the webhook, policy or quota that rejects the pod",
             Obstacle::Held(_) => {
                 "if a controller removes this finalizer automatically, list it in `ownership.finalizers`; \
@@ -168,7 +170,7 @@ impl Obstacle {
 impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Obstacle::Cut(cut) => cut.fmt(f),
+            Obstacle::PeerFailure(failure) => failure.fmt(f),
             Obstacle::Refused(message) => write!(f, "the API server would refuse a new pod: {message}"),
             Obstacle::Held(hold) => hold.fmt(f),
             Obstacle::Flawed(key, flaw) => write!(f, "`{key}` cannot be used: {flaw}"),

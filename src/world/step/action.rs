@@ -131,7 +131,8 @@ pub enum Action {
         cluster_id: Id,
     },
     /// Hides a release from Helm, so that Helm cannot delete the objects that this stack has adopted.
-    SetAside {
+    #[serde(rename = "set_aside")]
+    HideHelmRelease {
         /// The namespace of the Helm release.
         namespace: String,
         /// The name of the Helm release.

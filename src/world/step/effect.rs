@@ -68,7 +68,7 @@ impl Action {
             | Action::RestartTogether { .. }
             | Action::Restore { .. }
             | Action::SaveSurvivors { .. }
-            | Action::SetAside { .. }
+            | Action::HideHelmRelease { .. }
             | Action::SetPeerUrls { .. }
             | Action::Snapshot
             | Action::StageSnapshot { .. }

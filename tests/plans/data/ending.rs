@@ -181,7 +181,7 @@ fn destroy_without_a_journal_identifies_objects_by_their_labels() {
 }
 
 /// No member answers, but all objects still exist.
-pub fn silent(more: &str, delete: &[&str]) -> World {
+pub fn all_members_unresponsive(more: &str, delete: &[&str]) -> World {
     let mut world = destroyed(World::wanting(more), delete);
     world.members = Members::Failed("connection refused".into());
     world
@@ -189,14 +189,14 @@ pub fn silent(more: &str, delete: &[&str]) -> World {
 
 #[test]
 fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
-    let plan = silent("", &[]).plan();
+    let plan = all_members_unresponsive("", &[]).plan();
     assert!(plan.is_applicable() && !titles(&plan)[0].contains("snapshot"));
     assert_eq!(
         plan.warning_texts()[0],
         "no snapshot will be saved, because the members cannot be queried: connection refused; the volumes \
          keep their data"
     );
-    let mut world = silent(DELETES_DATA, &[]);
+    let mut world = all_members_unresponsive(DELETES_DATA, &[]);
     assert_eq!(codes(&world.plan()), ["plan::no_snapshot"]);
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());

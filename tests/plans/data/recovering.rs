@@ -153,12 +153,12 @@ fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
         world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
     };
     assert_eq!(refused(&|_| {}), "the cluster has a quorum, so there is nothing to recover");
-    let silent = |world: &mut World| {
+    let make_unresponsive = |world: &mut World| {
         losing(world, &[0]);
         world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
         world.pods().iter_mut().for_each(|pod| pod.ready = false);
     };
-    assert_eq!(refused(&silent), "2 of 3 members still have their volumes: orders-1, orders-2");
+    assert_eq!(refused(&make_unresponsive), "2 of 3 members still have their volumes: orders-1, orders-2");
     // Their volumes are fine, but no node can use them now.
     let unplaced = |world: &mut World| {
         for (ordinal, message) in [

@@ -25,8 +25,8 @@ use crate::harness::{
 pub fn after_a_power_cut() -> World {
     let mut world = World::bootstrapped();
     for pod in world.pods() {
-        let (reason, last_words) = ("Error".into(), Some("walpb: crc mismatch".into()));
-        pod.problem = Some(PodProblem { reason, message: String::new(), last_words, exit_code: Some(1) });
+        let (reason, log_tail) = ("Error".into(), Some("walpb: crc mismatch".into()));
+        pod.problem = Some(PodProblem { reason, message: String::new(), log_tail, exit_code: Some(1) });
         pod.ready = false;
     }
     world.members = Members::Failed("connection refused".into());
@@ -132,7 +132,7 @@ fn advice_for_a_member_on_a_cordoned_node_is_to_uncordon_it() {
         "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict";
     let reason = "Unschedulable".into();
     let pod = &mut world.pods()[1];
-    pod.problem = Some(PodProblem { reason, message: message.into(), last_words: None, exit_code: None });
+    pod.problem = Some(PodProblem { reason, message: message.into(), log_tail: None, exit_code: None });
     (pod.ready, pod.node) = (false, None);
     world.etcd_state().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
     assert!(advice(&world).contains("`kubectl uncordon`"), "{}", advice(&world));

@@ -31,7 +31,7 @@ pub fn restored() -> World {
     };
     journal.data_dir = Some("data-1".into());
     journal.before = Some("data".into());
-    journal.set_aside.insert("data".into(), earlier);
+    journal.dormant_clusters.insert("data".into(), earlier);
     let pvc_uid = journal.bootstrap.as_ref().and_then(|bootstrap| bootstrap.pvc_uid.clone());
     journal.bootstrap = Some(BootstrapRecord { started_at: NOW, pvc_uid, snapshot: Some("5a".into()) });
     let bootstrap = world.desired.names.bootstrap();
@@ -162,7 +162,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
     let refused = |change: &dyn Fn(&mut DormantCluster)| {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
-        change(world.journal().set_aside.get_mut("data").expect("it is there"));
+        change(world.journal().dormant_clusters.get_mut("data").expect("it is there"));
         world.plan().blocked.first().map(|stop| stop.reason.text()).unwrap_or_default()
     };
     assert_eq!(refused(&|_| {}), "");

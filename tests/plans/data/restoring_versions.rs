@@ -74,9 +74,11 @@ fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
         journal.data_dir = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+        journal
+            .dormant_clusters
+            .insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
         journal.use_data_dir("new");
-        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
+        assert_eq!(journal.dormant_clusters["default.etcd"].version.as_deref(), Some(runs));
         assert_eq!(journal.from_version, None);
     }
 }
@@ -256,7 +258,9 @@ fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
         let mut world = adopted(runs, wanted);
         let journal = world.journal();
         journal.data_dir = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+        journal
+            .dormant_clusters
+            .insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
         journal.use_data_dir("new");
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");

@@ -124,7 +124,7 @@ fn shorter_change_log_needs_consent_for_the_log_of_a_cluster_that_a_restore_has_
     snapshots.found[1].cluster_id = Id(0xdead);
     let mut world = after_applying(&file("continuous = '72h'"));
     let replaced = DormantCluster { cluster_id: Some(Id(0xdead)), ..DormantCluster::default() };
-    world.journal().set_aside.insert("earlier".to_owned(), replaced);
+    world.journal().dormant_clusters.insert("earlier".to_owned(), replaced);
     assert!(needs_consent(&plan_with(world, snapshots, &file("continuous = '36h'"))));
 }
 

@@ -58,12 +58,12 @@ fn oldest_recording_format_with_a_pvc_folders_annotation_is_read_without_loss() 
 fn journal_that_is_corrected_from_the_pvcs_still_requires_a_reviewed_plan() {
     let mut live = Recording::read(RECORDING).unwrap().observed().live;
     // This journal predates the restore.
-    let cluster_id = live.journal.found().unwrap().set_aside["data"].cluster_id;
+    let cluster_id = live.journal.found().unwrap().dormant_clusters["data"].cluster_id;
     live.journal =
         Lookup::Found(Journal { expect_required_since: Some(NOW), cluster_id, ..Journal::default() });
     let live = with_reconciled_journal(&desired(), live);
     let journal = live.journal.found().unwrap();
-    assert!(!journal.set_aside.is_empty(), "the record on the PVC is used");
+    assert!(!journal.dormant_clusters.is_empty(), "the record on the PVC is used");
     assert_eq!(journal.expect_required_since, Some(NOW));
 }
 

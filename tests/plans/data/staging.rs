@@ -2,7 +2,7 @@
 //! cover staging, and the resources that restore, drill and backup pods request.
 
 use etcdctl_stack::{
-    desired::{drill_pod, holder, restore_pod, restorer, with_disk},
+    desired::{drill_pod, holder_pod_key, restore_pod, restorer, with_disk},
     plan::{Action, Plan, Restore},
     value::{
         object::{Kind, Object, ObjectKey},
@@ -80,7 +80,7 @@ fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
     world.pvcs()[0].is_exclusive = true;
     let plan = world.plan();
     let pod = with_disk(staged(&plan).expect("a pod").clone(), GIB);
-    assert_eq!(pod.key, holder(&world.desired.names));
+    assert_eq!(pod.key, holder_pod_key(&world.desired.names));
     let volumes = &pod.body["spec"]["volumes"];
     assert!(!volumes.to_string().contains("data-orders-0"), "{volumes}");
     assert_eq!(

@@ -23,7 +23,7 @@ fn strand(world: &mut World, ordinal: usize) {
     dies(world, ordinal, "");
     let (reason, message) = ("Unschedulable".into(), "1 node(s) had volume node affinity conflict".into());
     let pod = &mut world.pods()[ordinal];
-    pod.problem = Some(PodProblem { reason, message, last_words: None, exit_code: None });
+    pod.problem = Some(PodProblem { reason, message, log_tail: None, exit_code: None });
     (pod.node, pod.phase) = (None, "Pending".into());
 }
 

@@ -91,7 +91,7 @@ table! { plans, compare_plan,
     recover_from_volumes: Live(asking(remains::after_a_power_cut(), recovery)),
     destroy: Live(ending::destroyed(World::bootstrapped(), &[])),
     destroy_data: Live(asking(destroying_data(), |intent| intent.skip_snapshot = true)),
-    destroy_unreachable: Live(ending::silent("", &[])),
+    destroy_unreachable: Live(ending::all_members_unresponsive("", &[])),
     destroy_namespace: Live(ending::with_namespace(Default::default())),
     release: Live(asking(restoring::restored(), |intent| intent.end = Some(Ending::Release))),
 

@@ -12,7 +12,7 @@ pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     let problem = PodProblem {
         reason: "CrashLoopBackOff".into(),
         message: "back-off 20s".into(),
-        last_words: Some(words.to_owned()),
+        log_tail: Some(words.to_owned()),
         exit_code: Some(1),
     };
     (pod.ready, pod.problem) = (false, Some(problem));
@@ -31,5 +31,5 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
 
 /// The trouble of a pod whose process has never run.
 pub fn waiting(reason: &str, message: &str) -> Option<PodProblem> {
-    Some(PodProblem { reason: reason.into(), message: message.into(), last_words: None, exit_code: None })
+    Some(PodProblem { reason: reason.into(), message: message.into(), log_tail: None, exit_code: None })
 }

@@ -548,7 +548,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Snapshot => false,
         Action::Apply { object, .. } => object.key.kind == Kind::ConfigMap,
         Action::AdoptCluster { .. }
-        | Action::SetAside { .. }
+        | Action::HideHelmRelease { .. }
         | Action::TakeOutOfRelease { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginBootstrap

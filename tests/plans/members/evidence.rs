@@ -28,7 +28,7 @@ fn logged(level: &str, message: &str, error: Option<&str>) -> Vec<Line> {
 }
 
 /// The member has run without answering for so many seconds. Returns what is reported about it.
-fn silent(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
+fn make_unresponsive(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
     let name = world.desired.names.member(ordinal);
     world.etcd_state().statuses.insert(name.clone(), Err("no connection within 5 s".into()));
     let pod = &mut world.pods()[ordinal];
@@ -37,9 +37,9 @@ fn silent(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
     world.live.evidence.entry(name).or_default()
 }
 
-fn all_silent(seconds: i64, log: &[Line]) -> World {
+fn all_unresponsive(seconds: i64, log: &[Line]) -> World {
     let mut world = World::bootstrapped();
-    (0..3).for_each(|ordinal| silent(&mut world, ordinal, seconds).log = Some(log.to_vec()));
+    (0..3).for_each(|ordinal| make_unresponsive(&mut world, ordinal, seconds).log = Some(log.to_vec()));
     world.members = Members::Failed("no connection within 5 s".into());
     world
 }
@@ -60,7 +60,8 @@ fn says(world: &World, words: &[&str], never: &[&str]) {
 #[test]
 fn status_names_a_cause_only_if_the_logs_support_it() {
     let mut world = World::bootstrapped();
-    silent(&mut world, 1, 60).log = Some(logged("info", "db file is flocked by another process", None));
+    make_unresponsive(&mut world, 1, 60).log =
+        Some(logged("info", "db file is flocked by another process", None));
     says(
         &world,
         &[
@@ -72,12 +73,13 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
     );
     warns_of(&world.plan(), "log: 08:00:00 db file is flocked");
 
-    silent(&mut world, 1, 60).log = Some(logged("warn", "gremlins \u{1b}[2J", Some("in the wires")));
+    make_unresponsive(&mut world, 1, 60).log =
+        Some(logged("warn", "gremlins \u{1b}[2J", Some("in the wires")));
     let next = "Next: kubectl -n shop delete pod orders-1".replace("shop", &world.desired.names.namespace);
     says(&world, &["cause: not known", "gremlins \\u{1b}[2J: in the wires", &next], &["quorum;", "\u{1b}"]);
 
     let lookup = logged("warn", "prober", Some("dial tcp: lookup orders-1.orders-peer.x.svc: i/o timeout"));
-    silent(&mut world, 1, 60).reports.push(("orders-0".into(), lookup[0].clone()));
+    make_unresponsive(&mut world, 1, 60).reports.push(("orders-0".into(), lookup[0].clone()));
     says(
         &world,
         &["likely: the members' names do not resolve", "log of orders-0: 08:00:00 prober", "Next: fix DNS"],
@@ -90,7 +92,7 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
 fn pod_with_a_failed_mount_is_not_reported_as_starting() {
     let mut world = World::bootstrapped();
     let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
-    silent(&mut world, 1, 5).events.push(Event {
+    make_unresponsive(&mut world, 1, 5).events.push(Event {
         at: None,
         pvc: None,
         reason: "FailedMount".into(),
@@ -109,7 +111,7 @@ fn pod_with_a_failed_mount_is_not_reported_as_starting() {
 #[test]
 fn recovery_is_offered_after_two_minutes_of_downtime_unless_a_pod_is_ready() {
     let log = logged("warn", "failed to publish", Some("context deadline exceeded"));
-    let mut world = all_silent(60, &log);
+    let mut world = all_unresponsive(60, &log);
     says(
         &world,
         &["UNHEALTHY", "no member answers", "same as above", "no quorum at 08:01:00 UTC"],
@@ -118,7 +120,7 @@ fn recovery_is_offered_after_two_minutes_of_downtime_unless_a_pod_is_ready() {
     world.intent.restore = Some(Restore::Survivors);
     assert!(reasons(&world.plan())[0].1.contains("only been down since 07:59:00 UTC"));
 
-    let mut world = all_silent(120, &log);
+    let mut world = all_unresponsive(120, &log);
     let recover = "cannot be fixed:\n      etcdctl-stack apply orders.toml --recover --allow-rollback\n";
     says(&world, &["Next: fix what is shown above", "Last resort: only if", recover], &[]);
     world.intent.restore = Some(Restore::Survivors);
@@ -131,7 +133,7 @@ fn recovery_is_offered_after_two_minutes_of_downtime_unless_a_pod_is_ready() {
 
 #[test]
 fn recover_is_suggested_immediately_for_data_from_another_namespace() {
-    let world = all_silent(
+    let world = all_unresponsive(
         5,
         &logged("warn", "prober", Some("lookup orders-2.orders-peer.earlier.svc: no such host")),
     );
@@ -146,14 +148,14 @@ fn stale_dns_error_is_not_reported_as_the_cause() {
         "failed to resolve",
         Some("lookup orders-1.orders-peer.etcd-orders.svc: no such host"),
     );
-    silent(&mut world, 1, 60).log = Some(log.clone());
+    make_unresponsive(&mut world, 1, 60).log = Some(log.clone());
     says(&world, &["likely: the members' names", "name between members"], &["cause:", "delete pod"]);
-    silent(&mut world, 1, 60).read_at = Some(NOW + SignedDuration::from_secs(13));
+    make_unresponsive(&mut world, 1, 60).read_at = Some(NOW + SignedDuration::from_secs(13));
     says(&world, &["cause: not known", "no such host"], &["fix DNS", "likely"]);
-    silent(&mut world, 1, 60).read_at = None;
+    make_unresponsive(&mut world, 1, 60).read_at = None;
     log[0].at -= SignedDuration::from_secs(16);
     log.extend(logged("info", "serving client traffic", None));
-    silent(&mut world, 1, 60).log = Some(log);
+    make_unresponsive(&mut world, 1, 60).log = Some(log);
     says(&world, &["cause: not known", "no such host"], &["fix DNS"]);
 }
 
@@ -162,7 +164,7 @@ fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
     let mut world = World::bootstrapped();
     let mut log = logged("warn", "prober", Some("lookup orders-2.orders-peer.etcd-orders.svc: no such host"));
     log.extend(logged("warn", "gremlins", Some("in the wires")));
-    silent(&mut world, 1, 60).log = Some(log);
+    make_unresponsive(&mut world, 1, 60).log = Some(log);
     says(&world, &["likely: the members' names do not resolve"], &[]);
     world.pods()[2].created = Some(NOW - SignedDuration::from_secs(29));
     says(&world, &["cause: not known"], &["likely", "DNS"]);
@@ -172,10 +174,9 @@ fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
 fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -> &'a mut Evidence {
     let (reason, message) = ("CrashLoopBackOff".to_owned(), String::new());
     let pod = &mut world.pods()[ordinal];
-    pod.problem =
-        Some(PodProblem { reason, message, last_words: Some(words.to_owned()), exit_code: Some(1) });
+    pod.problem = Some(PodProblem { reason, message, log_tail: Some(words.to_owned()), exit_code: Some(1) });
     pod.restarts = times;
-    silent(world, ordinal, 60)
+    make_unresponsive(world, ordinal, 60)
 }
 
 #[test]
@@ -218,13 +219,15 @@ fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
 fn fatal_log_line_gives_the_cause_before_the_pod_status_shows_an_exit() {
     let mut world = World::bootstrapped();
     let refusal = Some("open /var/lib/etcd/data: permission denied");
-    silent(&mut world, 1, 60).log = Some(logged("fatal", "failed to list data directory", refusal));
+    make_unresponsive(&mut world, 1, 60).log =
+        Some(logged("fatal", "failed to list data directory", refusal));
     let words = ["cause: its volume must be writable", "Next: let orders-1 write", "delete pod orders-1`"];
     says(&world, &words, &["not known", "--replace"]);
-    silent(&mut world, 1, 60).log = Some(logged("fatal", "discovery failed", Some("address already in use")));
+    make_unresponsive(&mut world, 1, 60).log =
+        Some(logged("fatal", "discovery failed", Some("address already in use")));
     says(&world, &["cause: another process is using its port"], &["not known"]);
     // A member that runs on has not been ended by what it warns of.
-    silent(&mut world, 1, 60).log = Some(logged("warn", "failed to list data directory", refusal));
+    make_unresponsive(&mut world, 1, 60).log = Some(logged("warn", "failed to list data directory", refusal));
     says(&world, &["cause: not known"], &["writable"]);
 }
 
@@ -237,7 +240,7 @@ fn status_shows_the_age_of_events_and_omits_resolved_ones() {
         at: Some(NOW - SignedDuration::from_mins(3)),
     };
     let mut world = World::bootstrapped();
-    let evidence = silent(&mut world, 1, 200);
+    let evidence = make_unresponsive(&mut world, 1, 200);
     evidence.read_at = Some(NOW);
     evidence.events = vec![missing("orders-peer-tls"), missing("other")];
     says(&world, &["secret \"other\" not found (3 min ago)"], &["\"orders-peer-tls\" not found"]);
@@ -248,7 +251,7 @@ fn status_shows_the_age_of_events_and_omits_resolved_ones() {
 
 #[test]
 fn status_reports_lost_quorum_if_the_metrics_of_a_majority_show_no_leader() {
-    let mut world = all_silent(60, &[]);
+    let mut world = all_unresponsive(60, &[]);
     world.live.evidence.get_mut("orders-0").unwrap().has_leader = Some(false);
     says(&world, &["quorum: this tool cannot reach enough members"], &["show no leader"]);
     world.live.evidence.get_mut("orders-2").unwrap().has_leader = Some(false);
@@ -262,7 +265,7 @@ fn status_reports_lost_quorum_if_the_metrics_of_a_majority_show_no_leader() {
 #[test]
 fn status_suggests_waiting_instead_of_recover_shortly_after_a_run_finishes() {
     let repaired = |seconds: i64| {
-        let mut world = all_silent(600, &[]);
+        let mut world = all_unresponsive(600, &[]);
         let finished_at = Some(NOW - SignedDuration::from_secs(seconds));
         world.journal().run = Some(Run { finished_at, ..run(Default::default(), None) });
         world
@@ -279,7 +282,7 @@ fn status_suggests_waiting_instead_of_recover_shortly_after_a_run_finishes() {
 fn unschedulable() -> World {
     let mut world = World::bootstrapped();
     for ordinal in [1, 2] {
-        silent(&mut world, ordinal, 600);
+        make_unresponsive(&mut world, ordinal, 600);
         let message = "2 node(s) didn't match PersistentVolume's node affinity".to_owned();
         let pod = &mut world.pods()[ordinal];
         pod.problem = waiting("Unschedulable", &message);
@@ -401,10 +404,10 @@ fn disabled_http_gateway_is_reported_by_the_plan_that_disables_it_and_then_by_st
 #[test]
 fn failed_probe_replaces_the_guess_about_a_clean_exit() {
     let mut world = World::bootstrapped();
-    silent(&mut world, 1, 60).log = Some(logged("info", "closed etcd server", None));
+    make_unresponsive(&mut world, 1, 60).log = Some(logged("info", "closed etcd server", None));
     let pod = &mut world.pods()[1];
     let reason = "CrashLoopBackOff".to_owned();
-    pod.problem = Some(PodProblem { reason, message: String::new(), last_words: None, exit_code: Some(0) });
+    pod.problem = Some(PodProblem { reason, message: String::new(), log_tail: None, exit_code: Some(0) });
     let failed_probe = Some(FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: true });
     pod.last_exit = Some(LastExit { failed_probe, ..LastExit::default() });
     says(&world, &["is not running: the kubelet stopped etcd"], &["may have been removed"]);
@@ -416,7 +419,8 @@ fn pod_without_routes_is_recreated_only_if_its_data_survives() {
     let error = "dial tcp: lookup orders-0.orders-peer on 10.96.0.10:53: dial udp 10.96.0.10:53: connect: network is \
                  unreachable";
     let mut world = World::bootstrapped();
-    silent(&mut world, 2, 60).log = Some(logged("warn", "prober detected unhealthy status", Some(error)));
+    make_unresponsive(&mut world, 2, 60).log =
+        Some(logged("warn", "prober detected unhealthy status", Some(error)));
     let cause = "likely: the network of its own pod is broken";
     says(&world, &[cause, "Next: kubectl -n etcd-orders delete pod orders-2"], &["--replace"]);
     // The hook of another tool's pod could remove the member.
@@ -427,7 +431,7 @@ fn pod_without_routes_is_recreated_only_if_its_data_survives() {
 #[test]
 fn changed_peer_url_is_given_as_the_cause_of_an_otherwise_unexplained_failure() {
     let mut world = World::bootstrapped();
-    silent(&mut world, 2, 60).log = Some(Vec::new());
+    make_unresponsive(&mut world, 2, 60).log = Some(Vec::new());
     world.listed()[2].peer_urls = vec!["http://10.88.0.10:2380".to_owned()];
     says(&world, &["cause: its peers cannot reach it, because etcd lists it"], &["not known"]);
 }

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     world::observed::{ExpansionCause, ExpansionFailure},
 };
 
-use super::stopping::silence;
+use super::stopping::make_unresponsive;
 use crate::{
     harness::{
         leaked::LeakedText as _,
@@ -89,7 +89,7 @@ fn pending_file_system_restarts_every_member_if_kubernetes_reports_no_failures()
 #[test]
 fn full_volumes_that_need_a_remount_grow_without_a_quorum() {
     let mut world = larger();
-    (0..3).for_each(|ordinal| silence(&mut world, ordinal, Some("no space left on device")));
+    (0..3).for_each(|ordinal| make_unresponsive(&mut world, ordinal, Some("no space left on device")));
     fails(&mut world, 0, "16Gi", ExpansionCause::NeedsRemount);
     let plan = world.unblocked_plan();
     assert_eq!(titles(&plan)[2], "restart orders-0, orders-1, orders-2, which currently serve no requests");

@@ -214,10 +214,10 @@ fn member_cannot_be_replaced_if_it_is_unknown_or_leaving_or_the_only_one() {
 
 #[test]
 fn replacing_dead_members_requires_a_quorum_of_healthy_voters() {
-    let dead = |members: usize, silent: &[&str]| {
+    let dead = |members: usize, unresponsive: &[&str]| {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         world.live.nodes = Lookup::Found((1..=9).map(node).collect());
-        for name in silent {
+        for name in unresponsive {
             world.etcd_state().statuses.insert((*name).into(), Err("timed out".into()));
             world.intent.replace.insert((*name).into());
         }

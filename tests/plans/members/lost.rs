@@ -98,8 +98,8 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
     world.etcd_state().linearizable = false;
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::member_lost", "plan::no_quorum"]);
-    let silent = "not answering: orders-0, orders-1 (exit code 1: its volume is empty";
-    assert!(reasons(&plan)[1].1.contains(silent), "{:?}", reasons(&plan));
+    let unresponsive = "not answering: orders-0, orders-1 (exit code 1: its volume is empty";
+    assert!(reasons(&plan)[1].1.contains(unresponsive), "{:?}", reasons(&plan));
     assert!(plan.steps.is_empty());
     // A restart may bring the quorum back, and the lost member has to wait for that.
     world.intent.restart = true;

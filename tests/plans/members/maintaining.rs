@@ -165,7 +165,7 @@ fn dead_member_is_removed_before_the_other_members_are_defragmented() {
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.etcd_state().statuses.insert("orders-1".into(), Err("connection refused".into()));
     let problem =
-        PodProblem { reason: "Error".into(), message: String::new(), last_words: None, exit_code: Some(1) };
+        PodProblem { reason: "Error".into(), message: String::new(), log_tail: None, exit_code: Some(1) };
     world.pods()[1].problem = Some(problem);
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);

@@ -28,12 +28,12 @@ fn three_healthy_members_leave_nothing_to_do() {
 fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
     let mut world = World::bootstrapped();
     world.etcd_state().linearizable = false;
-    for silent in ["orders-1", "orders-2"] {
-        world.etcd_state().statuses.insert(silent.into(), Err("connection refused".into()));
+    for unresponsive in ["orders-1", "orders-2"] {
+        world.etcd_state().statuses.insert(unresponsive.into(), Err("connection refused".into()));
     }
-    let problem = |reason: &str, message: &str, last_words: Option<&str>| {
+    let problem = |reason: &str, message: &str, log_tail: Option<&str>| {
         let [reason, message] = [reason, message].map(str::to_owned);
-        Some(PodProblem { reason, message, last_words: last_words.map(str::to_owned), exit_code: None })
+        Some(PodProblem { reason, message, log_tail: log_tail.map(str::to_owned), exit_code: None })
     };
     world.pods()[1].problem = problem("CrashLoopBackOff", "back-off 10s", Some("starting\nno space left"));
     world.pods()[2].problem = problem("Unschedulable", "0/3 nodes", None);

@@ -60,16 +60,16 @@ fn replacing(mut world: World, member: &str) -> World {
     world
 }
 
-pub fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
+pub fn make_unresponsive(world: &mut World, ordinal: usize, log_tail: Option<&str>) {
     let name = format!("orders-{ordinal}");
     world.etcd_state().statuses.insert(name.clone(), Err("nobody listens".to_owned()));
     world.handshakes.remove(&name);
     let pod = &mut world.pods()[ordinal];
     pod.ready = false;
-    pod.problem = last_words.map(|words| PodProblem {
+    pod.problem = log_tail.map(|words| PodProblem {
         reason: "CrashLoopBackOff".into(),
         message: String::new(),
-        last_words: Some(words.into()),
+        log_tail: Some(words.into()),
         exit_code: Some(1),
     });
 }
@@ -187,7 +187,7 @@ fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lis
 #[test]
 fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
     let mut world = replacing(World::bootstrapped(), "orders-1");
-    silence(&mut world, 1, Some("crc mismatch"));
+    make_unresponsive(&mut world, 1, Some("crc mismatch"));
     world.pvcs()[1].finalizers = vec![HOLD.into()];
     world.dry_runs.insert(world.desired.names.pod(1), DryRun::Failed("failed calling webhook".into()));
     let plan = planned(&world);
@@ -201,7 +201,7 @@ fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
 #[test]
 fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
     let mut world = World::bootstrapped();
-    silence(&mut world, 1, None);
+    make_unresponsive(&mut world, 1, None);
     (world.pods()[1].terminating, world.pods()[1].finalizers) = (true, vec![HOLD.into()]);
     let report = status(&world);
     let problem = "is down: pod `orders-1` is held by the finalizer `example.com/hold`";
@@ -289,7 +289,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
 fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     let mut world = crate::members::in_pods::bootstrapped();
     world.listed()[0].role = Role::Learner;
-    silence(&mut world, 1, Some("couldn't find local name"));
+    make_unresponsive(&mut world, 1, Some("couldn't find local name"));
     world.pods()[1].evicted = Some(Eviction { at: NOW, message: "Usage exceeds the limit".into() });
     world.pods()[1].mounts_no_pvc = true;
     without_leader(&mut world);
@@ -312,7 +312,7 @@ fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
 #[test]
 fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
     let mut world = World::bootstrapped();
-    silence(&mut world, 2, Some("no space left on device"));
+    make_unresponsive(&mut world, 2, Some("no space left on device"));
     let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
     assert!(
         what.text().starts_with(
@@ -324,7 +324,7 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
         what.text().contains("apply FILE --replace orders-2 --allow-data-loss data-orders-2`"),
         "{what:?}"
     );
-    silence(&mut world, 0, Some("no space left on device"));
+    make_unresponsive(&mut world, 0, Some("no space left on device"));
     without_leader(&mut world);
     let Some(Remedy::Edit { set, purpose }) = status(&world).remedy else { panic!("no advice") };
     assert!(set["storage.size"] == "16Gi" && purpose.text().contains("`--recover`"), "{purpose:?}");

@@ -432,9 +432,9 @@ fn delete_permission_is_needed_only_for_recreated_kinds() {
 fn full_volumes_are_expanded_even_without_a_quorum() {
     let mut world = expandable(LARGER);
     for ordinal in [1, 2] {
-        let (reason, last_words) = ("CrashLoopBackOff".into(), Some("no space left on device".into()));
+        let (reason, log_tail) = ("CrashLoopBackOff".into(), Some("no space left on device".into()));
         let pod = &mut world.pods()[ordinal];
-        pod.problem = Some(PodProblem { reason, message: String::new(), last_words, exit_code: Some(1) });
+        pod.problem = Some(PodProblem { reason, message: String::new(), log_tail, exit_code: Some(1) });
         pod.ready = false;
         world.etcd_state().statuses.insert(format!("orders-{ordinal}"), Err("connection refused".into()));
     }

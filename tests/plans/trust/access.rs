@@ -263,10 +263,12 @@ fn a_restore_leaves_no_user_with_a_password_from_the_snapshot() {
     let mut world = after(ORDERS);
     let journal = world.journal();
     journal.auth.had_password.insert("app".into());
-    journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+    journal
+        .dormant_clusters
+        .insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
     let mut restored = journal.clone();
     restored.use_data_dir("new");
-    (journal.auth, journal.set_aside) = (restored.auth, BTreeMap::new());
+    (journal.auth, journal.dormant_clusters) = (restored.auth, BTreeMap::new());
     let plan = world.plan();
     let deleted: Vec<String> = changes(&plan).into_iter().filter(|one| one.starts_with("delete")).collect();
     assert_eq!(deleted, ["delete user app", "delete user legacy"]);

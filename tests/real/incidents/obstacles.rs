@@ -99,7 +99,7 @@ fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(
     skip_unless_may_break!("a cut between two pods");
     let place = Place::new("logs", &steady(3));
     let person = OnCall::of(&place);
-    let shows_no_cut = || {
+    let shows_no_peer_failure = || {
         let status = place.tool("status", &[]);
         says(&status, &["can lose 1"]);
         assert!(!status.stdout.contains("cannot reach each other"), "{}", status.stdout);
@@ -114,7 +114,7 @@ fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(
         person.sees(&["cannot reach each other (", "can lose 0"]);
         println!("partition {round} was reported after {} s", severed.elapsed().as_secs());
         fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
-        shows_no_cut();
+        shows_no_peer_failure();
         // Start the next round at another point of etcd's 30-second cycle of checks.
         thread::sleep(Duration::from_secs(2 * round));
     }
@@ -126,7 +126,7 @@ fn soak_logs_reveal_a_partition_but_not_a_restart_or_a_partition_that_has_ended(
     assert!(restart.wait().expect("it has ended").success());
     let restarted = Instant::now();
     while restarted.elapsed() < Duration::from_secs(40) {
-        shows_no_cut();
+        shows_no_peer_failure();
         thread::sleep(Duration::from_secs(1));
     }
     assert_eq!(person.ends("five cuts and a rolling restart", 3), 0);

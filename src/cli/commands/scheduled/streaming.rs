@@ -15,7 +15,7 @@ use crate::{
     cli::{
         arguments::{MemberOptions, Stream},
         exit::Exit,
-        metrics::{Served, serve},
+        metrics::{EndpointState, serve},
         terminal::{output::Output, signal::Signals},
     },
     clients::kubernetes::Clock,
@@ -47,13 +47,18 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let metrics_clock = clock.clone();
     let namespace = namespace.clone();
     let stack = stack.clone();
-    let served = move || {
+    let endpoint_state = move || {
         let health = *shared_health.lock().unwrap_or_else(PoisonError::into_inner);
         let problem = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
         let gaps = shared_gaps.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        Served { samples: streamer_samples(&namespace, &stack, health), problem, obstacles: Vec::new(), gaps }
+        EndpointState {
+            samples: streamer_samples(&namespace, &stack, health),
+            problem,
+            obstacles: Vec::new(),
+            gaps,
+        }
     };
-    serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
+    serve(*port, endpoint_state).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
     tokio::select! {
         why = streamer.run(&health, &gaps) => return Err(failed(why)),
         () = secret.wait_for_change() => say("The bucket's Secret has changed, so the container restarts to use it"),

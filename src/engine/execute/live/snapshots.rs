@@ -198,11 +198,11 @@ impl LiveWorld {
         let dir = self.dir_for_plain_file(self.snapshot_dir()?).await?;
         let place = self.place_in(&dir);
         let saved_at = self.now();
-        let keep = async |copy: &etcd::Client, revision: i64| {
+        let keep = async |restored: &etcd::Client, revision: i64| {
             if revision <= above {
                 return Ok(VolumeData::NotNewer { revision });
             }
-            Ok(VolumeData::Newer(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
+            Ok(VolumeData::Newer(snapshot::save_as(restored, cluster, revision, place, saved_at).await?))
         };
         match self
             .delete_pod_then_run(&pod.key, pods.prove_volume(pod, self.snapshots.idle_timeout, keep))

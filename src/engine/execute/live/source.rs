@@ -95,10 +95,11 @@ impl LiveWorld {
             self.snapshots.idle_timeout,
         );
         let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
-        let (copy, ()) = self.delete_pod_then_run(&drill.key, join(proven, too_large)).await?;
+        let (restored, ()) = self.delete_pod_then_run(&drill.key, join(proven, too_large)).await?;
         // The source grows until it is fenced, so the pod gets room for a quarter more.
         let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);
-        match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy.map_err(refused)?)
+        match (Backup { saved, member: "the source".to_owned(), hash })
+            .differs_from(&restored.map_err(refused)?)
         {
             Some(difference) => Err(refused(difference)),
             None => Ok(backup::with_schedulable_disk_request(&self.reader, &pod).await),

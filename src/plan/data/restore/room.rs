@@ -133,7 +133,7 @@ pub(super) fn describe_databases_on_volumes(live: &Live) -> String {
 fn count_dormant_databases(live: &Live, pvc: &Pvc) -> usize {
     let is_on_pvc =
         |dormant: &&DormantCluster| dormant.members.values().any(|member| member.pvc_uid == pvc.uid);
-    live.journal.found().map_or(0, |journal| journal.set_aside.values().filter(is_on_pvc).count())
+    live.journal.found().map_or(0, |journal| journal.dormant_clusters.values().filter(is_on_pvc).count())
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.

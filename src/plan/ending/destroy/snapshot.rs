@@ -105,9 +105,9 @@ fn obstacle_to_disconnecting(
     } else if has_clients && restartable < quorum(roster.voters()) {
         let problem = format!("only {restartable} of {} could be scheduled again", deletions.pods.len());
         cannot_restart(&problem, message!("make nodes schedulable first (`kubectl uncordon`)"))
-    } else if has_clients && let Some((name, doubt)) = lost {
+    } else if has_clients && let Some((name, problem)) = lost {
         cannot_restart(
-            &format!("the PVC of {name} {doubt}"),
+            &format!("the PVC of {name} {problem}"),
             message!("first run {replace}", replace = Command::replace(name)),
         )
     } else if has_untested_template(desired, observed) {
@@ -129,7 +129,7 @@ fn obstacle_to_disconnecting(
 fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
     roster.members().find_map(|member| {
         let pod = &member.name;
-        let node = member.silent_node()?;
+        let node = member.not_ready_node()?;
         Some(WarningCode::PodOnUnresponsiveNode.warning(format!(
             "{pod} cannot be stopped while {node} does not answer, so the run will stall before the \
              snapshot: first bring {node} back, or delete the node if it is gone for good"

@@ -11,7 +11,7 @@
 //! describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no need, and the
 //! guard only reports the member.
 
-use super::{GuardContext, Need, Waits, health_obstacle, quorum_obstacle};
+use super::{GuardContext, NeededRepair, Waits, health_obstacle, quorum_obstacle};
 use crate::{
     plan::data::lost_in_pods,
     value::{
@@ -21,13 +21,13 @@ use crate::{
     },
     world::{
         observed::{IdentityMismatch, Lookup, Members, guard::Unreached},
-        roster::{MemberFacts, Proof},
+        roster::{DataLossProof, MemberFacts},
     },
 };
 
 /// Returns a need for every member that is proven to have lost its data.
-pub fn lost_member_needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
-    context.roster.members().filter_map(|member| lost_member_need(context, waits, member)).collect()
+pub fn lost_member_repairs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<NeededRepair> {
+    context.roster.members().filter_map(|member| lost_member_repair(context, waits, member)).collect()
 }
 
 /// Returns a member's need, or `None` if nothing proves that its data is lost.
@@ -35,42 +35,52 @@ pub fn lost_member_needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Ne
 /// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
 /// delete a PVC, so they require the other voters to be healthy. A volume must also appear lost in more than one pod,
 /// because a failed mount looks empty too.
-fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, member: &MemberFacts<'_>) -> Option<Need> {
+fn lost_member_repair(
+    context: GuardContext<'_>,
+    waits: &mut Waits,
+    member: &MemberFacts<'_>,
+) -> Option<NeededRepair> {
     let (repair, proof) = repair_and_proof(context, member)?;
     let subject = member.name.clone();
     if repair == Repair::LostPod {
-        let need = Need::new(context, repair, proof);
-        return Some(Need {
+        let needed = NeededRepair::new(context, repair, proof);
+        return Some(NeededRepair {
             subject,
             obstacle: quorum_obstacle(context),
             is_exempt_from_limits: true,
-            ..need
+            ..needed
         });
     }
     let pvc = member.pvc.filter(|pvc| !pvc.terminating && !context.desired.names.data_in_pods);
     let id = member.id()?;
     let command = Command::replace(&subject).with_data_loss_allowance(pvc.map(|pvc| pvc.name.clone()));
     let obstacle = health_obstacle(context, Some(member));
-    let need =
-        Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
+    let needed = NeededRepair {
+        subject,
+        identity: id.to_string(),
+        command,
+        obstacle,
+        ..NeededRepair::new(context, repair, proof)
+    };
     if repair == Repair::LostNode {
-        return Some(need);
+        return Some(needed);
     }
     let pod = &member.pod?.uid;
-    let need = Need { pod: Some(pod.clone()), ..need };
+    let needed = NeededRepair { pod: Some(pod.clone()), ..needed };
     let is_second_pod = waits.was_lost_in_earlier_pod(id, pod);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
     if member.has_new_unannotated_pvc() {
-        return Some(need);
+        return Some(needed);
     }
     if !is_second_pod {
-        return Some(need.with_pod_recreation_only(member.ordinal, "only its pod is recreated for now"));
+        return Some(needed.with_pod_recreation_only(member.ordinal, "only its pod is recreated for now"));
     }
-    let need = Need { proof: format!("{}, even after its pod was recreated", need.proof), ..need };
+    let needed =
+        NeededRepair { proof: format!("{}, even after its pod was recreated", needed.proof), ..needed };
     if waits.is_proof_fresh(id, pod, context.now) {
-        return Some(Need { wait: Default::default(), ..need });
+        return Some(NeededRepair { wait: Default::default(), ..needed });
     }
-    Some(Need { stale_proof: Some((member.ordinal, id)), ..need })
+    Some(NeededRepair { stale_proof: Some((member.ordinal, id)), ..needed })
 }
 
 /// Returns the unhealthy members whose data is not proven to be lost, each with a message for the user. Proving
@@ -148,15 +158,15 @@ fn repair_and_proof(
     };
     Some(match member.proof_of_data_loss()? {
         _ if !can_be_replaced => return None,
-        Proof::NewPod => (
+        DataLossProof::NewPod => (
             Repair::LostPod,
             format!("{name} kept its data in its pod, and a new pod has started without it"),
         ),
-        Proof::Exit(loss) if in_pods => {
+        DataLossProof::Exit(loss) if in_pods => {
             (Repair::LostPod, format!("{name} keeps its data in its pod, and its log shows that {loss}"))
         }
-        Proof::Exit(loss) => (Repair::LostVolume, format!("the log of {name} shows that {loss}")),
-        Proof::NodeDeleted(volume) => {
+        DataLossProof::Exit(loss) => (Repair::LostVolume, format!("the log of {name} shows that {loss}")),
+        DataLossProof::NodeDeleted(volume) => {
             (Repair::LostNode, format!("the volume of {name}, `{volume}`, is on a node that was deleted"))
         }
     })

@@ -10,7 +10,7 @@
 //! has an old PVC from an earlier shrink, deleting that PVC is a separate need, and counts against
 //! `guard.max_replacements`.
 
-use super::{GuardContext, Need, health_obstacle, quorum_obstacle};
+use super::{GuardContext, NeededRepair, health_obstacle, quorum_obstacle};
 use crate::{
     plan::{
         Intent, Plan, Precondition,
@@ -23,21 +23,21 @@ use crate::{
 
 /// Returns the needs caused by an external scale: reset the replica count or resize the cluster, and delete the old
 /// PVCs that block new members. Empty if nobody else has scaled, or if the journal already has the new size.
-pub fn scaling_needs(context: GuardContext<'_>) -> Vec<Need> {
+pub fn scaling_repairs(context: GuardContext<'_>) -> Vec<NeededRepair> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = describe_external_scaling(set) else { return Vec::new() };
     // The StatefulSet's generation identifies the need. Each scaling therefore gets its own wait and is counted
     // separately, even if it interrupts the repair of an earlier scaling.
     let set_back = |proof: String, take: Option<Owned>| {
-        let need = Need {
+        let needed = NeededRepair {
             identity: generation(set).to_string(),
             command: Command::apply(Intent { take: take.into_iter().collect(), ..Intent::default() }),
-            ..Need::new(context, Repair::Replicas, proof)
+            ..NeededRepair::new(context, Repair::Replicas, proof)
         };
         let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
-        let pvcs = if undoes_a_shrink { old_pvc_needs(context, &need) } else { Vec::new() };
-        [need].into_iter().chain(pvcs).collect()
+        let pvcs = if undoes_a_shrink { old_pvc_repairs(context, &needed) } else { Vec::new() };
+        [needed].into_iter().chain(pvcs).collect()
     };
     let Some(scaler) = foreign_replica_owners(set).into_iter().next() else { return set_back(scaled, None) };
     let scaled_to = replicas(set);
@@ -53,15 +53,20 @@ pub fn scaling_needs(context: GuardContext<'_>) -> Vec<Need> {
         return set_back(format!("{scaled}, {why}"), take);
     }
     let Some(size) = journal.guard.size.filter(|size| *size != wanted) else { return Vec::new() };
-    let need = Need::new(context, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
+    let needed =
+        NeededRepair::new(context, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
     if wanted < size {
-        return vec![Need { obstacle: quorum_obstacle(context), is_exempt_from_limits: true, ..need }];
+        return vec![NeededRepair {
+            obstacle: quorum_obstacle(context),
+            is_exempt_from_limits: true,
+            ..needed
+        }];
     }
     // A learner that never starts would keep every other member from being replaced.
     let not_ready = members_yet_to_join(context).find(|member| !can_join(context, member));
     let obstacle = not_ready.map(|member| format!("the pod of {} has not started yet", member.name));
-    let growth = Need { obstacle: health_obstacle(context, None).or(obstacle), ..need.clone() };
-    [growth].into_iter().chain(old_pvc_needs(context, &need)).collect()
+    let growth = NeededRepair { obstacle: health_obstacle(context, None).or(obstacle), ..needed.clone() };
+    [growth].into_iter().chain(old_pvc_repairs(context, &needed)).collect()
 }
 
 /// Returns the members within the desired size that are not in etcd's member list.
@@ -75,16 +80,22 @@ fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'
 
 /// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
 /// The wait and the command are copied from `base`.
-fn old_pvc_needs(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
-    let need_for_pvc = |member: &MemberFacts<'_>| {
+fn old_pvc_repairs(context: GuardContext<'_>, base: &NeededRepair) -> Vec<NeededRepair> {
+    let repair_for_pvc = |member: &MemberFacts<'_>| {
         let subject = member.name.clone();
         let pvc = member.pvc?;
         let proof = format!("PVC `{}` has the data of a former member", pvc.name);
-        Some(Need { repair: Repair::Sizes, subject, identity: pvc.uid.clone(), proof, ..base.clone() })
+        Some(NeededRepair {
+            repair: Repair::Sizes,
+            subject,
+            identity: pvc.uid.clone(),
+            proof,
+            ..base.clone()
+        })
     };
     members_yet_to_join(context)
         .filter(|member| has_former_member_pvc(context, member))
-        .filter_map(need_for_pvc)
+        .filter_map(repair_for_pvc)
         .collect()
 }
 

@@ -19,7 +19,7 @@ use crate::{
     world::{
         observed::{EtcdState, Journal, Lookup, Pvc},
         roster::{MemberFacts, Roster},
-        rules::{links, pvcs::Doubt},
+        rules::{peer_connections, pvcs::PvcProblem},
     },
 };
 
@@ -164,16 +164,17 @@ pub fn dispensable_lost_voters(context: PlanContext<'_>, state: &State) -> BTree
         Some((super::UNKNOWN_ID, _)) => member.pvc.is_none(),
         // A resumed `--restore previous` accepts replaced volumes, because its original plan already named those
         // members.
-        Some(_) if is_returning && member.recorded_pvc_problem() == Some(Doubt::Another) => true,
+        Some(_) if is_returning && member.recorded_pvc_problem() == Some(PvcProblem::Another) => true,
         // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
-        Some(_) => member.recorded_pvc_problem() == Some(Doubt::Absent),
+        Some(_) => member.recorded_pvc_problem() == Some(PvcProblem::Absent),
     });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
     // A missing bootstrap ConfigMap is recreated as sealed before any pod starts.
     let is_sealed =
         state.window.as_ref().map_or(!state.recreate.is_theirs, |window| *window == Window::Sealed);
     let highest = state.members.keys().next_back();
-    let restarts = !state.refusing.is_empty() || !due_for_restart(state, &state.silent).is_subset(&lost);
+    let restarts =
+        !state.refusing.is_empty() || !due_for_restart(state, &state.unresponsive).is_subset(&lost);
     let starts_pods = restarts
         || state.recreate.gone.is_some()
         || highest.is_some_and(|highest| state.replicas <= *highest);
@@ -206,7 +207,7 @@ pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked
     let listed = || state.members.keys().filter_map(|ordinal| context.roster.at(*ordinal));
     // Skip members whose logs show the data loss, because the check of the crash logs reports them.
     let has_logged_loss = |member: &MemberFacts<'_>| {
-        state.silent.contains(&member.ordinal) && member.describe_logged_data_loss().is_some()
+        state.unresponsive.contains(&member.ordinal) && member.describe_logged_data_loss().is_some()
     };
     // A PVC that has never had a volume holds no data, and the plan recreates it.
     let has_no_data_yet = |member: &MemberFacts<'_>| {
@@ -216,7 +217,7 @@ pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated = state.quorum
         && !state.in_pods
-        && listed().all(|member| member.recorded_pvc_problem() == Some(Doubt::Recreated));
+        && listed().all(|member| member.recorded_pvc_problem() == Some(PvcProblem::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
     let lost = listed()
@@ -226,19 +227,19 @@ pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked
             let member = &facts.name;
             Some(Blocked::because(
                 Code::PvcLost,
-                format!("{} {what}, so {member} {effect}", names.holder(facts.ordinal)),
+                format!("{} {what}, so {member} {effect}", names.describe_storage(facts.ordinal)),
                 match what {
-                    Doubt::Recreated if are_all_recreated => {
+                    PvcProblem::Recreated if are_all_recreated => {
                         let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
                         message!("if a backup tool has restored the PVCs, run {adopt} to use them", adopt)
                     }
-                    Doubt::Recreated if !state.has_pods => message!(
+                    PvcProblem::Recreated if !state.has_pods => message!(
                         "if every PVC holds its member's latest data, delete `{journal}` and apply. Deleting \
                          the journal also deletes the history of past runs, and `--restore previous` will no \
                          longer work",
                         journal = names.journal()
                     ),
-                    Doubt::Another if !state.has_pods => {
+                    PvcProblem::Another if !state.has_pods => {
                         "if the PVC is empty, delete it so that the cluster can start without this member"
                             .into()
                     }
@@ -253,7 +254,7 @@ pub fn lost_pvc_blockers(context: PlanContext<'_>, state: &State) -> Vec<Blocked
 fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> Message {
     let has_data =
         |ordinal: &usize| roster.at(*ordinal).and_then(MemberFacts::describe_logged_data_loss).is_none();
-    let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
+    let may_revive = due_for_restart(state, &state.unresponsive).iter().any(has_data);
     let is_mostly_lost =
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
     // A member on a NotReady node may have newer data.
@@ -342,7 +343,7 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
         let is_leaving = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
         !is_leaving && !state.lost.contains(ordinal) && state.replicas > **ordinal
     };
-    let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
+    let all = state.unresponsive.iter().chain(learners.map(|(ordinal, _)| ordinal));
     let lost = all.filter(should_run).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
         let member = roster.at(*ordinal).filter(|member| member.response().is_none())?;
@@ -491,7 +492,7 @@ pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) ->
         ),
         None => "delete the PVC if its data is not needed, or choose another stack name".into(),
     };
-    let holder = if names.data_in_pods { "pod" } else { "PVC" };
+    let storage_kind = if names.data_in_pods { "pod" } else { "PVC" };
     let is_expected = |pvc: &Pvc| bootstrap.is_some() && pvc.name == first || is_dormant(pvc);
     blocked.extend(pvcs.iter().filter(|pvc| !is_expected(pvc)).map(|pvc| {
         let name = &pvc.name;
@@ -506,7 +507,7 @@ pub fn bootstrap_blockers(context: PlanContext<'_>, is_dormant: impl Fn(&Pvc) ->
             );
         }
         let reason = format!(
-            "{holder} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
+            "{storage_kind} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
         );
         Blocked::because(Code::PvcExists, reason, &help)
     }));
@@ -529,32 +530,35 @@ pub fn no_quorum_reason(
 ) -> Blocked {
     let voters = etcd_state.membership.members.iter().filter(|member| member.role == Role::Voter);
     let mut responsive = Vec::new();
-    let mut silent = Vec::new();
+    let mut unresponsive = Vec::new();
     for member in voters {
         match roster.with_id(member.id) {
             Some(member) if member.response().is_some() => responsive.push(member.name.as_str()),
             Some(member) => {
                 let why =
                     member.describe_why_down().or_else(|| member.pod.is_none().then(|| "no pod".to_owned()));
-                silent.push(why.map_or(member.name.clone(), |why| format!("{} ({why})", member.name)));
+                unresponsive.push(why.map_or(member.name.clone(), |why| format!("{} ({why})", member.name)));
             }
-            None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
+            None => unresponsive.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
     }
-    let voters = responsive.len() + silent.len();
+    let voters = responsive.len() + unresponsive.len();
     if roster.seems_healthy_but_unreachable() {
         return Blocked::because(
             Code::NoQuorum,
-            format!("the quorum is unknown, because this tool got no answer from {}", silent.join(", ")),
+            format!(
+                "the quorum is unknown, because this tool got no answer from {}",
+                unresponsive.join(", ")
+            ),
             cluster_health::TRY_AGAIN,
         );
     }
-    let (with, holder) =
+    let (with, storage_kind) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = message!(
-        "Until then, do not delete any {holder} whose data may still be usable, and do not restart \
+        "Until then, do not delete any {storage_kind} whose data may still be usable, and do not restart \
          {members}: a member that restarts without a quorum stops answering. Save a snapshot with {save}",
-        holder,
+        storage_kind,
         members = responsive.join(" or "),
         save = responsive
             .first()
@@ -562,10 +566,10 @@ pub fn no_quorum_reason(
             .unwrap_or_default()
     );
     if responsive.len() >= quorum(voters) {
-        let cuts: Vec<String> =
-            links::confirmed_failures(etcd_state).iter().map(ToString::to_string).collect();
+        let peer_failures: Vec<String> =
+            peer_connections::confirmed_failures(etcd_state).iter().map(ToString::to_string).collect();
         let unproven = "they cannot reach each other, or their disks are too slow for an election".to_owned();
-        let why = if cuts.is_empty() { unproven } else { cuts.join("; ") };
+        let why = if peer_failures.is_empty() { unproven } else { peer_failures.join("; ") };
         return Blocked::because(
             Code::NoQuorum,
             format!(
@@ -592,7 +596,7 @@ pub fn no_quorum_reason(
             responsive.len(),
             if responsive.len() == 1 { "answers" } else { "answer" },
             quorum(voters),
-            silent.join(", ")
+            unresponsive.join(", ")
         ),
         help,
     )

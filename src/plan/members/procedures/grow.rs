@@ -71,7 +71,7 @@ fn add_or_start_learner(state: &State, ordinal: usize) -> Grow {
 pub fn start_unstarted_voter(state: &State) -> Option<Box<dyn Move>> {
     // If another voter is unresponsive, the member list may be stale, and the new voter may have started since.
     let survivors_answer =
-        state.silent.iter().all(|ordinal| state.members.get(ordinal) == Some(&Listed::Unstarted));
+        state.unresponsive.iter().all(|ordinal| state.members.get(ordinal) == Some(&Listed::Unstarted));
     if state.quorum || !survivors_answer {
         return None;
     }
@@ -138,7 +138,7 @@ fn mark_started(state: &mut State, ordinal: usize) {
         Some(Listed::Unstarted) => {
             state.quorum = true;
             // The responsive members have a leader again, so they are healthy.
-            state.sick = state.silent.clone();
+            state.sick = state.unresponsive.clone();
             state.replace.remove(&ordinal);
             state.unrecorded.insert(ordinal);
             Listed::Voter

@@ -103,7 +103,7 @@ impl Move for Replace {
                 state.mark_restarted(*ordinal);
                 state.pvcs.insert(*ordinal, Volume::Fresh);
                 state.sick.insert(*ordinal);
-                state.silent.insert(*ordinal);
+                state.unresponsive.insert(*ordinal);
             }
         }
     }

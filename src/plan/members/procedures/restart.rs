@@ -56,7 +56,7 @@ pub fn with_old_template(ordinal: usize) -> Box<dyn Move> {
 /// not wait for every voter to be healthy.
 pub fn for_unresponsive_members(state: &State) -> Option<Box<dyn Move>> {
     let due = |among| Some(due_for_restart(state, among)).filter(|due| !due.is_empty());
-    let restart = due(&state.silent).map(Restart::Revive);
+    let restart = due(&state.unresponsive).map(Restart::Revive);
     Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
 }
 

@@ -173,7 +173,7 @@ pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Act
     let names = &inputs.desired.names;
     // A member that could not restart to load new CAs rejects our connections, so it cannot be asked to transfer
     // leadership. If that member is the leader, the others hold an election instead.
-    let is_left_behind = before.silent.contains(&ordinal) && before.without_pvc.contains(&ordinal);
+    let is_left_behind = before.unresponsive.contains(&ordinal) && before.without_pvc.contains(&ordinal);
     Action::RemoveMember {
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),

@@ -53,7 +53,7 @@ pub struct State {
     pub sick: BTreeSet<usize>,
     /// The unhealthy voters that show no sign of life. Excludes voters that still respond while the cluster has no
     /// quorum, because they would stop responding after a restart.
-    pub silent: BTreeSet<usize>,
+    pub unresponsive: BTreeSet<usize>,
     /// Members that are Ready but have not responded since their pod template changed.
     pub unreachable: BTreeSet<usize>,
     /// Voters that have fallen behind the leader, so writes are already being committed without them.
@@ -389,7 +389,7 @@ impl State {
         if !self.corrupt.contains(&ordinal) {
             self.sick.remove(&ordinal);
         }
-        self.silent.remove(&ordinal);
+        self.unresponsive.remove(&ordinal);
         self.unreachable.remove(&ordinal);
         self.behind.remove(&ordinal);
     }

@@ -56,7 +56,7 @@ fn starting_states() -> Vec<State> {
                         let mut state = State {
                             replace,
                             sick: dead.clone(),
-                            silent: dead.clone(),
+                            unresponsive: dead.clone(),
                             ..healthy_cluster(members, wanted)
                         };
                         state.rollout.outdated = outdated.clone();
@@ -97,7 +97,7 @@ fn leftover_pvc_is_deleted_before_a_new_member_joins() {
 fn dead_members_are_all_removed_before_the_first_one_joins_again() {
     let dead = BTreeSet::from([1, 3]);
     let replace = BTreeMap::from([(1, Replacing::Listed), (3, Replacing::Listed)]);
-    let state = State { sick: dead.clone(), silent: dead, replace, ..healthy_cluster(5, 5) };
+    let state = State { sick: dead.clone(), unresponsive: dead, replace, ..healthy_cluster(5, 5) };
     assert_eq!(
         planned_moves(state),
         "Save Remove(1) Remove(3) Empty(1) Invite(1) Start(1) Seal Promote(1) \
@@ -121,8 +121,8 @@ fn dead_members_restart_first_and_the_leader_last() {
     let state = State { rollout: rollout.clone(), leader: Some(2), ..healthy_cluster(3, 3) };
     assert_eq!(planned_moves(state), "One(1) One(0) One(2)");
     let sick = BTreeSet::from([0]);
-    let silent = BTreeSet::from([0]);
-    let state = State { rollout, sick, silent, leader: Some(2), ..healthy_cluster(3, 3) };
+    let unresponsive = BTreeSet::from([0]);
+    let state = State { rollout, sick, unresponsive, leader: Some(2), ..healthy_cluster(3, 3) };
     assert_eq!(planned_moves(state), "Revive({0}) One(1) One(2)");
 }
 
@@ -140,8 +140,8 @@ fn manually_lowered_replicas_are_restored_first() {
 fn without_a_quorum_a_survivor_that_answers_is_not_restarted() {
     let rollout = Rollout { outdated: (0..3).collect(), ..Rollout::default() };
     let sick = rollout.outdated.clone();
-    let silent = BTreeSet::from([1, 2]);
-    let state = State { quorum: false, rollout, sick, silent, ..healthy_cluster(3, 3) };
+    let unresponsive = BTreeSet::from([1, 2]);
+    let state = State { quorum: false, rollout, sick, unresponsive, ..healthy_cluster(3, 3) };
     assert_eq!(planned_moves(state), "Revive({1, 2})");
 }
 

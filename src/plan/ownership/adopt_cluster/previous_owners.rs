@@ -27,7 +27,7 @@ pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
     let Some(part) = part else {
         let title =
             format!("hide release `{release}` from Helm, so that uninstalling it cannot delete the cluster");
-        return Some(Step::new(title, vec![Action::SetAside { namespace, release }]));
+        return Some(Step::new(title, vec![Action::HideHelmRelease { namespace, release }]));
     };
     let hooks = if part.hooks.is_empty() {
         String::new()

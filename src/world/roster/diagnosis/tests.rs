@@ -6,7 +6,7 @@
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::Proof;
+use super::DataLossProof;
 use crate::{
     desired::{Desired, desired},
     stack::parse_and_check,
@@ -106,9 +106,9 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
     let flag = |name: &str, holds: bool| holds.then(|| name.to_owned());
     vec![
         match it.proof_of_data_loss() {
-            Some(Proof::NewPod) => flag("proof=new-pod", is_listed),
-            Some(Proof::Exit(_)) => flag("proof=exit", is_listed),
-            Some(Proof::NodeDeleted(_)) => flag("proof=node", is_listed),
+            Some(DataLossProof::NewPod) => flag("proof=new-pod", is_listed),
+            Some(DataLossProof::Exit(_)) => flag("proof=exit", is_listed),
+            Some(DataLossProof::NodeDeleted(_)) => flag("proof=node", is_listed),
             None => None,
         },
         flag("logged-loss", it.describe_logged_data_loss().is_some()),
@@ -116,8 +116,8 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
         flag("replace", it.should_be_replaced() && is_listed && !in_pod),
         flag("may-hold-data", it.may_hold_data()),
         flag("data-in-pod", it.has_data_in_pod() && in_pod),
-        it.recorded_pvc_problem().map(|doubt| format!("apply={doubt:?}")),
-        it.pvc_problem_before_destroy().map(|doubt| format!("destroy={doubt:?}")),
+        it.recorded_pvc_problem().map(|problem| format!("apply={problem:?}")),
+        it.pvc_problem_before_destroy().map(|problem| format!("destroy={problem:?}")),
         flag("another-claim", it.has_new_unannotated_pvc()),
         flag("volume-gone", it.volume_is_gone()),
         flag("may-serve", it.may_be_serving()),
@@ -271,8 +271,8 @@ impl Case {
     fn set_exit_status(&mut self, code: i64, words: &str) -> &mut Self {
         let reason = "Error".into();
         let message = String::new();
-        let last_words = Some(words.into());
-        self.pod().problem = Some(PodProblem { reason, message, last_words, exit_code: Some(code) });
+        let log_tail = Some(words.into());
+        self.pod().problem = Some(PodProblem { reason, message, log_tail, exit_code: Some(code) });
         self
     }
 

@@ -23,13 +23,13 @@ pub(super) struct Saved<'a> {
 
 /// The times of an install's first and last snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Span {
+struct SnapshotSpan {
     first: Timestamp,
     last: Timestamp,
 }
 
 /// Returns the lines that each backup belongs to. An unmarked backup belongs to none, and so rules nothing out.
-pub(super) fn lines_per_backup<'a>(backups: &[Saved<'a>]) -> Vec<BTreeSet<&'a str>> {
+pub(super) fn install_lines_per_backup<'a>(backups: &[Saved<'a>]) -> Vec<BTreeSet<&'a str>> {
     let random = backups.iter().filter(|backup| backup.marks.iter().any(|mark| mark.has_random_cluster_id));
     let random_ids: BTreeSet<Id> = random.map(|backup| backup.cluster_id).collect();
     let lines_by_random_id: BTreeMap<Id, _> =
@@ -45,20 +45,20 @@ pub(super) fn lines_per_backup<'a>(backups: &[Saved<'a>]) -> Vec<BTreeSet<&'a st
 }
 
 /// Returns the span of each install that has saved a snapshot of this cluster.
-fn spans<'a>(backups: &[Saved<'a>], cluster: Id) -> BTreeMap<&'a str, Span> {
+fn spans<'a>(backups: &[Saved<'a>], cluster: Id) -> BTreeMap<&'a str, SnapshotSpan> {
     let mut spans = BTreeMap::new();
     for backup in backups.iter().filter(|backup| backup.cluster_id == cluster) {
         let Some(time) = backup.snapshot_time else { continue };
         for mark in backup.marks {
-            let span = spans.entry(mark.install.as_str()).or_insert(Span { first: time, last: time });
-            *span = Span { first: span.first.min(time), last: span.last.max(time) };
+            let span = spans.entry(mark.install.as_str()).or_insert(SnapshotSpan { first: time, last: time });
+            *span = SnapshotSpan { first: span.first.min(time), last: span.last.max(time) };
         }
     }
     spans
 }
 
 /// Returns the line of each install. An install continues the line of the install before it, unless they overlap.
-fn join_successors(spans: BTreeMap<&str, Span>) -> BTreeMap<&str, &str> {
+fn join_successors(spans: BTreeMap<&str, SnapshotSpan>) -> BTreeMap<&str, &str> {
     let mut installs = Vec::from_iter(spans);
     installs.sort_by_key(|(_, span)| *span);
     let mut lines = BTreeMap::new();

@@ -31,7 +31,7 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::installs::{Saved, lines_per_backup};
+use super::installs::{Saved, install_lines_per_backup};
 use crate::{
     value::{install::InstallMark, member::Id, snapshot_name},
     world::observed::{
@@ -52,7 +52,7 @@ pub struct Edge {
 }
 
 /// A snapshot or a timeline.
-pub struct Copy<'a> {
+pub struct BackupCopy<'a> {
     /// The name that identifies this copy in `Choice` records and in timelines.
     pub name: &'a str,
     pub cluster_id: Id,
@@ -68,7 +68,7 @@ pub struct Copy<'a> {
     /// For a snapshot that could belong to several timelines, the indices of those timelines.
     candidate_timelines: Vec<usize>,
     /// The lines of installs that saved this copy. Empty if the copy has no mark.
-    lines: BTreeSet<&'a str>,
+    install_lines: BTreeSet<&'a str>,
     /// The index of each linked copy, and the revision up to which both copies have the same history.
     links: Vec<(usize, i64)>,
 }
@@ -79,7 +79,7 @@ const WHOLE_HISTORY: i64 = i64::MAX;
 /// The graph of all snapshots and timelines, each identified by its index in `copies`. The timelines come first, so
 /// they have the same indices as in `Ancestry::timelines`.
 pub struct Lineage<'a> {
-    pub copies: Vec<Copy<'a>>,
+    pub copies: Vec<BackupCopy<'a>>,
 }
 
 /// A snapshot's name without its folder and its extensions. That name is the same wherever the snapshot is kept,
@@ -88,10 +88,10 @@ pub fn snapshot_base_name(path: &str) -> &str {
     snapshot_name::stem(path.rsplit('/').next().unwrap_or_default())
 }
 
-impl<'a> Copy<'a> {
+impl<'a> BackupCopy<'a> {
     fn new(name: &'a str, cluster_id: Id, start: Moment, end: Moment) -> Self {
         let [start, end] = [start, end].map(|(revision, time)| Edge { revision, time });
-        Copy {
+        BackupCopy {
             name,
             cluster_id,
             start,
@@ -100,7 +100,7 @@ impl<'a> Copy<'a> {
             known: None,
             continued_by: Vec::new(),
             candidate_timelines: Vec::new(),
-            lines: BTreeSet::new(),
+            install_lines: BTreeSet::new(),
             links: Vec::new(),
         }
     }
@@ -113,10 +113,10 @@ impl<'a> Copy<'a> {
 
     /// Whether the snapshot could belong to this timeline. The timeline must have the same cluster ID, not be from
     /// another install, include the snapshot's revision, and have been running when the snapshot was saved.
-    fn covers(&self, snapshot: &Copy<'_>) -> bool {
-        let are_marked = !self.lines.is_empty() && !snapshot.lines.is_empty();
+    fn covers(&self, snapshot: &BackupCopy<'_>) -> bool {
+        let are_marked = !self.install_lines.is_empty() && !snapshot.install_lines.is_empty();
         self.cluster_id == snapshot.cluster_id
-            && !(are_marked && self.lines.is_disjoint(&snapshot.lines))
+            && !(are_marked && self.install_lines.is_disjoint(&snapshot.install_lines))
             && (self.start.revision..=self.end.revision).contains(&snapshot.end.revision)
             && self.start.time <= snapshot.end.time
             && snapshot.end.time.duration_since(self.end.time) <= TIMELINE_GRACE_PERIOD
@@ -135,10 +135,10 @@ impl<'a> Lineage<'a> {
         let is_end_of = |timeline: &KnownTimeline, backup: &KnownSnapshot| {
             timeline.typed.as_ref() == Some(&backup.path) && timeline.end.0 == backup.revision
         };
-        let logs = timelines.iter().map(|timeline| Copy {
+        let logs = timelines.iter().map(|timeline| BackupCopy {
             timeline: Some(timeline),
             known: backups.found.iter().find(|known| is_end_of(timeline, known)),
-            ..Copy::new(&timeline.name, timeline.cluster_id, timeline.start, timeline.end)
+            ..BackupCopy::new(&timeline.name, timeline.cluster_id, timeline.start, timeline.end)
         });
         let snapshots = backups
             .found
@@ -146,13 +146,13 @@ impl<'a> Lineage<'a> {
             .filter(|backup| !timelines.iter().any(|timeline| is_end_of(timeline, backup)));
         let snapshots = snapshots.map(|backup| {
             let moment = (backup.revision, backup.saved_at);
-            Copy {
+            BackupCopy {
                 known: Some(backup),
-                ..Copy::new(snapshot_base_name(&backup.path), backup.cluster_id, moment, moment)
+                ..BackupCopy::new(snapshot_base_name(&backup.path), backup.cluster_id, moment, moment)
             }
         });
         let mut lineage = Lineage { copies: logs.chain(snapshots).collect() };
-        lineage.assign_lines(&backups.ancestry.marks);
+        lineage.assign_install_lines(&backups.ancestry.marks);
         for (index, timeline) in timelines.iter().enumerate() {
             let gap = lineage.timeline_before_gap(index).map(|linked| (linked, timeline.start.0));
             let same = timeline.same.iter().filter_map(|(name, up_to)| Some((lineage.named(name)?, *up_to)));
@@ -191,7 +191,7 @@ impl<'a> Lineage<'a> {
         let [first_lines, second_lines] = [first, second].map(|index| -> BTreeSet<&str> {
             let contained =
                 self.copies.iter().zip(self.copies_contained_in(index)).filter(|(_, is_within)| *is_within);
-            contained.flat_map(|(copy, _)| copy.lines.iter().copied()).collect()
+            contained.flat_map(|(copy, _)| copy.install_lines.iter().copied()).collect()
         });
         self.copies[first].cluster_id == self.copies[second].cluster_id
             && !first_lines.is_empty()
@@ -212,10 +212,10 @@ impl<'a> Lineage<'a> {
 
     /// Returns the indices of the copies that match the predicate, highest revision first. Omits a copy if another
     /// matching copy contains it. The predicate receives each copy with its index.
-    pub fn heads(&self, include: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
+    pub fn heads(&self, include: impl Fn(usize, &BackupCopy<'_>) -> bool) -> Vec<usize> {
         // If a snapshot could belong to several timelines, one of those timelines has its data. The snapshot is
         // therefore redundant if all of those timelines can be restored.
-        let is_redundant = |copy: &Copy<'_>| {
+        let is_redundant = |copy: &BackupCopy<'_>| {
             !copy.candidate_timelines.is_empty()
                 && copy.candidate_timelines.iter().all(|log| self.copies[*log].known.is_some())
         };
@@ -244,7 +244,7 @@ impl<'a> Lineage<'a> {
     /// continues it. This special case is needed because a branch is not a head until its first write.
     pub fn open_timelines(&self, cluster: Id) -> Vec<usize> {
         let heads = self.heads(|_, copy| copy.timeline.is_some() && copy.cluster_id == cluster);
-        let is_open = |(index, copy): &(usize, &Copy<'_>)| {
+        let is_open = |(index, copy): &(usize, &BackupCopy<'_>)| {
             let is_continued = || {
                 heads.iter().any(|head| {
                     self.copies[*head].start.time > copy.start.time
@@ -280,15 +280,15 @@ impl<'a> Lineage<'a> {
         shared_revisions
     }
 
-    fn assign_lines(&mut self, marks: &'a BTreeMap<String, Vec<InstallMark>>) {
+    fn assign_install_lines(&mut self, marks: &'a BTreeMap<String, Vec<InstallMark>>) {
         let saved = self.copies.iter().map(|copy| Saved {
             cluster_id: copy.cluster_id,
             snapshot_time: copy.timeline.is_none().then_some(copy.end.time),
             marks: marks.get(copy.name).map_or(&[], Vec::as_slice),
         });
-        let lines = lines_per_backup(&Vec::from_iter(saved));
+        let lines = install_lines_per_backup(&Vec::from_iter(saved));
         for (copy, lines) in self.copies.iter_mut().zip(lines) {
-            copy.lines = lines;
+            copy.install_lines = lines;
         }
     }
 
@@ -313,7 +313,7 @@ impl<'a> Lineage<'a> {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
         // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that the
         // earliest snapshot that the timeline covers is that startup snapshot.
-        let initial_snapshot = |log: &Copy<'_>| {
+        let initial_snapshot = |log: &BackupCopy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
             covered.min_by_key(|snapshot| snapshot.end.time).map(|snapshot| snapshot.name)
         };
@@ -382,12 +382,12 @@ impl<'a> Lineage<'a> {
         order.sort_by_key(|index| (self.copies[*index].start.time, self.copies[*index].start.revision));
         let mut current_lines: BTreeMap<Id, &str> = BTreeMap::new();
         for copy in order.iter().rev().map(|index| &self.copies[*index]) {
-            current_lines.extend(copy.lines.first().map(|line| (copy.cluster_id, *line)));
+            current_lines.extend(copy.install_lines.first().map(|line| (copy.cluster_id, *line)));
         }
         let mut latest_by_line: BTreeMap<(Id, Option<&str>), usize> = BTreeMap::new();
         for index in order {
             let cluster = self.copies[index].cluster_id;
-            current_lines.extend(self.copies[index].lines.first().map(|line| (cluster, *line)));
+            current_lines.extend(self.copies[index].install_lines.first().map(|line| (cluster, *line)));
             let last = latest_by_line.entry((cluster, current_lines.get(&cluster).copied())).or_insert(index);
             let previous = *last;
             let before = &self.copies[*last];

@@ -23,7 +23,7 @@ pub struct OwnClusters {
 impl OwnClusters {
     /// Returns `None` if the journal knows no cluster, in which case any snapshot may be the stack's.
     pub fn of(journal: &Journal, install: &str) -> Option<Self> {
-        let dormant = journal.set_aside.values().filter_map(|dormant| dormant.cluster_id);
+        let dormant = journal.dormant_clusters.values().filter_map(|dormant| dormant.cluster_id);
         let cluster_ids: Vec<Id> = journal.cluster_id.into_iter().chain(dormant).collect();
         let restored =
             journal.run.as_ref().and_then(|run| run.resolved_intent.restored_backup()).map(str::to_owned);

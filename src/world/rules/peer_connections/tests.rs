@@ -23,15 +23,15 @@ fn logged(name: &str, peer: Id) -> (String, BTreeMap<Id, String>) {
 }
 
 #[test]
-fn logs_of_both_followers_confirm_a_cut_that_no_metric_shows() {
+fn logs_of_both_followers_confirm_a_failure_that_no_metric_shows() {
     let (mut etcd_state, [(first, first_id), (second, second_id)]) = connected_voters();
     add_mutual_failures(&mut etcd_state, &[logged(&first, second_id), logged(&second, first_id)].into());
-    let cuts = Vec::from_iter(confirmed_failures(&etcd_state).iter().map(ToString::to_string));
-    assert_eq!(cuts, [format!("{first} and {second} cannot reach each other (i/o timeout)")]);
-    assert!(has_cut_that_depends_on_logs(&etcd_state));
+    let peer_failures = Vec::from_iter(confirmed_failures(&etcd_state).iter().map(ToString::to_string));
+    assert_eq!(peer_failures, [format!("{first} and {second} cannot reach each other (i/o timeout)")]);
+    assert!(has_failure_that_depends_on_logs(&etcd_state));
 
     etcd_state.metrics.values_mut().flatten().for_each(|metrics| metrics.connected = Some([].into()));
-    assert!(!has_cut_that_depends_on_logs(&etcd_state));
+    assert!(!has_failure_that_depends_on_logs(&etcd_state));
 }
 
 #[test]
@@ -46,12 +46,13 @@ fn warning_about_a_restarted_peer_is_not_a_failure() {
 fn after_first_restart_of_adoption(their_plain: &[Side]) -> (EtcdState, [(String, Id); 2]) {
     let (mut etcd_state, followers) = connected_voters();
     let [(restarted, _), (old, _)] = &followers;
-    let mute = MemberMetrics { connected: Some([].into()), dials_nobody: true, ..MemberMetrics::default() };
+    let unable_to_dial =
+        MemberMetrics { connected: Some([].into()), dials_nobody: true, ..MemberMetrics::default() };
     let stale = MemberMetrics {
         connected: Some(etcd_state.leader().into_iter().collect()),
         ..MemberMetrics::default()
     };
-    etcd_state.metrics.extend([(restarted.clone(), Ok(mute)), (old.clone(), Ok(stale))]);
+    etcd_state.metrics.extend([(restarted.clone(), Ok(unable_to_dial)), (old.clone(), Ok(stale))]);
     let pod = |name: &String| {
         let pod = Pod { name: name.clone(), ..Pod::default() };
         if name == restarted {
@@ -81,12 +82,16 @@ fn member_that_cannot_dial_adopted_plaintext_peers_is_cut_off() {
 
 #[test]
 fn broken_connections_reduce_fault_tolerance_only_if_they_can_prevent_an_election() {
-    let cut =
-        |ends: [&str; 2]| Gap { is_one_way: false, ends: ends.map(str::to_owned), is_cut: true, error: None };
+    let failure = |ends: [&str; 2]| Gap {
+        is_one_way: false,
+        ends: ends.map(str::to_owned),
+        is_confirmed: true,
+        error: None,
+    };
     assert_eq!(can_lose(&["a", "b", "c"], 3, &[]), 1);
-    assert_eq!(can_lose(&["a", "b", "c"], 3, &[cut(["a", "c"])]), 0);
+    assert_eq!(can_lose(&["a", "b", "c"], 3, &[failure(["a", "c"])]), 0);
     let five = ["a", "b", "c", "d", "e"];
-    assert_eq!(can_lose(&five, 5, &[cut(["a", "b"])]), 2);
-    assert_eq!(can_lose(&five, 5, &[cut(["a", "b"]), cut(["a", "c"])]), 1);
-    assert_eq!(can_lose(&["a"], 3, &[cut(["b", "c"])]), 0);
+    assert_eq!(can_lose(&five, 5, &[failure(["a", "b"])]), 2);
+    assert_eq!(can_lose(&five, 5, &[failure(["a", "b"]), failure(["a", "c"])]), 1);
+    assert_eq!(can_lose(&["a"], 3, &[failure(["b", "c"])]), 0);
 }

@@ -35,7 +35,7 @@ pub struct Gap {
     pub ends: [String; 2],
     /// Whether the failure is confirmed. Any of these confirms it: both voters report the failure, the failure has left
     /// one voter without a leader, or the first voter has never managed to dial a peer.
-    pub is_cut: bool,
+    pub is_confirmed: bool,
     /// Whether only the second voter can open a connection.
     pub is_one_way: bool,
     /// The connection error that either voter logged about the other.
@@ -54,7 +54,7 @@ impl fmt::Display for Gap {
         let [first, second] = &self.ends;
         if self.is_one_way {
             write!(f, "{first} cannot open a connection to {second}")?;
-        } else if self.is_cut {
+        } else if self.is_confirmed {
             write!(f, "{} and {} cannot reach each other", first.min(second), first.max(second))?;
         } else {
             write!(
@@ -79,7 +79,7 @@ pub fn reported_failures(etcd_state: &EtcdState) -> Vec<Gap> {
 
 /// Returns the confirmed connection failures between voters.
 pub fn confirmed_failures(etcd_state: &EtcdState) -> Vec<Gap> {
-    reported_failures(etcd_state).into_iter().filter(|gap| gap.is_cut).collect()
+    reported_failures(etcd_state).into_iter().filter(|gap| gap.is_confirmed).collect()
 }
 
 /// Returns the members whose logs could confirm or explain a reported connection failure.
@@ -170,7 +170,7 @@ pub(crate) fn excuse_one_way_connections(etcd_state: &mut EtcdState, pods: &[Pod
 }
 
 /// Whether a cut is only confirmed because of a log. Such a cut may already have ended.
-pub(crate) fn has_cut_that_depends_on_logs(etcd_state: &EtcdState) -> bool {
+pub(crate) fn has_failure_that_depends_on_logs(etcd_state: &EtcdState) -> bool {
     let mut without_logs = etcd_state.clone();
     without_logs.metrics.values_mut().flatten().for_each(|metrics| metrics.unreached.clear());
     confirmed_failures(etcd_state).len() > confirmed_failures(&without_logs).len()
@@ -227,7 +227,7 @@ fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status);
     reports_disconnected(first, second).then(|| Gap {
         ends: [first.0.clone(), second.0.clone()],
         is_one_way: cannot_dial(first),
-        is_cut: cannot_dial(first)
+        is_confirmed: cannot_dial(first)
             || reports_disconnected(second, first)
             || is_leaderless_because_of(first.1, second.1)
             || is_leaderless_because_of(second.1, first.1),
@@ -237,15 +237,18 @@ fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status);
 
 /// Returns how many of the `healthy` voters the cluster can lose in the worst case. The cluster survives if a remaining
 /// voter can reach a quorum, and so become leader. `voters` includes the unhealthy voters.
-pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
+pub fn can_lose(healthy: &[&str], voters: usize, peer_failures: &[Gap]) -> usize {
     let reaches = |voter: &str, peer: &str| {
-        voter == peer || !cuts.iter().any(|cut| cut.involves_member(voter) && cut.involves_member(peer))
+        voter == peer
+            || !peer_failures
+                .iter()
+                .any(|failure| failure.involves_member(voter) && failure.involves_member(peer))
     };
     let can_lead = |rest: &[&str]| {
         rest.iter().any(|voter| rest.iter().filter(|peer| reaches(voter, peer)).count() >= quorum(voters))
     };
     let spare = healthy.len().saturating_sub(quorum(voters));
-    if cuts.is_empty() {
+    if peer_failures.is_empty() {
         return spare;
     }
     // With broken connections it matters which voters fail, so try every subset. Bit `n` of `failed` represents
