@@ -45,7 +45,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    backup::snapshot::{Confirmed, Place, Saved},
+    backup::snapshot::{Confirmed, Place, SavedSnapshot},
     clients::{
         etcd::Client,
         kubernetes::{self, Reader, Writer},
@@ -73,7 +73,7 @@ pub(crate) use bucket::{help_for_wrong_setting, reports_missing_key};
 pub(crate) use by_pod::Reported;
 pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;
-pub(crate) use failure::Failure;
+pub(crate) use failure::BackupFailure;
 pub(crate) use follow::{transfer_in, with_schedulable_disk_request};
 pub use log::recipe::Recipe;
 pub(crate) use on_request::{Taken, Work};
@@ -152,7 +152,7 @@ pub enum Error {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Backup {
     /// The snapshot file.
-    pub saved: Saved,
+    pub saved: SavedSnapshot,
     /// The member's name.
     pub member: String,
     /// The member's data hash at the snapshot's revision, or `None` if the member did not report it.
@@ -187,8 +187,8 @@ impl Backup {
         ))
     }
 
-    fn require_same_hash(&self, restored: &RestoredState) -> Result<(), Failure> {
-        self.differs_from(restored).map_or(Ok(()), |difference| Err(Failure::Differs(difference)))
+    fn require_same_hash(&self, restored: &RestoredState) -> Result<(), BackupFailure> {
+        self.differs_from(restored).map_or(Ok(()), |difference| Err(BackupFailure::Differs(difference)))
     }
 }
 
@@ -202,7 +202,7 @@ pub struct RestoredState {
 }
 
 /// A cluster whose snapshots are saved and proven.
-pub struct Source<'a> {
+pub struct BackupSource<'a> {
     /// Reads from the API server.
     pub reader: Reader,
     /// Creates and deletes the pod of a drill.
@@ -219,7 +219,7 @@ struct Sender<'a> {
     bytes: u64,
 }
 
-impl Source<'_> {
+impl BackupSource<'_> {
     async fn load_operator(&self) -> Result<Operator, Error> {
         let names = &self.desired.names;
         let credentials = match self.reader.credentials(names).await {
@@ -279,7 +279,7 @@ impl Source<'_> {
         Ok(backup)
     }
 
-    /// Measures what fills the database of the member that [`Source::save`] would choose. Also returns that member's
+    /// Measures what fills the database of the member that [`BackupSource::save`] would choose. Also returns that member's
     /// name.
     pub(crate) async fn measure_usage(
         &self,

@@ -53,7 +53,7 @@ use crate::{
     world::observed::{
         FailedRead, Inventory, Observed, ResolvedIntent, Target,
         guard::GuardRecord,
-        journal::{Account, Made, Snapshot},
+        journal::{Account, AuthRecord, Snapshot},
     },
 };
 
@@ -111,7 +111,7 @@ pub use finish::{Caller, PlanInputs, PlannedFile, plan};
 pub(crate) use make::draft;
 pub(crate) use members::{healthy, old_class};
 pub use model::allowances::{Allowances, Which};
-pub use model::blocked::{Blocked, Check, Contested, Fact, Outcome};
+pub use model::blocked::{Blocked, Check, CheckOutcome, Contested, Fact};
 pub use model::change::{FieldIndex, broken_at, differences, stable};
 pub use model::code::Code;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
@@ -125,7 +125,7 @@ pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::rollback::{NoRollback, Rollback};
 pub use model::safeguards::{settings_after_success, settings_before};
-pub use model::source::{FieldChange, Source};
+pub use model::source::{ChangeSource, FieldChange};
 pub(crate) use model::warning::sort as sort_warnings;
 pub use model::warning::{Warning, WarningCode, WhyNoConsent};
 pub use objects::adjust::adjust_to_live;
@@ -188,7 +188,7 @@ pub struct Draft {
     /// The etcd users and roles of a released stack, which the journal will list as the stack's own. A saved plan
     /// names them in a warning.
     #[serde(skip)]
-    pub adopted_accounts: Option<Made>,
+    pub adopted_accounts: Option<AuthRecord>,
     /// How the live keys differ from the keys to restore, if they were compared. Not part of the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<KeyChanges>,

@@ -6,9 +6,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Error, Sender, Source,
+    BackupSource, Error, Sender,
     follow::PodRun,
-    snapshot::Saved,
+    snapshot::SavedSnapshot,
     store::{Location, Stored},
 };
 use crate::{
@@ -36,7 +36,7 @@ pub struct Reported {
     pub built: Option<DataHash>,
 }
 
-impl Source<'_> {
+impl BackupSource<'_> {
     /// Returns the parameters for a pod that saves a snapshot of a healthy follower, or else of the leader.
     pub(super) fn snapshot_pod_parameters(
         &self,
@@ -75,7 +75,11 @@ impl Source<'_> {
     }
 
     /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
-    pub(crate) async fn upload_through_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
+    pub(crate) async fn upload_through_pod(
+        &self,
+        saved: &SavedSnapshot,
+        time: Duration,
+    ) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = snapshot_upload_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());

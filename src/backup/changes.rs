@@ -10,7 +10,7 @@ use super::log::{self, Log, notes::Note, recipe, timeline};
 use crate::{
     clients::etcd::{Client, Ended, Written},
     value::{key::Key, member::Id, point::Point},
-    world::{observed::ancestry::Origin, rules::backup_choice::Judge},
+    world::{observed::ancestry::Origin, rules::backup_choice::BackupAssessment},
 };
 
 /// How far back from its end the change log is read by default.
@@ -83,12 +83,12 @@ impl Changes {
         now: Timestamp,
     ) -> Result<(), log::Error> {
         let catalog = log.catalog_without_proofs().await?;
-        let judge = Judge::of(&catalog.known);
+        let assessment = BackupAssessment::of(&catalog.known);
         let is_ours = |id: Id| cluster.is_none_or(|cluster| id == cluster);
         let all: Vec<_> =
             catalog.timelines.iter().filter(|timeline| is_ours(timeline.name.cluster_id)).collect();
-        let heads = judge.lineage.heads(|index, copy| {
-            copy.timeline.is_some() && is_ours(copy.cluster_id) && !judge.abandoned[index]
+        let heads = assessment.lineage.heads(|index, copy| {
+            copy.timeline.is_some() && is_ours(copy.cluster_id) && !assessment.abandoned[index]
         });
         // If there are several independent timelines, `since` has to select one.
         let newest = if heads.len() == 1 { Some(&catalog.timelines[heads[0]]) } else { None };

@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Error, Reported, RestoredState, Source, follow::PodRun, snapshot};
+use super::{BackupSource, Error, Reported, RestoredState, follow::PodRun, snapshot};
 use crate::{
     clients::{
         etcd,
@@ -40,7 +40,7 @@ impl RestoredState {
     }
 }
 
-impl Source<'_> {
+impl BackupSource<'_> {
     /// Creates `pod`, restores the snapshot in it, and reads all the data. The pod is deleted afterwards.
     ///
     /// # Errors

@@ -19,7 +19,7 @@ use crate::{
 
 /// A failure of `backup`, `drill` or one of their pods.
 #[derive(Debug, thiserror::Error)]
-pub enum Failure {
+pub enum BackupFailure {
     #[error("{0}")]
     NotSaved(#[from] Error),
     /// A pod has failed to save the snapshot.
@@ -61,24 +61,27 @@ pub enum Failure {
     CopyUnread(etcd::Error),
 }
 
-impl Failure {
+impl BackupFailure {
     /// Whether the stored data is corrupt or cannot be decrypted, so that neither a retry nor another network path would help.
     pub fn is_damage(&self) -> bool {
         match self {
-            Failure::Store(store::Error::Log(error)) => error.is_damage(),
-            _ => matches!(self, Failure::Damaged(_) | Failure::LogDiffers(_) | Failure::WrongKey(_)),
+            BackupFailure::Store(store::Error::Log(error)) => error.is_damage(),
+            _ => matches!(
+                self,
+                BackupFailure::Damaged(_) | BackupFailure::LogDiffers(_) | BackupFailure::WrongKey(_)
+            ),
         }
     }
 
     /// Describes the failure for the user.
     pub fn message(&self) -> Message {
         match self {
-            Failure::Store(error) => error.message(),
-            Failure::Bucket(error) => error.message(),
-            Failure::PvcFull(error, kept) => message!("{error}{kept}", error = error.message(), kept),
-            Failure::NotSaved(Error::Cluster(error))
-            | Failure::InPod(Error::Cluster(error))
-            | Failure::NotProven(Error::Cluster(error), _) => error.message(),
+            BackupFailure::Store(error) => error.message(),
+            BackupFailure::Bucket(error) => error.message(),
+            BackupFailure::PvcFull(error, kept) => message!("{error}{kept}", error = error.message(), kept),
+            BackupFailure::NotSaved(Error::Cluster(error))
+            | BackupFailure::InPod(Error::Cluster(error))
+            | BackupFailure::NotProven(Error::Cluster(error), _) => error.message(),
             other => other.to_string().into(),
         }
     }
@@ -86,21 +89,21 @@ impl Failure {
     /// Returns advice for the user.
     pub fn help(&self) -> Option<Message> {
         let (error, extra_help) = match self {
-            Failure::NotSaved(error) => (error, None),
-            Failure::InPod(error) => {
+            BackupFailure::NotSaved(error) => (error, None),
+            BackupFailure::InPod(error) => {
                 (error, Some("`--snapshot-dir DIR` saves the snapshot on this machine instead".to_owned()))
             }
-            Failure::NotProven(error, file) => (error, file.as_deref().map(file_kept_message)),
-            Failure::Differs(_) => {
+            BackupFailure::NotProven(error, file) => (error, file.as_deref().map(file_kept_message)),
+            BackupFailure::Differs(_) => {
                 return Some("check the members with `status`, then save another snapshot".into());
             }
-            Failure::Damaged(_) => {
+            BackupFailure::Damaged(_) => {
                 return Some(message!(
                     "{backups} lists the other snapshots",
                     backups = Command::tool("backups")
                 ));
             }
-            Failure::Store(error) => return error.help(),
+            BackupFailure::Store(error) => return error.help(),
             _ => return None,
         };
         let cause_help = match error {
@@ -139,6 +142,6 @@ mod tests {
     #[test]
     fn wrong_region_in_a_pod_gets_the_advice_to_set_the_region() {
         let error = Error::NotStored("listing s3://a failed: AuthorizationHeaderMalformed".to_owned());
-        assert!(Failure::InPod(error).help().unwrap().text().starts_with("set `backup.region`"));
+        assert!(BackupFailure::InPod(error).help().unwrap().text().starts_with("set `backup.region`"));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Error, Source, snapshot, store::shared_pvc::beside_backup_pvc_user};
+use super::{BackupSource, Error, snapshot, store::shared_pvc::beside_backup_pvc_user};
 use crate::{
     clients::{etcd, input, kubernetes::Reader, tunnel},
     desired::{PROGRESS_PORT, RECEIVER, clear_disk_request},
@@ -69,7 +69,7 @@ fn unable_pod_error(task: Task, stage: &Progress, why: String) -> Error {
     }
 }
 
-impl Source<'_> {
+impl BackupSource<'_> {
     /// Creates the pod and polls it until `finish` returns a result. The pod is deleted afterwards.
     pub(super) async fn run_pod<T>(
         &self,

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use tokio::time::{Instant, sleep};
 
 use super::{
-    Backup, Failure, Members,
+    Backup, BackupFailure, Members,
     bucket::{self, Bucket},
     log::{self, recipe::Recipe, retention::Retention, upkeep::Verdict},
     snapshot::{self, Confirmed, Place, marks},
@@ -22,9 +22,10 @@ use crate::{
     desired::{PROGRESS_PORT, SHARED, SNAPSHOT, received_snapshot_path, signal_file_path},
     stack::Address,
     value::{
-        canonical::hex, install::Install, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark,
+        canonical::hex, install::Install, limit, member::DataHash, snapshot_name::Encoding,
+        transfer::TransferSignal,
     },
-    world::{observed::ancestry::Choice, rules::backup_choice::Judge},
+    world::{observed::ancestry::Choice, rules::backup_choice::BackupAssessment},
 };
 
 /// How long the restored etcd may take to start and read its data.
@@ -35,10 +36,10 @@ fn handover_path() -> PathBuf {
     Path::new(SHARED).join("backup.json")
 }
 
-fn read_handover() -> Result<Backup, Failure> {
+fn read_handover() -> Result<Backup, BackupFailure> {
     let backup =
         input::file(handover_path(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-    backup.map_err(Failure::NotHandedOver)
+    backup.map_err(BackupFailure::NotHandedOver)
 }
 
 /// Saves a snapshot of a healthy member. With [`Confirmed::No`], uses the first member, healthy or not.
@@ -47,7 +48,7 @@ pub async fn save(
     confirmed: Confirmed,
     place: Place<'_>,
     now: Timestamp,
-) -> Result<Backup, Failure> {
+) -> Result<Backup, BackupFailure> {
     let backup = match confirmed {
         Confirmed::ByQuorum => members.save(place, now).await?,
         Confirmed::No => members.save_without_quorum(place, now).await?,
@@ -55,7 +56,7 @@ pub async fn save(
     let linked = fs::hard_link(&backup.saved.path, Path::new(SHARED).join(SNAPSHOT));
     linked
         .and_then(|()| fs::write(handover_path(), serde_json::to_vec(&backup)?))
-        .map_err(Failure::NotShared)?;
+        .map_err(BackupFailure::NotShared)?;
     Ok(backup)
 }
 
@@ -63,7 +64,7 @@ pub async fn save(
 /// what `retention` does not keep, and tries again.
 ///
 /// With a wrong key, the snapshot is still stored, because the right key may exist elsewhere. But nothing is deleted,
-/// and a snapshot that was to be proven fails with [`Failure::WrongKey`].
+/// and a snapshot that was to be proven fails with [`BackupFailure::WrongKey`].
 pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
@@ -71,7 +72,7 @@ pub async fn store(
     retention: Retention,
     clock: &Clock,
     mut say: impl FnMut(&str),
-) -> Result<Stored, Failure> {
+) -> Result<Stored, BackupFailure> {
     let backup = read_handover()?;
     let file = &backup.saved.path;
     marks::record(file, install).map_err(bucket::Error::from)?;
@@ -88,13 +89,13 @@ pub async fn store(
         stored = store.move_to_bucket(file, &mut say).await;
     }
     match stored {
-        Ok(location) if has_wrong_key && proven_at.is_some() => Err(Failure::WrongKey(location)),
+        Ok(location) if has_wrong_key && proven_at.is_some() => Err(BackupFailure::WrongKey(location)),
         Ok(location) => Ok(Stored { location, proven_at, ..backup.saved.into() }),
         Err(store::Error::NotStored { error, .. }) if error.is_pvc_full() => {
-            Err(Failure::PvcFull(error, store.kept_forever(file, install).await.unwrap_or_default()))
+            Err(BackupFailure::PvcFull(error, store.kept_forever(file, install).await.unwrap_or_default()))
         }
         // `NotStored` would tell the user where the file was kept, but the file is deleted with the pod.
-        Err(store::Error::NotStored { error, .. }) => Err(Failure::Bucket(error)),
+        Err(store::Error::NotStored { error, .. }) => Err(BackupFailure::Bucket(error)),
         Err(other) => Err(other.into()),
     }
 }
@@ -104,34 +105,35 @@ async fn verify_restore_and_record_proof(
     members: &Members<'_>,
     backup: &Backup,
     clock: &Clock,
-) -> Result<Timestamp, Failure> {
+) -> Result<Timestamp, BackupFailure> {
     let deadline = Instant::now() + RESTORE_TIMEOUT;
     loop {
         match members.restored_state(backup.saved.revision).await {
             Ok(restored) => break backup.require_same_hash(&restored)?,
-            Err(error) if Instant::now() > deadline => return Err(Failure::CopyUnread(error)),
+            Err(error) if Instant::now() > deadline => return Err(BackupFailure::CopyUnread(error)),
             Err(_) => sleep(Duration::from_secs(1)).await,
         }
     }
     let now = clock.now();
-    snapshot::record_proof(&backup.saved.path, &backup.saved.sha256, now).map_err(Failure::NotShared)?;
+    snapshot::record_proof(&backup.saved.path, &backup.saved.sha256, now)
+        .map_err(BackupFailure::NotShared)?;
     Ok(now)
 }
 
 /// Proves the change log up to the newly stored snapshot, and describes the outcome. This replays the log on the
 /// previous snapshot. To make room for that download, the new snapshot's local file is deleted first.
-pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Failure> {
+pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, BackupFailure> {
     let unproven = |why: &str| Ok(format!("The change log was not proven: {why}"));
     let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) =
         (&stored.location, read_handover()?)
     else {
         return unproven("the member did not report its hash");
     };
-    fs::remove_file(Path::new(SHARED).join(SNAPSHOT)).map_err(Failure::NotShared)?;
+    fs::remove_file(Path::new(SHARED).join(SNAPSHOT)).map_err(BackupFailure::NotShared)?;
     match store.with_log(async |log| log.prove(new, hash, Path::new(SHARED)).await).await? {
         Verdict::Same(base) => Ok(format!("The change log since {base} gives the same hash as {member}")),
         Verdict::Unproven(why) => unproven(why),
-        Verdict::Differs(base, other) => Err(Failure::LogDiffers(format!(
+        Verdict::Differs(base, other) => Err(BackupFailure::LogDiffers(format!(
             "replaying the change log on {base} gives the hash {:x}, but {member} reports {:x}. Restore \
              points between that snapshot and the new snapshot cannot be trusted. No old backups were \
              deleted",
@@ -142,7 +144,7 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
 
 /// Builds a snapshot at `revision` by replaying the change log. The file gets the same path as a snapshot that is sent
 /// to the pod.
-pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
+pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, BackupFailure> {
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     let built = async {
         let recipe = Recipe::of(&bucket, from, revision).await?;
@@ -156,28 +158,30 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
         .await
         .map_err(|error: log::Error| store::Error::from_log_error(from.cloud, error.with_base(from)))?;
     fs::remove_file(base)
-        .and_then(|()| fs::write(signal_file_path(Mark::Arrived), ""))
-        .map_err(Failure::NotShared)?;
+        .and_then(|()| fs::write(signal_file_path(TransferSignal::Arrived), ""))
+        .map_err(BackupFailure::NotShared)?;
     Ok(hash)
 }
 
 /// Downloads a snapshot. The file gets the same path as a snapshot that is sent to the pod. Returns
-/// [`Failure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not help.
-pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
+/// [`BackupFailure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not help.
+pub async fn fetch(from: &Address, sha256: &str) -> Result<(), BackupFailure> {
     let file = PathBuf::from(received_snapshot_path());
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     match bucket.download(from, &file).await {
-        Err(bucket::Error::Snapshot(error)) if error.is_damage() => return Err(Failure::Damaged(error)),
+        Err(bucket::Error::Snapshot(error)) if error.is_damage() => {
+            return Err(BackupFailure::Damaged(error));
+        }
         downloaded => downloaded?,
     }
     if !snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
-        return Err(Failure::Damaged(snapshot::Error::Another(from.to_string().into())));
+        return Err(BackupFailure::Damaged(snapshot::Error::Another(from.to_string().into())));
     }
-    fs::write(signal_file_path(Mark::Arrived), "").map_err(Failure::NotShared)
+    fs::write(signal_file_path(TransferSignal::Arrived), "").map_err(BackupFailure::NotShared)
 }
 
 /// Verifies the snapshot that the receiver saved, and uploads it.
-pub async fn forward(to: &Address, encoding: Encoding<'_>, install: &Install) -> Result<(), Failure> {
+pub async fn forward(to: &Address, encoding: Encoding<'_>, install: &Install) -> Result<(), BackupFailure> {
     let file = PathBuf::from(received_snapshot_path());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
     Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?
@@ -188,14 +192,14 @@ pub async fn forward(to: &Address, encoding: Encoding<'_>, install: &Install) ->
 
 /// Records which data the user chose to continue with, for a machine that cannot write to the bucket. That machine
 /// might be unable to list the bucket too, so the pod works out which backups the choice abandons.
-pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
+pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), BackupFailure> {
     let known = store.catalog().await?.known;
-    Ok(store.record(&Judge::of(&known).fill_in_abandoned_backups(choice)).await?)
+    Ok(store.record(&BackupAssessment::of(&known).fill_in_abandoned_backups(choice)).await?)
 }
 
 /// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
 /// Returns whether the bucket's server has responded.
-pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<bool, Failure> {
+pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<bool, BackupFailure> {
     Ok(Bucket::open(address, None, Some(&bucket_ca_path()))?.wait_until_reachable(address, say).await)
 }
 
@@ -206,7 +210,7 @@ pub async fn check_backup_access(
     below: &Address,
     name: &str,
     encrypt_to: &[String],
-) -> Result<(), Failure> {
+) -> Result<(), BackupFailure> {
     let encoding = Encoding { encrypt_to, ..Encoding::default() };
     let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?.with_encoding(encoding);
     let address = below.below(name);
@@ -223,7 +227,7 @@ pub async fn check_backup_access(
 }
 
 /// Serves the bucket to the process that created this pod, which connects through a port-forward.
-pub async fn serve_relay(below: &Address, hash: &str) -> Result<(), Failure> {
+pub async fn serve_relay(below: &Address, hash: &str) -> Result<(), BackupFailure> {
     let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?;
     let serve = async {
         bucket.serve(below, tokio::net::TcpListener::bind(("127.0.0.1", PROGRESS_PORT)).await?, hash).await

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 
 use super::{
-    Backup, Drill, Error, Failure, RestoredState, Source,
+    Backup, BackupFailure, BackupSource, Drill, Error, RestoredState,
     bucket::{Described, require_safe_for_snapshots},
     failure,
     log::build,
@@ -28,7 +28,7 @@ use crate::{
 
 /// One backup or drill. If you cancel one of its async methods, call [`Work::abandon`] to clean up.
 pub struct Work<'a> {
-    source: Source<'a>,
+    source: BackupSource<'a>,
     clock: Clock,
     /// How long a pod may go without making progress.
     time: Duration,
@@ -53,7 +53,7 @@ enum FileLifetime {
 }
 
 impl<'a> Work<'a> {
-    pub fn new(source: Source<'a>, clock: Clock, time: Duration) -> Self {
+    pub fn new(source: BackupSource<'a>, clock: Clock, time: Duration) -> Self {
         Work { source, clock, time, pod: None, unproven: None }
     }
 
@@ -64,7 +64,7 @@ impl<'a> Work<'a> {
         route: Route,
         snapshot_dir: Option<&Path>,
         is_proven: bool,
-    ) -> Result<Taken, Failure> {
+    ) -> Result<Taken, BackupFailure> {
         if route != Route::Local
             && let Some(backup) = &self.source.desired.stack.backup
         {
@@ -78,7 +78,7 @@ impl<'a> Work<'a> {
             let stored = self.source.save_by_pod(key, saving, self.time).await;
             let is_on_pvc = self.source.desired.stack.backup_pvc_name().is_some();
             let stored = if is_on_pvc { stored.map(Some) } else { fall_back_to_local(stored) };
-            if let Some(stored) = stored.map_err(Failure::InPod)? {
+            if let Some(stored) = stored.map_err(BackupFailure::InPod)? {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
         }
@@ -98,7 +98,7 @@ impl<'a> Work<'a> {
         snapshot_dir: Option<&Path>,
         is_proven: bool,
         say: impl FnMut(&str),
-    ) -> Result<Stored, Failure> {
+    ) -> Result<Stored, BackupFailure> {
         let backup = match taken {
             Taken::ByPod(_, stored) => return Ok(stored),
             Taken::Here(backup) => backup,
@@ -111,8 +111,8 @@ impl<'a> Work<'a> {
         let encrypt =
             async || encrypted::save(&backup.saved.path, snapshot_dir, stack.backup_public_keys()).await.ok();
         match stored {
-            Err(Failure::NotProven(error, _)) => Err(Failure::NotProven(error, encrypt().await)),
-            Err(Failure::Store(store::Error::NotStored { error, .. })) => Err(match encrypt().await {
+            Err(BackupFailure::NotProven(error, _)) => Err(BackupFailure::NotProven(error, encrypt().await)),
+            Err(BackupFailure::Store(store::Error::NotStored { error, .. })) => Err(match encrypt().await {
                 Some(file) => store::Error::NotStored { file, error }.into(),
                 None => error.into(),
             }),
@@ -126,7 +126,7 @@ impl<'a> Work<'a> {
         route: Route,
         is_proven: bool,
         say: impl FnMut(&str),
-    ) -> Result<Stored, Failure> {
+    ) -> Result<Stored, BackupFailure> {
         let file = &backup.saved.path;
         let mut stored = Stored::from(backup.saved.clone());
         if is_proven {
@@ -140,24 +140,29 @@ impl<'a> Work<'a> {
         {
             stored.location = bucket.move_to_bucket(file, say).await?;
             if is_proven && bucket.has_wrong_key().await? {
-                return Err(Failure::WrongKey(stored.location));
+                return Err(BackupFailure::WrongKey(stored.location));
             }
         }
         Ok(stored)
     }
 
     /// Proves an existing snapshot, and stores the proof next to it. Pass `sha256` if the file is already verified.
-    pub async fn drill(&mut self, location: Location, sha256: Option<String>) -> Result<Stored, Failure> {
+    pub async fn drill(
+        &mut self,
+        location: Location,
+        sha256: Option<String>,
+    ) -> Result<Stored, BackupFailure> {
         let stack = &self.source.desired.stack;
         // For a snapshot in a bucket, this directory holds any downloaded copy, and the proof until it is uploaded.
-        let dir = tempfile::tempdir().map_err(Failure::NoTempDir)?;
+        let dir = tempfile::tempdir().map_err(BackupFailure::NoTempDir)?;
         let (file, mut stored) = if let Some(address) = location.address_for_pods(stack)
             && let Some(stored) = self.prove_in_bucket(&location).await?
         {
             (dir.path().join(address.name()), stored)
         } else {
             let file = location.fetch(stack, dir.path()).await?;
-            let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
+            let sha256 =
+                sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(BackupFailure::Damaged)?;
             let is_original = matches!(&location, Location::Local(original) if *original == file);
             let lifetime = if is_original { FileLifetime::Kept } else { FileLifetime::Temporary };
             let restored @ RestoredState { revision, .. } = self.prove_file(&file, lifetime, None).await?;
@@ -188,7 +193,7 @@ impl<'a> Work<'a> {
         path: &Path,
         lifetime: FileLifetime,
         revision: Option<i64>,
-    ) -> Result<RestoredState, Failure> {
+    ) -> Result<RestoredState, BackupFailure> {
         self.unproven = match lifetime {
             FileLifetime::Kept => Some(path.to_owned()),
             FileLifetime::Temporary => None,
@@ -196,11 +201,11 @@ impl<'a> Work<'a> {
         let pod = self.drill_pod();
         let restored = self.source.drill(Drill { path, revision, time: self.time }, &pod).await;
         let kept = self.unproven.take();
-        restored.map_err(|error| Failure::NotProven(error, kept))
+        restored.map_err(|error| BackupFailure::NotProven(error, kept))
     }
 
     /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.
-    async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, Failure> {
+    async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, BackupFailure> {
         let stack = &self.source.desired.stack;
         let location = location.clone();
         let Described { sha256, bytes, .. } = location.describe(stack).await?;
@@ -228,10 +233,12 @@ impl<'a> Work<'a> {
         format!("{:x}", self.clock.now().as_millisecond())
     }
 
-    fn record_proof(&self, file: &Path, sha256: &str) -> Result<Timestamp, Failure> {
+    fn record_proof(&self, file: &Path, sha256: &str) -> Result<Timestamp, BackupFailure> {
         let now = self.clock.now();
         let written = snapshot::record_proof(file, sha256, now);
-        written.map(|()| now).map_err(|reason| Failure::ProofNotWritten { file: file.to_owned(), reason })
+        written
+            .map(|()| now)
+            .map_err(|reason| BackupFailure::ProofNotWritten { file: file.to_owned(), reason })
     }
 }
 

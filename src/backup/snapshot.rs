@@ -82,7 +82,7 @@ pub enum Confirmed {
 
 /// A snapshot that was verified and is on the disk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Saved {
+pub struct SavedSnapshot {
     /// The file, as an absolute path.
     pub path: PathBuf,
     /// The file's size, including the 32-byte trailer.
@@ -187,7 +187,7 @@ pub async fn save(
     confirmed: Confirmed,
     place: Place<'_>,
     now: Timestamp,
-) -> Result<Saved, Error> {
+) -> Result<SavedSnapshot, Error> {
     // A member only answers this linearizable request once it has caught up with the quorum. A lagging member would
     // otherwise send a stale snapshot.
     if confirmed == Confirmed::ByQuorum {
@@ -205,10 +205,10 @@ pub(crate) async fn save_as(
     revision: i64,
     place: Place<'_>,
     now: Timestamp,
-) -> Result<Saved, Error> {
+) -> Result<SavedSnapshot, Error> {
     let (file, path) = create_partial_file(cluster_id, revision, place, now)?;
     let Verified { bytes, sha256 } = write_and_persist(file, member.snapshot(), &path).await?;
-    Ok(Saved { path, bytes, sha256, revision })
+    Ok(SavedSnapshot { path, bytes, sha256, revision })
 }
 
 /// Creates the temporary file for a new snapshot, and returns it with the snapshot's final path.

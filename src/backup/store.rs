@@ -17,7 +17,7 @@ use super::{
         catalog::Catalog,
         recipe::{Found, On},
     },
-    snapshot::{self, Decryption, Place, Saved, destroyed::DestroyMark, marks},
+    snapshot::{self, Decryption, Place, SavedSnapshot, destroyed::DestroyMark, marks},
 };
 use crate::{
     desired::BUCKET_SECRET,
@@ -78,8 +78,8 @@ pub struct Stored {
     pub proven_at: Option<Timestamp>,
 }
 
-impl From<Saved> for Stored {
-    fn from(Saved { path, bytes, sha256, revision }: Saved) -> Self {
+impl From<SavedSnapshot> for Stored {
+    fn from(SavedSnapshot { path, bytes, sha256, revision }: SavedSnapshot) -> Self {
         Stored { location: Location::Local(path), revision, sha256, bytes, proven_at: None }
     }
 }

@@ -43,7 +43,7 @@ use crate::{
     clients::{input, kubernetes::Clock},
     stack::Address,
     value::{install::Install, limit, streamer::Health},
-    world::observed::ancestry::Gap,
+    world::observed::ancestry::LogGap,
 };
 pub use finder::Finder;
 use spool::Spool;
@@ -112,7 +112,7 @@ impl<'a> Streamer<'a> {
     }
 
     /// Streams changes until a fatal error, and returns its message. Keeps `health` and `gaps` up to date.
-    pub async fn run(&self, health: &Arc<Mutex<Health>>, gaps: &Mutex<Vec<Gap>>) -> String {
+    pub async fn run(&self, health: &Arc<Mutex<Health>>, gaps: &Mutex<Vec<LogGap>>) -> String {
         let report = async {
             while self.failing_since.get().is_none_or(|since| since.elapsed() < BUCKET_FAILURE_TIMEOUT) {
                 *health.lock().unwrap_or_else(PoisonError::into_inner) = self.health();

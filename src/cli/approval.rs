@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     engine::{observe::Planned, stack_file::StackFile},
-    output::{plan_file::Made, render},
+    output::{plan_file::StoredPlan, render},
     plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
     report::{Approved, command, describe_recent_repairs, short_name},
     value::{canonical::sha256, command::Command, message::message},
@@ -38,7 +38,7 @@ pub struct Approving<'a> {
     /// The command-line arguments.
     pub arguments: &'a Arguments,
     /// The saved plan, if the user passed one instead of a stack file.
-    pub saved: Option<&'a Made>,
+    pub saved: Option<&'a StoredPlan>,
 }
 
 impl Approving<'_> {
@@ -86,7 +86,7 @@ impl Approving<'_> {
         self.require_approvable_arguments(output)?;
         let saved = self
             .saved
-            .map(|made| SavedApproval { target: made.plan.target.clone(), last_run: made.last_run });
+            .map(|stored| SavedApproval { target: stored.plan.target.clone(), last_run: stored.last_run });
         Ok(self.expected_digest(output)?.map(|digest| Approval { digest, saved }))
     }
 
@@ -141,7 +141,8 @@ impl Approving<'_> {
         let plan = &planned.plan;
         let (what, help) = match why {
             NotApproved::OtherCluster { approved, found } => {
-                let context = self.saved.map(|made| made.plan.target.context.as_str()).unwrap_or_default();
+                let context =
+                    self.saved.map(|stored| stored.plan.target.context.as_str()).unwrap_or_default();
                 let here = &plan.target.context;
                 let what = format!(
                     "the plan was made for another cluster: {approved}, in context `{context}`. The \
@@ -179,9 +180,9 @@ impl Approving<'_> {
     /// disagrees with `--expect`.
     fn expected_digest(&self, output: &Output) -> Result<Option<String>, Exit> {
         let typed = self.arguments.how.expect.as_deref().map(normalize_digest);
-        let Some(made) = self.saved else { return Ok(typed) };
-        let Some(digest) = &made.plan.digest else {
-            let why = match &made.plan.against {
+        let Some(stored) = self.saved else { return Ok(typed) };
+        let Some(digest) = &stored.plan.digest else {
+            let why = match &stored.plan.against {
                 Some(_) => "it was made from a recording, not from the cluster",
                 None => "part of the cluster's state could not be read during planning",
             };
@@ -226,7 +227,7 @@ impl Approving<'_> {
         let short = |digest: &str| crate::plan::Digest(digest.to_owned()).short();
         let now = plan.digest.as_ref().map(|digest| digest.short()).unwrap_or_default();
         let approved = match self.saved {
-            Some(made) => Approved::Plan(&made.plan),
+            Some(stored) => Approved::Plan(&stored.plan),
             None => Approved::Digest(expected_digest),
         };
         let style = output.progress;

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::{
     desired::keys,
     output::{
-        plan_file::Saved,
+        plan_file::PlanFile,
         render::{self, About, Limit, Links, PlanWithStatus},
     },
     plan::Plan,
@@ -26,7 +26,7 @@ pub fn json(plan: &Plan, about: About<'_>, text: &str, checked: &Checked, made_a
 }
 
 /// Renders plans as Markdown, within the size limit of a GitHub job summary.
-pub fn markdown(plans: &[Saved]) -> String {
+pub fn markdown(plans: &[PlanFile]) -> String {
     let plans: Vec<PlanWithStatus<'_>> =
         plans.iter().map(|saved| PlanWithStatus { saved, news: None }).collect();
     render::markdown(&plans, &Links::default(), Limit::STEP_SUMMARY).text

@@ -17,7 +17,7 @@ use crate::{
     output::render,
     report::metrics::Sample,
     world::observed::{
-        ancestry::Gap,
+        ancestry::LogGap,
         guard::{OBSTACLES_PATH, Obstacle},
     },
 };
@@ -38,7 +38,7 @@ pub struct EndpointState {
     /// The guard's obstacles, which `status` fetches through a port-forward.
     pub obstacles: Vec<Obstacle>,
     /// The gaps in the streamer's change log, which `status` fetches in the same way.
-    pub gaps: Vec<Gap>,
+    pub gaps: Vec<LogGap>,
 }
 
 /// Binds the port, and serves requests in the background until the process exits.
@@ -96,7 +96,7 @@ fn handle_request(
     let (code, text) = match (request.uri().path(), problem) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),
         (OBSTACLES_PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(obstacles).to_string()),
-        (Gap::PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(gaps).to_string()),
+        (LogGap::PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(gaps).to_string()),
         ("/readyz", None) => (StatusCode::OK, "ok\n".to_owned()),
         ("/readyz", Some(why)) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}; its log says why\n")),
         _ => (StatusCode::NOT_FOUND, "there are only /metrics and /readyz\n".to_owned()),

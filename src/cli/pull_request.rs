@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     clients::input,
-    review::forge::{Error, Forge, GitHub, GitLab, Patience, Push, Token},
+    review::forge::{Error, Forge, GitHub, GitLab, Push, RetryBudget, Token},
     value::{
         limit,
         message::{Message, message},
@@ -116,19 +116,19 @@ impl CiJob {
 
     /// Creates the forge client. If the pull request's number is not known yet, `resolve` sets it later.
     pub fn connect(&self, arguments: &Arguments) -> Result<Forge, Error> {
-        let patience = Patience::new(arguments.patience, || machine_time().as_second());
+        let retry_budget = RetryBudget::new(arguments.patience, || machine_time().as_second());
         let token = self.token.as_ref();
         let number = self.number.unwrap_or_default();
         let at = (self.repository.as_str(), number);
         Ok(match self.on {
             On::Github => {
                 let (api, graphql) = github_api_urls();
-                Forge::GitHub(GitHub::new((&api, &graphql), at, token, patience)?)
+                Forge::GitHub(GitHub::new((&api, &graphql), at, token, retry_budget)?)
             }
             On::Gitlab => {
                 let api =
                     non_empty_env("CI_API_V4_URL").unwrap_or_else(|| "https://gitlab.com/api/v4".to_owned());
-                Forge::GitLab(GitLab::new(&api, at, token, patience)?)
+                Forge::GitLab(GitLab::new(&api, at, token, retry_budget)?)
             }
         })
     }

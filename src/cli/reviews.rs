@@ -10,11 +10,11 @@ use super::{
     terminal::output::Output,
 };
 use crate::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     review::{
         comment::{
-            self, Approval, Marker, Mentioned, Missing, Note, Part, Request, Review, Run, State, Unapproved,
-            body, is_same_file,
+            self, Approval, CiRun, Marker, Mentioned, Missing, Note, Part, Request, Review, State,
+            Unapproved, body, is_same_file,
         },
         forge::Forge,
     },
@@ -84,7 +84,7 @@ impl Reviews {
     /// `snapshots` is keyed by stack file. `unchanged` lists the stack files that had nothing to apply.
     pub async fn mark_applied(
         mut self,
-        applied: &[Saved],
+        applied: &[PlanFile],
         snapshots: &BTreeMap<String, Vec<String>>,
         unchanged: &[String],
         output: &Output,
@@ -93,17 +93,17 @@ impl Reviews {
             let done = || applied.iter().map(|saved| &saved.file).chain(unchanged);
             let is_pending = |stack: &Mentioned| !done().any(|file| is_same_file(file, &stack.file));
             let is_in_comment =
-                |saved: &&Saved| marker.stacks.iter().any(|stack| is_same_file(&stack.file, &saved.file));
-            let plans: Vec<&Saved> = applied.iter().filter(is_in_comment).collect();
+                |saved: &&PlanFile| marker.stacks.iter().any(|stack| is_same_file(&stack.file, &saved.file));
+            let plans: Vec<&PlanFile> = applied.iter().filter(is_in_comment).collect();
             let Some(started_at) = plans.iter().map(|saved| saved.made_at).min() else { continue };
             if marker.stacks.iter().any(is_pending) {
                 continue;
             }
-            let state = |saved: &&Saved| State::Applied {
-                steps: saved.made().map_or(0, |made| made.plan.steps.len()),
+            let state = |saved: &&PlanFile| State::Applied {
+                steps: saved.stored_plan().map_or(0, |stored| stored.plan.steps.len()),
             };
             let states: Vec<State> = plans.iter().map(state).collect();
-            let snapshots_of = |saved: &Saved| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
+            let snapshots_of = |saved: &PlanFile| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
             let parts = Vec::from_iter(plans.iter().zip(&states).map(|(saved, state)| Part {
                 saved,
                 state,
@@ -111,7 +111,8 @@ impl Reviews {
             }));
             let url = self.job.run_url.clone();
             let attempt = self.job.attempt;
-            let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
+            let run =
+                CiRun { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
             let text = body(&parts, &run, &name, comment_limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
             self.forge.at(number);

@@ -41,10 +41,10 @@ pub use error::{Error, NO_USER};
 pub(crate) use http::fetch_body;
 pub use keys::KeyWrite;
 pub(crate) use keys::{Reach, Record};
-pub use receiver::{send_mark, send_snapshot};
+pub use receiver::{send_signal, send_snapshot};
 pub(crate) use response::decode_stored_alarm;
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
-pub(crate) use source::{Source, dial_tcp};
+pub(crate) use source::{SourceCluster, dial_tcp};
 pub use tls::{Hello, hello};
 pub(crate) use watch::{Ended, Watch, Watched, Written};
 

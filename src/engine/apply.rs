@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{
-    execute::{Person, Stop},
+    execute::{Person, StopSignal},
     handle::{Handle, PendingApply, Ready},
     observe::Planned,
 };
@@ -48,7 +48,7 @@ pub trait Supervisor {
 
     /// Runs beside the run from the moment that it holds the lock, and may ask it to stop. If this future completes,
     /// the run is aborted in the middle of its step.
-    fn watch(&self, stop: &Stop) -> impl Future<Output = Self::Abort>;
+    fn watch(&self, stop: &StopSignal) -> impl Future<Output = Self::Abort>;
 
     /// Decides whether to continue with a plan that changed before the run got the lock.
     ///
@@ -83,7 +83,7 @@ impl Handle {
         let locked = Box::pin(Locked::acquire(self, ready, settings, |error| supervisor.on_lock_wait(error)))
             .await
             .map_err(|error| supervisor.on_refusal(&Refused::Cluster(error), 0))?;
-        let stop = Stop::default();
+        let stop = StopSignal::default();
         let ended = tokio::select! {
             // The supervisor must be listening for signals before the first step starts.
             biased;
@@ -99,7 +99,7 @@ impl Handle {
 async fn run_under_lock<S: Supervisor>(
     locked: &Locked<'_>,
     ready: &Ready<'_>,
-    stop: &Stop,
+    stop: &StopSignal,
     supervisor: &S,
 ) -> Result<Report, S::Abort> {
     let replanned = locked.plan_again().await;

@@ -137,9 +137,9 @@ pub struct Options {
 
 /// Lets a signal handler ask a run to stop.
 #[derive(Debug, Default)]
-pub struct Stop(AtomicU8);
+pub struct StopSignal(AtomicU8);
 
-impl Stop {
+impl StopSignal {
     /// Asks the run to stop: after the current step on the first call, immediately on the second. Returns how many
     /// calls there have been, including this call.
     pub fn ask(&self) -> u8 {
@@ -194,7 +194,7 @@ struct Run<'a, W> {
     world: Held<'a, W>,
     names: &'a Names,
     options: &'a Options,
-    stop: &'a Stop,
+    stop: &'a StopSignal,
     events: &'a mut dyn FnMut(Event),
     journal: Journal,
     volumes: record_served::Volumes,
@@ -230,7 +230,7 @@ pub async fn execute<W: World>(
     names: &Names,
     world: &W,
     options: &Options,
-    stop: &Stop,
+    stop: &StopSignal,
     events: &mut dyn FnMut(Event),
 ) -> Report {
     Run::new(world, names, options, stop, events).execute_plan(plan).await.report
@@ -244,7 +244,7 @@ pub(crate) async fn perform_single_action<W: World>(
     world: &W,
     options: &Options,
 ) -> bool {
-    let stop = Stop::default();
+    let stop = StopSignal::default();
     let mut ignore_events = |_| {};
     let mut run = Run::new(world, names, options, &stop, &mut ignore_events);
     let Ok(journal) = world.journal().await else { return false };
@@ -257,7 +257,7 @@ impl<'a, W: World> Run<'a, W> {
         world: &'a W,
         names: &'a Names,
         options: &'a Options,
-        stop: &'a Stop,
+        stop: &'a StopSignal,
         events: &'a mut dyn FnMut(Event),
     ) -> Self {
         Run {
@@ -375,7 +375,7 @@ impl<'a, W: World> Run<'a, W> {
 
     /// Executes one step: checks its preconditions, performs its actions, waits for their results, and records it.
     /// `stops` lists the members that the step stops or removes.
-    async fn execute_step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
+    async fn execute_step(&mut self, step: &Step, stops: &[stopping::MemberStop]) -> Result<(), Halt> {
         let mut awaited = Vec::new();
         while let Err(halt) = self.check_and_perform_actions(step, stops, &mut awaited).await {
             if self.has_begun && !api_outage::can_start_again(step) {
@@ -400,7 +400,7 @@ impl<'a, W: World> Run<'a, W> {
     async fn check_and_perform_actions(
         &mut self,
         step: &Step,
-        stops: &[stopping::Stop],
+        stops: &[stopping::MemberStop],
         awaited: &mut Vec<usize>,
     ) -> Result<(), Halt> {
         let restarts_several = several_restarts::has_reorderable_restarts(step);
@@ -430,7 +430,7 @@ impl<'a, W: World> Run<'a, W> {
     async fn wait_for_preconditions(
         &mut self,
         before: &[Precondition],
-        stops: &[stopping::Stop],
+        stops: &[stopping::MemberStop],
     ) -> Result<(), Halt> {
         for precondition in before {
             self.require_precondition(precondition).await?;

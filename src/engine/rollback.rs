@@ -3,7 +3,7 @@
 
 use super::{
     execute::{
-        Execution, Options, RollbackEnd, Stop, TemplateChange, World, execute_rollback,
+        Execution, Options, RollbackEnd, StopSignal, TemplateChange, World, execute_rollback,
         execute_template_change,
     },
     observe::Planned,
@@ -32,7 +32,7 @@ pub async fn execute<W: World>(
     planned: &Planned,
     world: &W,
     options: &Options,
-    stop: &Stop,
+    stop: &StopSignal,
     replan: impl AsyncFn(&Desired) -> Result<Planned, String>,
     events: &mut dyn FnMut(Event),
 ) -> Report {
@@ -119,7 +119,7 @@ async fn roll_back<W: World>(
     number: usize,
     world: &W,
     options: &Options,
-    stop: &Stop,
+    stop: &StopSignal,
     details: &mut Vec<Message>,
     events: &mut dyn FnMut(Event),
 ) -> Aftermath {

@@ -26,7 +26,7 @@ pub const FORMAT_VERSION: &str = "1.12";
 
 /// The contents of a plan file: the plan for one stack file, or the errors that prevented planning.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Saved {
+pub struct PlanFile {
     /// The version of etcdctl-stack that created the plan.
     pub tool_version: String,
     /// When the plan was created.
@@ -42,7 +42,7 @@ pub struct Saved {
 #[serde(rename_all = "snake_case")]
 pub enum Content {
     /// Planning produced a plan, which may be blocked.
-    Plan(Box<Made>),
+    Plan(Box<StoredPlan>),
     /// Planning failed because the stack file is invalid or the cluster could not be queried. The errors have the
     /// same format as `diagnostics` in the output of `plan --json`.
     NoPlan(Vec<Value>),
@@ -50,7 +50,7 @@ pub enum Content {
 
 /// A plan, together with the inputs needed to compute it again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Made {
+pub struct StoredPlan {
     /// The text of the stack file.
     pub stack: String,
     /// The operations that were requested on the command line.
@@ -88,10 +88,10 @@ impl Unreadable {
     }
 }
 
-impl Saved {
+impl PlanFile {
     /// Returns the stack's name or, if planning failed, the path of the stack file.
     pub fn name(&self) -> &str {
-        self.made().map_or(&self.file, |made| &made.plan.stack)
+        self.stored_plan().map_or(&self.file, |stored| &stored.plan.stack)
     }
 
     /// Serializes the plan file, adding the format version and a checksum.
@@ -107,7 +107,7 @@ impl Saved {
     /// # Errors
     ///
     /// Fails if `text` is not a saved plan, is damaged, or has an unsupported format version.
-    pub fn read(text: &str) -> Result<Saved, Unreadable> {
+    pub fn read(text: &str) -> Result<PlanFile, Unreadable> {
         let not_a_plan = |reason: &str| Unreadable::NotAPlan(reason.to_owned());
         let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
             trimmed if trimmed.starts_with('{') && error.is_eof() => {
@@ -131,14 +131,14 @@ impl Saved {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));
         }
         earlier::upgrade_format(&mut value);
-        let saved: Saved = serde_json::from_value(value).map_err(|error| {
+        let saved: PlanFile = serde_json::from_value(value).map_err(|error| {
             if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
                 Unreadable::Newer(version)
             } else {
                 Unreadable::Damaged(error.to_string())
             }
         })?;
-        if saved.made().is_some_and(|made| !made.plan.has_its_digest()) {
+        if saved.stored_plan().is_some_and(|stored| !stored.plan.has_its_digest()) {
             return Err(Unreadable::Damaged("its digest does not match its plan".to_owned()));
         }
         Ok(saved)
@@ -150,12 +150,12 @@ impl Saved {
     }
 
     /// Returns the plan and its inputs, or `None` if planning failed.
-    pub fn made(&self) -> Option<&Made> {
+    pub fn stored_plan(&self) -> Option<&StoredPlan> {
         match &self.content {
-            Content::Plan(made) => Some(made),
+            Content::Plan(stored) => Some(stored),
             Content::NoPlan(_) => None,
         }
     }
 }
 
-impl Made {}
+impl StoredPlan {}

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Blocked, Check, Fact, Foreign, Outcome, Warning, WarningCode,
+    Blocked, Check, CheckOutcome, Fact, Foreign, Warning, WarningCode,
     compare::template::Template,
     members::{
         membership::Moves,
@@ -58,11 +58,11 @@ const FOREIGN_CONSTRAINT_HELP: &str = "the cause is a scheduling constraint that
 type Checked = (Check, Option<Blocked>);
 
 fn passed(name: &str, detail: impl Into<Message>) -> Checked {
-    (Check::new(name, Outcome::Pass, detail), None)
+    (Check::new(name, CheckOutcome::Pass, detail), None)
 }
 
 fn unchecked(name: &str, detail: impl Into<Message>) -> Checked {
-    (Check::new(name, Outcome::Unchecked, detail), None)
+    (Check::new(name, CheckOutcome::Unchecked, detail), None)
 }
 
 /// Runs the checks, and returns their results and the reasons that block the plan. If a growing stack lacks nodes or
@@ -161,7 +161,7 @@ fn check_placement(
     let mut results = Vec::new();
     if growing {
         let check = check_node_count(context);
-        if check.outcome == Outcome::Fail {
+        if check.outcome == CheckOutcome::Fail {
             let warning = message!("{detail}: {SHARE_NODES_HELP}", detail = check.detail, SHARE_NODES_HELP);
             warnings.push(WarningCode::TooFewNodes.warning(warning));
         }
@@ -170,7 +170,7 @@ fn check_placement(
     if (growing || !replaced.is_empty())
         && let Some(check) = check_volume_count(context)
     {
-        if check.outcome == Outcome::Fail {
+        if check.outcome == CheckOutcome::Fail {
             warnings.push(WarningCode::TooFewVolumes.warning(check.detail.clone()));
         }
         results.push((check, None));
@@ -234,7 +234,7 @@ fn skipped_node_check(context: PlanContext<'_>) -> Check {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
     };
-    Check::new(Check::NODES, Outcome::Unchecked, detail)
+    Check::new(Check::NODES, CheckOutcome::Unchecked, detail)
 }
 
 /// Checks that enough nodes accept the members' pods.
@@ -255,14 +255,14 @@ fn check_node_count(context: PlanContext<'_>) -> Check {
         return if desired.stack.placement.autoscaler {
             Check::new(
                 Check::NODES,
-                Outcome::Unchecked,
+                CheckOutcome::Unchecked,
                 format!("{detail}; the autoscaler has to add the missing nodes"),
             )
         } else {
-            Check::new(Check::NODES, Outcome::Fail, detail)
+            Check::new(Check::NODES, CheckOutcome::Fail, detail)
         };
     }
-    Check::new(Check::NODES, Outcome::Pass, detail)
+    Check::new(Check::NODES, CheckOutcome::Pass, detail)
 }
 
 /// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning, or if
@@ -273,7 +273,7 @@ fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     let volumes = match &observed.live.volumes {
         Lookup::Found(volumes) if placement::are_statically_provisioned(volumes) => volumes,
         Lookup::Found(_) | Lookup::Absent => return None,
-        Lookup::Failed(reason) => return Some(Check::new(NAME, Outcome::Unchecked, reason)),
+        Lookup::Failed(reason) => return Some(Check::new(NAME, CheckOutcome::Unchecked, reason)),
     };
     let pvcs = observed.live.pvcs.found().map_or(0, Vec::len);
     let new = usize::from(desired.stack.members).saturating_sub(pvcs);
@@ -281,9 +281,9 @@ fn check_volume_count(context: PlanContext<'_>) -> Option<Check> {
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
-        return Some(Check::new(NAME, Outcome::Fail, detail));
+        return Some(Check::new(NAME, CheckOutcome::Fail, detail));
     }
-    (free > 0).then(|| Check::new(NAME, Outcome::Pass, suitable))
+    (free > 0).then(|| Check::new(NAME, CheckOutcome::Pass, suitable))
 }
 
 /// Checks the dry run of a new pod or PVC. The check's detail is part of the plan's digest, so rewording it requires a
@@ -316,7 +316,7 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
             } else {
                 admission_help::blocked_by_template_rejection(key, message)
             };
-            (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
+            (Check::new(name, CheckOutcome::Fail, format!("{kind} refused")), Some(blocked))
         }
         Some(DryRun::Accepted { .. } | DryRun::Rejected { .. }) => passed(name, format!("{kind} dry-run")),
         // The failure itself is reported in `Plan::unread`.

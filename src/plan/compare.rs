@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{
-    Blocked, Change, Code, Confidence, Help, IssueReason, Source, Verb, Warning, WarningCode,
+    Blocked, Change, ChangeSource, Code, Confidence, Help, IssueReason, Verb, Warning, WarningCode,
     compare::template::Template,
     model::{
         context::PlanContext,
@@ -26,7 +26,7 @@ use super::{
         prune::{LeftOver, delete, find_leftover_objects},
     },
     trust::{
-        certificates::{self, Judge, Verdict},
+        certificates::{self, CertificateChecker, Verdict},
         lost_ca, revocation,
     },
 };
@@ -353,14 +353,14 @@ impl Comparison {
             || bootstrap.is_some_and(|bootstrap| bootstrap.pvc_uid.is_some());
         let is_ca_in_use = is_ca_in_use && !lost_ca::may_reissue_from_new_ca(context, secret);
         let frozen = found.and_then(immutable::immutable_secret_change);
-        let judge = Judge {
+        let checker = CertificateChecker {
             desired,
             live: &observed.live,
             rotate: &context.resolved_intent.rotate,
             bootstrapped: is_ca_in_use,
             now,
         };
-        let verdict = match judge.judge(secret) {
+        let verdict = match checker.judge(secret) {
             Verdict::Good if !unchangeable.is_empty() => recreate::certificate(secret, unchangeable),
             // Recreating an immutable CA Secret would lose the only copy of its private key.
             Verdict::Issue(_) if secret.ca.is_none() && frozen.is_some() => {
@@ -507,7 +507,7 @@ fn creation_change(object: &Object, confidence: Confidence, after: &Value, defau
     let sent = &object.body;
     let mut fields =
         source::differences(&Sides { kind: object.key.kind, before: sent, after, sent, defaults });
-    fields.retain(|field| field.source == Source::Admission);
+    fields.retain(|field| field.source == ChangeSource::Admission);
     let after = after.clone();
     let wanted = sent.clone();
     Change { confidence, after, wanted, fields, ..Change::new(&object.key, Verb::Create) }

@@ -16,7 +16,7 @@ use super::{Action, Draft, Step};
 use crate::{
     desired::{Desired, desired, parse_applied_stack},
     value::{object::Object, version::Version},
-    world::observed::{Live, ResolvedIntent, journal::Run},
+    world::observed::{Live, ResolvedIntent, journal::RunRecord},
 };
 
 mod promise;
@@ -34,7 +34,7 @@ pub(crate) use undo::{FailedRun, RollbackPlan, Undo, plan_rollback};
 
 /// The last finished run, to which a rollback returns.
 struct Previous<'a> {
-    run: &'a Run,
+    run: &'a RunRecord,
     /// The desired state of that run's stack file, adjusted to the live cluster.
     desired: Desired,
 }

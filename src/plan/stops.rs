@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{
-    Action, Blocked, Check, Code, Draft, Fact, Outcome, RestartReason, Step, Wait, Warning, WarningCode,
+    Action, Blocked, Check, CheckOutcome, Code, Draft, Fact, RestartReason, Step, Wait, Warning, WarningCode,
     model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::fit,
 };
 use crate::{
@@ -22,7 +22,7 @@ use crate::{
         rules::{
             admission::{self, Admission},
             peer_connections,
-            stopping::{Evidence, Obstacle, Stop, obstacles},
+            stopping::{Evidence, MemberStop, Obstacle, obstacles},
         },
     },
 };
@@ -31,7 +31,7 @@ use crate::{
 ///
 /// Pass the rest of the plan as well. The later steps determine whether a member starts again and whether its
 /// PVC is deleted.
-pub(crate) fn stops_of_first_step(names: &Names, steps: &[Step]) -> Vec<Stop> {
+pub(crate) fn stops_of_first_step(names: &Names, steps: &[Step]) -> Vec<MemberStop> {
     let Some(step) = steps.first() else { return Vec::new() };
     step.actions.iter().flat_map(|action| stops_for_action(names, action, step, steps)).collect()
 }
@@ -39,10 +39,15 @@ pub(crate) fn stops_of_first_step(names: &Names, steps: &[Step]) -> Vec<Stop> {
 /// Returns the members stopped by one action of `step`. `remaining_steps` starts with `step` itself.
 ///
 /// The match has no default arm, so that a new action cannot skip the safety rules.
-fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps: &[Step]) -> Vec<Stop> {
+fn stops_for_action(
+    names: &Names,
+    action: &Action,
+    step: &Step,
+    remaining_steps: &[Step],
+) -> Vec<MemberStop> {
     let remaining_actions = || remaining_steps.iter().flat_map(|step| &step.actions);
     // The baseline is a permanent shutdown. Each arm below spells out how its action differs from that.
-    let shutdown = |ordinal: usize| Stop {
+    let shutdown = |ordinal: usize| MemberStop {
         ordinal,
         name: names.member(ordinal),
         deletes_pod: true,
@@ -56,10 +61,10 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
             // `Refusing` members have loaded an invalid CA and reject each other. They all restart at once,
             // so the cluster is not expected to stay available.
             let others_serve = *why != RestartReason::Refusing;
-            vec![Stop { returns: true, others_serve, ..shutdown(*ordinal) }]
+            vec![MemberStop { returns: true, others_serve, ..shutdown(*ordinal) }]
         }
         Action::RestartTogether { ordinals } => {
-            ordinals.iter().map(|&ordinal| Stop { returns: true, ..shutdown(ordinal) }).collect()
+            ordinals.iter().map(|&ordinal| MemberStop { returns: true, ..shutdown(ordinal) }).collect()
         }
         Action::EndPods { ordinals } => ordinals.iter().map(|&ordinal| shutdown(ordinal)).collect(),
         Action::StopMembers { .. } => {
@@ -72,7 +77,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
             step.after
                 .iter()
                 .filter_map(|wait| match wait {
-                    Wait::Gone { ordinal } => Some(Stop { returns, ..shutdown(*ordinal) }),
+                    Wait::Gone { ordinal } => Some(MemberStop { returns, ..shutdown(*ordinal) }),
                     _ => None,
                 })
                 .collect()
@@ -82,17 +87,17 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
             // A member that is also dropped from the journal is leaving for good. Otherwise it will rejoin.
             let is_leaving = remaining_actions()
                 .any(|action| matches!(action, Action::ForgetMember { name: dropped } if dropped == name));
-            vec![Stop { returns: !is_leaving, others_serve: true, ..shutdown(ordinal) }]
+            vec![MemberStop { returns: !is_leaving, others_serve: true, ..shutdown(ordinal) }]
         }
         // Defragmentation deletes nothing, but the member cannot serve requests until it finishes.
-        Action::Defragment { ordinal, .. } => vec![Stop {
+        Action::Defragment { ordinal, .. } => vec![MemberStop {
             deletes_pod: false,
             deletes_pvc: false,
             returns: true,
             others_serve: true,
             ..shutdown(*ordinal)
         }],
-        Action::Empty { ordinal, .. } => vec![Stop { returns: true, ..shutdown(*ordinal) }],
+        Action::Empty { ordinal, .. } => vec![MemberStop { returns: true, ..shutdown(*ordinal) }],
         Action::Delete { .. } | Action::DeletePvc { .. } | Action::DiscardBootstrapPvc { .. } => {
             Vec::from_iter(deleted_pvc_ordinal(names, action).map(shutdown))
         }
@@ -205,7 +210,7 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
 }
 
 /// Returns every stop in the plan, in step order. A member can appear more than once.
-pub(super) fn stops_of_plan(names: &Names, plan: &Draft) -> Vec<Stop> {
+pub(super) fn stops_of_plan(names: &Names, plan: &Draft) -> Vec<MemberStop> {
     (0..plan.steps.len()).flat_map(|index| stops_of_first_step(names, &plan.steps[index..])).collect()
 }
 
@@ -230,7 +235,7 @@ pub(crate) fn data_to_fetch(desired: &Desired, observed: &Observed, plan: &Draft
 
 /// Picks the member whose replacement pod we dry-run: the lowest ordinal whose pod exists and will be
 /// recreated. All members share a pod template, so one dry run stands in for all of them.
-fn ordinal_to_dry_run(observed: &Observed, stops: &[Stop]) -> Option<usize> {
+fn ordinal_to_dry_run(observed: &Observed, stops: &[MemberStop]) -> Option<usize> {
     stops
         .iter()
         .filter(|stop| stop.needs_a_pod() && observed.live.pod(&stop.name).is_some())
@@ -242,7 +247,7 @@ fn ordinal_to_dry_run(observed: &Observed, stops: &[Stop]) -> Option<usize> {
 ///
 /// A plan that adds pods or changes the pod template has its own dry run. We prefer that one, because it uses
 /// the template that the members will restart with.
-fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a DryRun> {
+fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[MemberStop]) -> Option<&'a DryRun> {
     if let Some(pod) = next_pod(desired, &observed.live)
         && let Some(response) = observed.dry_runs.get(&pod.key)
     {
@@ -280,7 +285,7 @@ pub(super) fn check(
     if roster.seems_healthy_but_unreachable() {
         plan.checks.push(Check::new(
             Check::QUORUM,
-            Outcome::Unchecked,
+            CheckOutcome::Unchecked,
             "this tool cannot reach enough members",
         ));
     } else if serving.iter().any(|stop| stop.others_serve) {
@@ -353,13 +358,13 @@ struct Assessment<'a> {
     /// One entry per distinct obstacle, in the order they were found.
     findings: Vec<Finding<'a>>,
     /// The stops whose member is currently serving clients.
-    serving: Vec<&'a Stop>,
+    serving: Vec<&'a MemberStop>,
 }
 
 struct Finding<'a> {
     obstacle: Obstacle,
     /// The first stop that the obstacle blocks or, if it blocks none, the first that it affects.
-    stop: &'a Stop,
+    stop: &'a MemberStop,
     /// Whether the obstacle blocks the plan. If not, it is reported as a warning.
     is_blocking: bool,
 }
@@ -369,7 +374,7 @@ struct Finding<'a> {
 /// An obstacle only blocks if the member is serving clients. Stopping a member that is already down costs
 /// nothing, and blocking the plan could prevent its repair.
 fn assess_stops<'s, 'e>(
-    stops: &'s [Stop],
+    stops: &'s [MemberStop],
     roster: &'e Roster<'_>,
     mut evidence: Evidence<'e>,
 ) -> Assessment<'s> {
@@ -401,7 +406,7 @@ fn assess_stops<'s, 'e>(
 ///
 /// Recreating that pod may restore the connection, so a warning is enough. The executor checks again before
 /// it stops the next member.
-fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[Stop]) -> bool {
+fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[MemberStop]) -> bool {
     let Obstacle::PeerFailure(failure) = obstacle else { return false };
     earlier_stops.iter().any(|stop| stop.deletes_pod && failure.ends.contains(&stop.name))
 }
@@ -410,7 +415,7 @@ fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[Stop]) -> bool {
 ///
 /// The other voters still hear from such a member, so its etcd is running. Deleting its pod would neither
 /// stop that process nor start a new one.
-fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
+fn voters_without_kubelet(stops: &[MemberStop], roster: &Roster<'_>) -> Vec<Blocked> {
     let needs_new_pod =
         |ordinal: usize| stops.iter().any(|stop| stop.ordinal == ordinal && stop.needs_a_pod());
     roster
@@ -429,7 +434,7 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
         .collect()
 }
 
-fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
+fn obstacle_to_blocker(obstacle: &Obstacle, stop: &MemberStop, namespace: &str) -> Blocked {
     let code = match obstacle {
         Obstacle::PeerFailure(_) => Code::MembersCut,
         Obstacle::Refused(_) => Code::PodRefused,
@@ -466,17 +471,20 @@ fn peer_connectivity_check(roster: &Roster<'_>, why_logs_hide: Option<String>) -
     if etcd_state.membership.voters() <= 2 {
         return None;
     }
-    let gaps = peer_connections::reported_failures(etcd_state);
-    let (outcome, detail) = if gaps.iter().any(|gap| gap.is_confirmed) {
-        (Outcome::Fail, "links between members".to_owned())
+    let failures = peer_connections::reported_failures(etcd_state);
+    let (outcome, detail) = if failures.iter().any(|failure| failure.is_confirmed) {
+        (CheckOutcome::Fail, "links between members".to_owned())
     } else if let Some(reason) = missing_peer_metrics(etcd_state) {
-        (Outcome::Unchecked, reason)
-    } else if let Some(unconfirmed) = gaps.first() {
-        (Outcome::Unchecked, unconfirmed.to_string())
+        (CheckOutcome::Unchecked, reason)
+    } else if let Some(unconfirmed) = failures.first() {
+        (CheckOutcome::Unchecked, unconfirmed.to_string())
     } else if let Some(why) = why_logs_hide {
-        (Outcome::Unchecked, format!("only the logs show a partition in its first three minutes, but {why}"))
+        (
+            CheckOutcome::Unchecked,
+            format!("only the logs show a partition in its first three minutes, but {why}"),
+        )
     } else {
-        (Outcome::Pass, "links between members".to_owned())
+        (CheckOutcome::Pass, "links between members".to_owned())
     };
     Some(Check::new("links", outcome, detail))
 }
@@ -503,9 +511,9 @@ fn admission_check(dry_run: Option<&DryRun>, current_pod: Option<&Pod>) -> Check
         None => Admission::Unknown(NOBODY_ASKED),
     };
     let (outcome, detail) = match verdict {
-        Admission::Admitted => (Outcome::Pass, "Pod dry-run"),
-        Admission::Refused(_) => (Outcome::Fail, "Pod refused"),
-        Admission::Unknown(reason) => (Outcome::Unchecked, reason),
+        Admission::Admitted => (CheckOutcome::Pass, "Pod dry-run"),
+        Admission::Refused(_) => (CheckOutcome::Fail, "Pod refused"),
+        Admission::Unknown(reason) => (CheckOutcome::Unchecked, reason),
     };
     Check::new("new pods", outcome, detail)
 }

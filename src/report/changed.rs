@@ -14,7 +14,7 @@ use crate::{
         object::{Named, ObjectKey},
     },
     world::{
-        observed::{Live, Observed, journal::Run},
+        observed::{Live, Observed, journal::RunRecord},
         roster::Roster,
     },
 };
@@ -43,7 +43,7 @@ pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize
 }
 
 /// Returns true if `run` applied the current version of the stack file.
-fn has_applied_current_file(wanted: &Desired, live: &Live, run: &Run) -> bool {
+fn has_applied_current_file(wanted: &Desired, live: &Live, run: &RunRecord) -> bool {
     let applied = parse_and_check("applied", &run.stack);
     // Compare as JSON, which omits the location of the stack file.
     let wanted = serde_json::json!(wanted.stack);

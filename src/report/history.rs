@@ -11,7 +11,7 @@ use crate::{
         Journal, LeaseHolder,
         audit::{Audit, ChangedNames},
         guard::Proofs,
-        journal::{PastRun, Run, Snapshot, StepCount},
+        journal::{PastRun, RunRecord, Snapshot, StepCount},
     },
 };
 
@@ -76,8 +76,8 @@ pub fn history(stack: &str, namespace: &str, journal: &Journal, holder: Option<&
     }
 }
 
-fn latest_run_entry(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
-    let Run { digest, actions: _, who, tool_version, started_at, finished_at, .. } = run;
+fn latest_run_entry(run: &RunRecord, holder: Option<&LeaseHolder>) -> Entry {
+    let RunRecord { digest, actions: _, who, tool_version, started_at, finished_at, .. } = run;
     let in_progress = holder.is_some_and(|holder| holder.identity == *who);
     Entry {
         started_at: *started_at,
@@ -128,7 +128,7 @@ fn past_run_entry(run: &PastRun) -> Entry {
 }
 
 /// Names what a run changes if it applies `plan` and records the stack file `text`. `last` is the previous run.
-pub(crate) fn changed_names(plan: &Plan, last: Option<&Run>, text: &str) -> ChangedNames {
+pub(crate) fn changed_names(plan: &Plan, last: Option<&RunRecord>, text: &str) -> ChangedNames {
     let settings = match last {
         // The first release did not record its file, so the changes are unknown.
         Some(last) if last.stack.is_empty() => Vec::new(),

@@ -35,7 +35,7 @@ pub struct Likely(pub String);
 
 /// A failure at one stage, backed by at least one observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Failure {
+pub struct StageFailure {
     /// A description of the failure.
     pub problem: String,
     /// The supporting observations. Never empty.
@@ -54,7 +54,7 @@ pub enum Verdict {
     /// The stage is currently failing.
     Failed {
         /// The failures that were found.
-        failures: Vec<Failure>,
+        failures: Vec<StageFailure>,
     },
     /// The stage could not be checked.
     NotChecked {
@@ -82,13 +82,13 @@ impl Seen {
     }
 }
 
-impl Failure {
+impl StageFailure {
     pub(crate) fn new(problem: impl Into<String>, seen: Seen) -> Self {
-        Failure { problem: problem.into(), seen: vec![seen], likely: None }
+        StageFailure { problem: problem.into(), seen: vec![seen], likely: None }
     }
 
     pub(crate) fn with_likely_cause(self, explanation: Option<String>) -> Self {
-        Failure { likely: explanation.map(Likely), ..self }
+        StageFailure { likely: explanation.map(Likely), ..self }
     }
 }
 
@@ -98,7 +98,7 @@ impl Verdict {
     }
 
     /// Returns `Failed` if there are failures, or else `otherwise`.
-    pub(crate) fn from_failures_or(failures: Vec<Failure>, otherwise: Verdict) -> Self {
+    pub(crate) fn from_failures_or(failures: Vec<StageFailure>, otherwise: Verdict) -> Self {
         if failures.is_empty() { otherwise } else { Verdict::Failed { failures } }
     }
 }
@@ -109,7 +109,7 @@ impl Checked {
     }
 
     /// Returns `None` if there are no failures, because peer stages are only listed when they fail.
-    pub(crate) fn failed_peer_stage(stage: PathStage, failures: Vec<Failure>) -> Option<Self> {
+    pub(crate) fn failed_peer_stage(stage: PathStage, failures: Vec<StageFailure>) -> Option<Self> {
         (!failures.is_empty()).then_some(Checked {
             side: Side::Peer,
             stage,
@@ -118,7 +118,7 @@ impl Checked {
     }
 
     /// Returns the stage's failures. Empty if it passed or was not checked.
-    pub fn failures(&self) -> &[Failure] {
+    pub fn failures(&self) -> &[StageFailure] {
         match &self.verdict {
             Verdict::Failed { failures } => failures,
             Verdict::Ok | Verdict::NotChecked { .. } => &[],

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 
 use super::{
     changed,
-    path::{Changed, Checked, Failure, Seen, Verdict},
+    path::{Changed, Checked, Seen, StageFailure, Verdict},
     status::{ClusterStatus, State, rejected},
 };
 use crate::{
@@ -96,7 +96,7 @@ impl<'a> Probing<'a> {
 pub struct Probed {
     pub path: Vec<Checked>,
     /// Failed requests whose errors could not be attributed to a stage.
-    pub unclassified: Vec<Failure>,
+    pub unclassified: Vec<StageFailure>,
     pub changed: Vec<Changed>,
     /// Problems that could affect the application even if they did not affect the probe's pod.
     pub notes: Vec<Message>,
@@ -356,13 +356,13 @@ fn merge_failures<'a>(
     attempts: impl Iterator<Item = (&'a str, &'a str)>,
     now: Timestamp,
     problem: impl Fn(&str) -> String,
-) -> Option<Failure> {
+) -> Option<StageFailure> {
     let attempts = Vec::from_iter(attempts);
     let all = Vec::from_iter(attempts.iter().map(|(target, _)| *target));
     let mut kinds = BTreeSet::new();
     let distinct = attempts.iter().filter(|(_, text)| kinds.insert(text.replace(char::is_numeric, "")));
     let mut seen = distinct.map(|(target, text)| Seen::new(format!("etcdctl to {target}"), now, *text));
-    let mut failure = Failure::new(problem(&all.join(", ")), seen.next()?);
+    let mut failure = StageFailure::new(problem(&all.join(", ")), seen.next()?);
     failure.seen.extend(seen);
     Some(failure)
 }

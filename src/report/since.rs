@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::world::observed::{
     Journal, Lookup,
-    journal::{Ending, Run},
+    journal::{Ending, RunRecord},
 };
 
 /// The last run that completed its plan.
@@ -56,7 +56,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         let reason = "the last apply did not record its stack file".to_owned();
         return Err((reason, "apply again with this version"));
     }
-    let Run { digest, who, stack, .. } = run.clone();
+    let RunRecord { digest, who, stack, .. } = run.clone();
     // The guard's repairs do not revert other people's edits, so the baseline for drift is the last run by a user.
     let user_run = journal
         .before_repairs()
@@ -65,7 +65,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
     Ok(LastApply { digest, who, finished_at, destroyed, stack })
 }
 
-fn describe_unfinished_run(run: &Run) -> (&'static str, &'static str) {
+fn describe_unfinished_run(run: &RunRecord) -> (&'static str, &'static str) {
     match run.resolved_intent.end {
         None => ("an apply", "`apply` resumes it; `plan` shows what is left"),
         Some(Ending::Destroy) => ("a destroy", "`destroy` resumes it; `plan --destroy` shows what is left"),
@@ -82,7 +82,13 @@ mod tests {
         let resolved_intent = ResolvedIntent { end, ..ResolvedIntent::default() };
         let steps = StepCount { all: 5, done: 2 };
         let stack = "[stack]".into();
-        let run = Run { finished_at, resolved_intent, steps, stack, ..Run::started(Timestamp::UNIX_EPOCH) };
+        let run = RunRecord {
+            finished_at,
+            resolved_intent,
+            steps,
+            stack,
+            ..RunRecord::started(Timestamp::UNIX_EPOCH)
+        };
         Lookup::Found((Journal { run: Some(run), ..Journal::default() }, ()))
     }
 

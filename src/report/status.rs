@@ -277,7 +277,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) = etcd_state
         .into_iter()
         .flat_map(peer_connections::reported_failures)
-        .partition(|gap| gap.is_confirmed);
+        .partition(|failure| failure.is_confirmed);
     let healthy_voters = healthy.len();
     let can_lose = voters.map(|voters| peer_connections::can_lose(&healthy, voters, &connection_failures));
     let alarms = etcd_state.map(|etcd_state| etcd_state.alarms.clone()).unwrap_or_default();

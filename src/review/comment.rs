@@ -12,7 +12,7 @@
 
 use jiff::Timestamp;
 
-use crate::output::plan_file::Saved;
+use crate::output::plan_file::PlanFile;
 
 mod approved;
 mod body;
@@ -33,7 +33,7 @@ pub use request::{Note, Request, Review, Verdict};
 #[derive(Clone, Copy, Debug)]
 pub struct Part<'a> {
     /// The stack's plan, or the reason why there is no plan.
-    pub saved: &'a Saved,
+    pub saved: &'a PlanFile,
     /// The plan's progress.
     pub state: &'a State,
     /// Where the stack's run saved its snapshots.
@@ -73,7 +73,7 @@ pub enum State {
 
 /// The CI run that writes a comment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Run {
+pub struct CiRun {
     /// The commit that was planned.
     pub head: Option<String>,
     /// The commit that `head` will be merged into.

@@ -24,7 +24,7 @@ pub use error::Error;
 pub use github::GitHub;
 pub use gitlab::GitLab;
 use http::{MAX_ATTEMPTS, backoff};
-pub use http::{Patience, Sent, Token};
+pub use http::{RetryBudget, Sent, Token};
 pub(crate) use push::Push;
 
 /// A client for one pull request or merge request.

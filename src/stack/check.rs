@@ -34,7 +34,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Budget, Probes, Resources, Stack,
-    file::{ProbesSection, StackFile},
+    file::{ProbesSection, RawStackFile},
     finding::{Finder, Finding},
     places::join_key_path,
     syntax::{self, Rule},
@@ -53,7 +53,7 @@ enum Origin {
 }
 
 /// Builds a `Stack` from the keys that passed the schema check, and adds any errors and warnings to `f`.
-pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
+pub(super) fn check(file: RawStackFile, f: &mut Finder) -> Stack {
     let names = file.stack.unwrap_or_default();
     let origin = if file.inherited.is_some() { Origin::Adopted } else { Origin::Bootstrapped };
     basics::check_stack_section(&names, origin, f);

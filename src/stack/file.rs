@@ -27,7 +27,7 @@ type Texts = BTreeMap<String, String>;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(title = "etcdctl-stack stack file")]
-pub(super) struct StackFile {
+pub(super) struct RawStackFile {
     /// Shared files with defaults, as paths relative to this file, such as
     /// `["../_company.toml"]`. Their names start with `_`. Later files override earlier
     /// ones, and this file overrides all: tables are merged key by key, and lists and other

@@ -6,7 +6,7 @@ use super::{Budget, ClientTls, Compaction, PeerTls, Spread, Stack, StorageKind};
 use crate::value::repair::Repair;
 
 /// A checklist item that the stack does not meet.
-pub struct Gap {
+pub struct ChecklistGap {
     pub key: &'static str,
     /// What can go wrong with the current setting.
     pub risk: String,
@@ -15,7 +15,7 @@ pub struct Gap {
 }
 
 /// Returns the checklist items that the stack does not meet, most serious first.
-pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
+pub fn unmet_checklist_items(stack: &Stack) -> Vec<ChecklistGap> {
     let request = stack.resources.requests.get("memory");
     let limit = stack.resources.limits.get("memory");
     let memory_risk = match request.zip(limit) {
@@ -138,13 +138,13 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
     checklist
         .into_iter()
         .filter(|(is_unmet, ..)| *is_unmet)
-        .map(|(_, key, risk, remedy)| Gap { key, risk: risk.to_owned(), remedy })
+        .map(|(_, key, risk, remedy)| ChecklistGap { key, risk: risk.to_owned(), remedy })
         .collect()
 }
 
 /// Returns the settings that are risky, but right for some applications. They do not fail the check.
-pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
-    Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| Gap {
+pub(crate) fn warnings(stack: &Stack) -> Vec<ChecklistGap> {
+    Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| ChecklistGap {
         key: "etcd.auto_compaction",
         risk: "compaction is off, so old revisions fill the quota unless the application compacts them".to_owned(),
         remedy: "set it to \"1h\" unless the application runs its own compaction (as kube-apiserver does). \

@@ -8,7 +8,7 @@ use std::{collections::BTreeSet, sync::LazyLock};
 use schemars::{Schema, generate::SchemaSettings, transform::RecursiveTransform};
 use serde_json::{Map, Value};
 
-use super::file::StackFile;
+use super::file::RawStackFile;
 
 /// The stack file schema, generated on first use.
 pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
@@ -40,7 +40,7 @@ pub fn schema() -> Value {
     let schema = SchemaSettings::draft07()
         .with_transform(RecursiveTransform(simplify_for_editors))
         .into_generator()
-        .into_root_schema_for::<StackFile>()
+        .into_root_schema_for::<RawStackFile>()
         .to_value();
     crate::value::canonical::head_first(schema)
 }

@@ -12,7 +12,7 @@ use toml::{
 
 use super::{
     broken::{BOOLEAN_HELP, MalformedFile, SyntaxError},
-    file::StackFile,
+    file::RawStackFile,
     finding::{Finder, Finding},
     invisible,
     mask::{mask_parsed, mask_unparsed},
@@ -79,7 +79,7 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
 }
 
 /// Deserializes a tree that `parse_against_schema` returned, or a merge of several such trees.
-pub(super) fn to_stack_file(tree: Value) -> StackFile {
+pub(super) fn to_stack_file(tree: Value) -> RawStackFile {
     serde_json::from_value(tree).expect("the walk left out what the schema refuses")
 }
 

@@ -29,7 +29,7 @@ pub(crate) enum Applier {
 
 /// The GitOps resource that applied an object, according to the object's metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Mark {
+pub(crate) struct GitOpsResource {
     pub applier: Applier,
     /// The resource's name. `None` if Argo CD tracks objects by its default label. Helm charts set that label too, so
     /// it does not identify an Application.
@@ -48,17 +48,17 @@ impl Applier {
     }
 }
 
-impl Mark {
-    pub fn of(object: &Object) -> Option<Mark> {
+impl GitOpsResource {
+    pub fn of(object: &Object) -> Option<GitOpsResource> {
         let flux = |applier: Applier| {
             let label = |name: &str| object.label(&format!("{}/{name}", applier.group())).map(str::to_owned);
-            Some(Mark { applier, name: Some(label("name")?), namespace: label("namespace") })
+            Some(GitOpsResource { applier, name: Some(label("name")?), namespace: label("namespace") })
         };
         let argo = || {
             let tracked = object.annotation(TRACKING_ID).and_then(|id| id.split(':').next());
             let name = tracked.or_else(|| object.label(ARGO_INSTANCE)).map(str::to_owned);
-            let mark = Mark { applier: Applier::Application, name, namespace: None };
-            (mark.name.is_some() || is_written_by_argo(object)).then_some(mark)
+            let applied_by = GitOpsResource { applier: Applier::Application, name, namespace: None };
+            (applied_by.name.is_some() || is_written_by_argo(object)).then_some(applied_by)
         };
         flux(Applier::HelmRelease).or_else(|| flux(Applier::Kustomization)).or_else(argo)
     }
@@ -99,7 +99,7 @@ impl Mark {
     }
 }
 
-impl fmt::Display for Mark {
+impl fmt::Display for GitOpsResource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(name) = &self.name else { return f.write_str("an Argo CD application") };
         let namespace = self.namespace.as_ref().map(|namespace| format!("{namespace}/")).unwrap_or_default();
@@ -133,9 +133,9 @@ mod tests {
     use crate::value::object::Kind;
 
     fn still_manages(applier: Applier, name: Option<&str>, status: Value) -> bool {
-        let mark = Mark { applier, name: name.map(str::to_owned), namespace: None };
+        let applied_by = GitOpsResource { applier, name: name.map(str::to_owned), namespace: None };
         let resource = json!({ "metadata": { "name": "shop" }, "status": status });
-        mark.is_still_managed_by(&resource, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
+        applied_by.is_still_managed_by(&resource, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
     }
 
     #[test]

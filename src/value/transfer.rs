@@ -21,14 +21,14 @@ pub const SNAPSHOT_INDEX: u64 = i64::MAX.unsigned_abs();
 
 /// A signal to the pod that receives a snapshot. It is sent as an empty file, and stored next to the snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mark {
+pub enum TransferSignal {
     /// The snapshot has been uploaded completely.
     Arrived,
     /// The members have stopped.
     Stopped,
 }
 
-impl Mark {
+impl TransferSignal {
     /// Returns the Raft index with which the signal's file is uploaded.
     pub fn index(self) -> u64 {
         SNAPSHOT_INDEX - 1 - self as u64

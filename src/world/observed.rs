@@ -50,7 +50,7 @@ mod stop_hook;
 pub(crate) mod template_record;
 mod volume_record;
 
-pub use ancestry::{Ancestry, Gap};
+pub use ancestry::{Ancestry, LogGap};
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
@@ -230,7 +230,7 @@ pub struct Live {
     pub jobs: Jobs,
     /// The known gaps in the change log. Only read by `status`. Not serialized.
     #[serde(skip)]
-    pub log_gaps: Vec<Gap>,
+    pub log_gaps: Vec<LogGap>,
     /// Whether the guard has permission to list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,

@@ -1,7 +1,7 @@
 //! The draft that the fixtures of a plan start from, and the form in which a plan is saved.
 
 use etcdctl_stack::{
-    output::plan_file::{Content, Made},
+    output::plan_file::{Content, StoredPlan},
     plan::{Basis, BeforeAfter, Draft, Intent},
     world::observed::{Lookup, Target},
 };
@@ -47,7 +47,12 @@ pub fn blank() -> Draft {
 /// What a saved plan holds for this draft, if nothing was requested and no run came before.
 pub fn content(draft: &Draft) -> Content {
     let plan = finished(draft);
-    let made =
-        Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
-    Content::Plan(Box::new(made))
+    let stored = StoredPlan {
+        stack: String::new(),
+        intent: Intent::default(),
+        plan,
+        unfinished: None,
+        last_run: None,
+    };
+    Content::Plan(Box::new(stored))
 }

@@ -3,7 +3,7 @@
 use std::{fs, path::Path, process::Command, sync::Arc};
 
 use etcdctl_stack::{
-    backup::snapshot::{Confirmed, Error, Place, Saved, contents, save},
+    backup::snapshot::{Confirmed, Error, Place, SavedSnapshot, contents, save},
     clients::etcd::{self, Client, Dial, Stream},
     value::member::Contents,
 };
@@ -35,7 +35,7 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     let name = format!("shop_orders-{}-{revision}-20261121T111302Z.db", status.cluster_id);
     let file = fs::read(&saved.path).unwrap();
     let trailer: String = file[file.len() - 32..].iter().map(|byte| format!("{byte:02x}")).collect();
-    let wanted = Saved { path: dir.join(&name), bytes: file.len() as u64, sha256: trailer, revision };
+    let wanted = SavedSnapshot { path: dir.join(&name), bytes: file.len() as u64, sha256: trailer, revision };
     assert_eq!(saved, wanted);
     assert_eq!(left(&dir), [name]);
     assert!(file.len() > KEYS * VALUE);
@@ -57,7 +57,7 @@ async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
 }
 
 /// Restores a cluster from it. Unlike `status`, `restore` checks the hash.
-async fn restores(saved: &Saved, revision: i64) {
+async fn restores(saved: &SavedSnapshot, revision: i64) {
     let world = World::new();
     let etcd = world.first_member();
     let flags = [

@@ -26,7 +26,7 @@ fn start(number: usize) -> String {
 
 fn summary(outcome: Outcome) -> String {
     let report = Report { outcome, done: 9, left: Vec::new() };
-    let plan = saved("orders.toml", 100).made().expect("a plan").plan.clone();
+    let plan = saved("orders.toml", 100).stored_plan().expect("a plan").plan.clone();
     render::report_json(&report, &plan, Timestamp::UNIX_EPOCH)
         .iter()
         .map(|line| format!("{line}\n"))

@@ -10,11 +10,11 @@ use std::{
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::Limit,
     },
     plan::{Basis, Digest, Draft, Step},
-    review::comment::{Body, Part, Run, State, body},
+    review::comment::{Body, CiRun, Part, State, body},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -33,25 +33,25 @@ pub fn digest() -> String {
 }
 
 /// A plan of one step for this file, made in this second.
-pub fn saved(file: &str, made_at: i64) -> Saved {
+pub fn saved(file: &str, made_at: i64) -> PlanFile {
     let step = Step::new(format!("restart orders-0, as planned at {made_at}"), Vec::new());
     let plan = Draft { steps: vec![step], ..unchanged() };
     of(file, made_at, content(&plan))
 }
 
 /// One without changes.
-pub fn nothing(file: &str, made_at: i64) -> Saved {
+pub fn nothing(file: &str, made_at: i64) -> PlanFile {
     of(file, made_at, content(&unchanged()))
 }
 
 /// None: the file is broken.
-pub fn broken(file: &str, made_at: i64) -> Saved {
+pub fn broken(file: &str, made_at: i64) -> PlanFile {
     of(file, made_at, Content::NoPlan(vec![json!({ "severity": "error", "summary": "unknown key `nam`" })]))
 }
 
-fn of(file: &str, made_at: i64, content: Content) -> Saved {
+fn of(file: &str, made_at: i64, content: Content) -> PlanFile {
     let made_at = Timestamp::from_second(made_at).expect("a time");
-    Saved { tool_version: "0.1.0".into(), made_at, file: file.into(), content }
+    PlanFile { tool_version: "0.1.0".into(), made_at, file: file.into(), content }
 }
 
 fn unchanged() -> Draft {
@@ -59,8 +59,8 @@ fn unchanged() -> Draft {
 }
 
 /// The comment that a run about this commit writes for one plan.
-pub fn text(saved: &Saved, head: &str) -> String {
-    let run = Run {
+pub fn text(saved: &PlanFile, head: &str) -> String {
+    let run = CiRun {
         head: Some(head.to_owned()),
         base: Some(BASE.to_owned()),
         url: None,
@@ -74,7 +74,7 @@ pub fn text(saved: &Saved, head: &str) -> String {
 }
 
 /// A folder with plans, named after the last part of their files.
-pub fn dir_with_plans(plans: &[Saved]) -> TempDir {
+pub fn dir_with_plans(plans: &[PlanFile]) -> TempDir {
     let dir = tempfile::tempdir().expect("a folder");
     fs::create_dir(dir.path().join("plans")).expect("made");
     for plan in plans {

@@ -2,7 +2,7 @@
 //! is only deleted with an allowance.
 
 use etcdctl_stack::{
-    plan::{Ending, Intent, Outcome as CheckOutcome, Remedy, remedy},
+    plan::{CheckOutcome, Ending, Intent, Remedy, remedy},
     report::{Outcome, Report},
 };
 

@@ -5,7 +5,7 @@
 use etcdctl_stack::{
     desired::{Desired, desired},
     engine::{
-        execute::Stop,
+        execute::StopSignal,
         guard::{Ended, carry_out},
     },
     plan::{
@@ -122,7 +122,7 @@ impl Guard {
         world.write_a_key();
         let (desired, decision) = self.decides(world);
         if let Some(task) = &decision.task {
-            let (stop, asked_at) = (Stop::default(), self.asked_at.take());
+            let (stop, asked_at) = (StopSignal::default(), self.asked_at.take());
             let mut events = |event| {
                 if matches!(event, Event::StepStart { number, .. } if Some(number) == asked_at) {
                     stop.ask();

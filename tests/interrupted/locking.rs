@@ -5,7 +5,7 @@ use std::time::Duration;
 use etcdctl_stack::{
     desired::{Desired, desired},
     engine::{
-        execute::{Options, Stop},
+        execute::{Options, StopSignal},
         observe::Planned,
         rollback,
     },
@@ -70,8 +70,8 @@ fn apply(
         events.push(event);
     };
     let replan = async |desired: &Desired| Ok(plan_for(desired));
-    let run =
-        rollback::execute(&planned, world, &options, &Stop::default(), replan, &mut listen).now_or_never();
+    let run = rollback::execute(&planned, world, &options, &StopSignal::default(), replan, &mut listen)
+        .now_or_never();
     (run.expect("nothing kills the run").outcome, events)
 }
 

@@ -9,7 +9,7 @@ use std::{
 
 use etcdctl_stack::{
     desired::{Desired, Names, ORDINALS},
-    engine::execute::{Options, Stop, World, execute},
+    engine::execute::{Options, StopSignal, World, execute},
     plan::Plan,
     report::{Event, Report},
     value::{
@@ -360,7 +360,7 @@ impl Simulator {
             step_timeout: Duration::from_secs(120),
         };
         self.state.borrow_mut().over = false;
-        let stop = Stop::default();
+        let stop = StopSignal::default();
         let mut listen = |event| {
             let mut state = self.state.borrow_mut();
             let begins = |(step, _): &mut (usize, _)| matches!(event, Event::StepStart { number, .. } if number == *step);

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,
-    plan::{Intent, Plan, Source},
+    plan::{ChangeSource, Intent, Plan},
     value::object::Kind,
 };
 use serde_json::json;
@@ -10,9 +10,10 @@ use serde_json::json;
 use crate::space::{ClusterWide, Space, cluster, eventually, planned};
 
 /// The fields of both Services that the stack did not set.
-fn added(plan: &Plan) -> Vec<(String, Source)> {
+fn added(plan: &Plan) -> Vec<(String, ChangeSource)> {
     let services = plan.changes.iter().filter(|change| change.key.kind == Kind::Service);
-    let fields = services.flat_map(|change| &change.fields).filter(|field| field.source != Source::Stack);
+    let fields =
+        services.flat_map(|change| &change.fields).filter(|field| field.source != ChangeSource::Stack);
     fields.map(|field| (field.path.clone(), field.source)).collect()
 }
 
@@ -33,7 +34,7 @@ async fn fields_added_by_an_admission_policy_are_attributed_to_it_and_change_the
         json!({ "patchType": "ApplyConfiguration", "applyConfiguration": { "expression": expression } });
     let _policy = ClusterWide::policy(&space, "", "services", &mutation);
     // The existing Service, and the one to create.
-    let team = ("metadata.labels.team".to_owned(), Source::Admission);
+    let team = ("metadata.labels.team".to_owned(), ChangeSource::Admission);
     let both = [team.clone(), team];
     let obeyed = async || (added(&planned(&desired, &Intent::default()).await) == both).then_some(());
     eventually("the policy is obeyed", obeyed).await;

@@ -16,7 +16,7 @@ use etcdctl_stack::{
         command::Target,
     },
     world::observed::{
-        Conflict, DryRun, HelmRelease, Lookup, PartOfRelease, PreviousOwner, Rejection, journal::Run,
+        Conflict, DryRun, HelmRelease, Lookup, PartOfRelease, PreviousOwner, Rejection, journal::RunRecord,
     },
 };
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
@@ -122,7 +122,7 @@ fn guard_and_journal(text: &str) -> World {
     let mut world = World::bootstrapped();
     let obstacles = json!([{ "text": text, "is_of_access": true }, { "text": text, "is_of_access": false }]);
     world.live.guard_obstacles = Lookup::Found(serde_json::from_value(obstacles).expect("obstacles"));
-    world.journal().run = Some(Run { who: text.to_owned(), ..run(Default::default(), None) });
+    world.journal().run = Some(RunRecord { who: text.to_owned(), ..run(Default::default(), None) });
     world
 }
 

@@ -10,7 +10,7 @@ use etcdctl_stack::{
         binding::Bound,
         object::{Kind, ObjectKey},
     },
-    world::observed::{LeaseHolder, Lookup, ResolvedIntent, guard::Pause, journal::Run},
+    world::observed::{LeaseHolder, Lookup, ResolvedIntent, guard::Pause, journal::RunRecord},
 };
 use jiff::SignedDuration;
 
@@ -45,7 +45,8 @@ impl Guard {
     }
 
     fn of(mut world: World) -> Guard {
-        world.journal().run = Some(Run { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
+        world.journal().run =
+            Some(RunRecord { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
         Guard { world, waits: Waits::default() }
     }
 

@@ -9,7 +9,7 @@ use std::{
 use etcdctl_stack::{
     engine::{observe::Planned, stack_file::StackFile},
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, PlanFile, StoredPlan},
         render::{self, About, Detail, Hint, Limit, Links, PlanWithStatus, Style, View},
     },
     plan::{
@@ -87,10 +87,15 @@ impl Scene {
         leaks.check_document(&render::status(&status, &target, render::Metrics::Hidden, style), place);
         leaks.check_document(&render::clusters_html(&[(FILE, Ok(&status), None, target)], now), place);
 
-        let made =
-            Made { stack: String::new(), intent: self.intent.clone(), plan, unfinished, last_run: None };
-        let content = Content::Plan(Box::new(made));
-        let saved = Saved { tool_version: "0.1.0".into(), made_at: now, file: FILE.into(), content };
+        let stored = StoredPlan {
+            stack: String::new(),
+            intent: self.intent.clone(),
+            plan,
+            unfinished,
+            last_run: None,
+        };
+        let content = Content::Plan(Box::new(stored));
+        let saved = PlanFile { tool_version: "0.1.0".into(), made_at: now, file: FILE.into(), content };
         let plan_with_status = PlanWithStatus { saved: &saved, news: None };
         leaks.check_document(
             &render::markdown(&[plan_with_status], &Links::default(), Limit::GITHUB).text,

@@ -8,7 +8,7 @@ use std::{
 use etcdctl_stack::{
     backup::snapshot,
     desired::desired,
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::with_reconciled_journal,
     stack::parse_and_check,
     world::{
@@ -124,7 +124,7 @@ fn pvc_annotation_from_an_earlier_release_locates_previous_data_without_the_jour
 #[test]
 fn saved_plans_from_earlier_releases_load_without_losing_fields() {
     for file in releases().iter().flat_map(|release| entries(&release.join("plans"))) {
-        let read = Saved::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
+        let read = PlanFile::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
         let mut stored = json(&file);
         stored
             .as_object_mut()

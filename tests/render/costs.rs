@@ -8,7 +8,7 @@ use etcdctl_stack::{
     report::{Unfinished, unfinished},
     world::observed::{
         Journal, LeaseHolder, Live, Lookup, ResolvedIntent,
-        journal::{Replaced, Restored, Run, Source, StepCount},
+        journal::{Replaced, RestoreSource, Restored, RunRecord, StepCount},
     },
 };
 use jiff::{SignedDuration, Timestamp};
@@ -283,7 +283,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 /// What is live after a run for this plan was killed.
 fn killed(plan: &Draft, who: &str) -> Live {
     let replaced = Replaced { id: None, started: true, pvc_uid: None };
-    let run = Run {
+    let run = RunRecord {
         digest: "c04d5e77".repeat(8),
         actions: action_hashes(&plan.steps),
         who: who.to_owned(),
@@ -293,7 +293,7 @@ fn killed(plan: &Draft, who: &str) -> Live {
             ..ResolvedIntent::default()
         },
         steps: StepCount { all: 8, done: 2 },
-        ..Run::started(NOW)
+        ..RunRecord::started(NOW)
     };
     let journal = Journal { run: Some(run), ..Journal::default() };
     Live {
@@ -343,7 +343,7 @@ fn plan_does_not_resume_an_unrelated_or_finished_run() {
     let mut restoring = live.clone();
     let Lookup::Found(Journal { run: Some(run), .. }) = &mut restoring.journal else { panic!("no run") };
     run.resolved_intent.restore =
-        Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+        Some(Restored { source: RestoreSource::Survivors, instead_of: None, old_version: None });
     assert_eq!(unfinished(&finished(&world), &restoring, NOW), None);
     let mut over = live;
     if let Lookup::Found(Journal { run: Some(run), .. }) = &mut over.journal {

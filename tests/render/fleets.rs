@@ -2,7 +2,7 @@
 //! once.
 
 use etcdctl_stack::{
-    output::{plan_file::Saved, render::Limit},
+    output::{plan_file::PlanFile, render::Limit},
     plan::{Draft, WarningCode},
     review::comment::{Marker, State},
 };
@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The plan of `orders`, for another stack.
-fn of(number: usize, plan: &Draft) -> (Saved, State) {
+fn of(number: usize, plan: &Draft) -> (PlanFile, State) {
     let name = format!("{}-{number:03}", ["billing", "search", "sessions", "users"][number % 4]);
     let context = ["prod-eu", "prod-us"][number % 2];
     let text =

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     world::observed::{
         Journal, LeaseHolder,
         audit::{Audit, ChangedNames, Commit, NameList},
-        journal::{PastRun, Run, Snapshot, StepCount},
+        journal::{PastRun, RunRecord, Snapshot, StepCount},
     },
 };
 use jiff::Timestamp;
@@ -16,8 +16,8 @@ use crate::{NARROW, WIDE, fits, shows};
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 const RUNNER: &str = "ci@runner/4711.81523.3f2a-pid4026531836";
 
-pub fn run() -> Run {
-    Run {
+pub fn run() -> RunRecord {
+    RunRecord {
         digest: "c04d5e77".repeat(8),
         who: RUNNER.into(),
         tool_version: "0.2.0".into(),
@@ -29,7 +29,7 @@ pub fn run() -> Run {
             sha256: "5a".into(),
             saved_at: NOW,
         }),
-        ..Run::started(NOW)
+        ..RunRecord::started(NOW)
     }
 }
 
@@ -48,7 +48,7 @@ fn past(finished_at: Option<Timestamp>) -> PastRun {
     }
 }
 
-fn history_with(run: Option<Run>, holder: Option<&str>) -> History {
+fn history_with(run: Option<RunRecord>, holder: Option<&str>) -> History {
     let journal = Journal { run, history: vec![past(Some(NOW)), past(None)], ..Journal::default() };
     let holder = holder.map(|identity| LeaseHolder { identity: identity.to_owned(), until: NOW });
     history("orders", "etcd-orders", &journal, holder.as_ref())
@@ -78,10 +78,10 @@ fn history_lists_the_newest_run_first() {
 
 #[test]
 fn history_shows_an_unfinished_run_as_stopped_unless_it_holds_the_lock() {
-    let ended = |run: Run, holder| history_with(Some(run), holder).runs[0].ended;
+    let ended = |run: RunRecord, holder| history_with(Some(run), holder).runs[0].ended;
     assert_eq!(ended(run(), Some("ann@laptop/12")), Ended::Stopped);
     assert_eq!(ended(run(), None), Ended::Stopped);
-    assert_eq!(ended(Run { finished_at: Some(NOW), ..run() }, Some(RUNNER)), Ended::Finished);
+    assert_eq!(ended(RunRecord { finished_at: Some(NOW), ..run() }, Some(RUNNER)), Ended::Finished);
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn history_json_includes_the_outcome_of_each_run() {
 }
 
 fn audited(audit: Audit) -> History {
-    let run = Run { audit: Some(audit), snapshot: None, ..run() };
+    let run = RunRecord { audit: Some(audit), snapshot: None, ..run() };
     history("orders", "etcd-orders", &Journal { run: Some(run), ..Journal::default() }, None)
 }
 

@@ -5,12 +5,12 @@ use std::{cell::Cell, env};
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::{self, About, Detail, Limit, Links, PlanWithStatus, Unit, View},
     },
     plan::{
-        AccessChange, Blocked, Change, Check, Code, Cost, Digest, Draft, Fact, FieldChange, Foreign, Outcome,
-        Source, Step, Subject, WarningCode,
+        AccessChange, Blocked, Change, ChangeSource, Check, CheckOutcome, Code, Cost, Digest, Draft, Fact,
+        FieldChange, Foreign, Step, Subject, WarningCode,
     },
     report::Unfinished,
     review::comment::{self, Marker, Part, State},
@@ -114,7 +114,8 @@ impl Texts {
     }
 
     fn field(&self) -> FieldChange {
-        let sources = [Source::Stack, Source::Default, Source::Admission, Source::Other];
+        let sources =
+            [ChangeSource::Stack, ChangeSource::Default, ChangeSource::Admission, ChangeSource::Other];
         let source = sources[self.at.get() % sources.len()];
         let (before, after) = match self.at.get() % 3 {
             0 => (None, Some(self.value())),
@@ -209,7 +210,7 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     plan.foreign.extend((0..shape.objects).map(|_| texts.foreign()));
     let user = || AccessChange { of: Subject::User(texts.next()), verb: None, detail: vec![texts.next()] };
     plan.access.extend((0..shape.objects).map(|_| user()));
-    let outcomes = [Outcome::Pass, Outcome::Fail, Outcome::Unchecked];
+    let outcomes = [CheckOutcome::Pass, CheckOutcome::Fail, CheckOutcome::Unchecked];
     plan.checks.extend(outcomes.map(|outcome| Check {
         name: texts.next(),
         outcome,
@@ -225,11 +226,11 @@ fn plan(shape: &Shape, texts: &Texts) -> Draft {
     plan
 }
 
-fn stack(shape: &Shape, texts: &Texts) -> (Saved, State) {
+fn stack(shape: &Shape, texts: &Texts) -> (PlanFile, State) {
     let mut saved = saved(&texts.next(), plan(shape, texts));
-    if let Content::Plan(made) = &mut saved.content {
-        made.intent.replace.insert(texts.next());
-        made.unfinished = (shape.fields == 4).then(|| Unfinished {
+    if let Content::Plan(stored) = &mut saved.content {
+        stored.intent.replace.insert(texts.next());
+        stored.unfinished = (shape.fields == 4).then(|| Unfinished {
             who: texts.next(),
             started_at: "2026-11-20T17:00:00Z".parse().expect("a time"),
             digest: texts.next(),
@@ -256,13 +257,13 @@ fn stack(shape: &Shape, texts: &Texts) -> (Saved, State) {
 
 fn holds(shapes: &[Shape], texts: Vec<String>, limit: Limit) -> Result<(), TestCaseError> {
     let texts = Texts { all: texts, at: Cell::new(0) };
-    let stacks: Vec<(Saved, State)> = shapes.iter().map(|shape| stack(shape, &texts)).collect();
+    let stacks: Vec<(PlanFile, State)> = shapes.iter().map(|shape| stack(shape, &texts)).collect();
     let parts: Vec<Part<'_>> =
         stacks.iter().map(|(saved, state)| Part { saved, state, snapshots: &[] }).collect();
     let body = comment::body(&parts, &run(), "orders", limit);
     prop_assert!(limit.holds(&body.text), "{} of {limit:?}", limit.length(&body.text));
     prop_assert!(body.text.ends_with('\n'));
-    let saved: Vec<Saved> = stacks.iter().map(|(saved, _)| saved.clone()).collect();
+    let saved: Vec<PlanFile> = stacks.iter().map(|(saved, _)| saved.clone()).collect();
     is_whole(&render::plans_html(&saved, Timestamp::UNIX_EPOCH)).map_err(TestCaseError::fail)?;
     let wrong = judge(&body.text, &[RUN_URL, PLANS_URL]);
     prop_assert!(wrong.is_empty(), "{}\n{}", wrong.join("\n"), body.text);
@@ -333,11 +334,11 @@ proptest! {
     fn secret_values_appear_in_no_plan_output_format(shape in shape(), texts in vec(hostile(), 10..40), limit in limit()) {
         let texts = Texts { all: texts, at: Cell::new(0) };
         let (mut saved, state) = stack(&shape, &texts);
-        if let Content::Plan(made) = &mut saved.content {
-            made.stack = format!("[cluster]\ntoken = \"{SECRET}\"\n[etcd.extra_env]\nA = \"{SECRET}\"\n");
+        if let Content::Plan(stored) = &mut saved.content {
+            stored.stack = format!("[cluster]\ntoken = \"{SECRET}\"\n[etcd.extra_env]\nA = \"{SECRET}\"\n");
             let mut one = texts.foreign();
             (one.key.kind, one.value, one.fingerprint) = (Kind::Secret, None, SECRET.into());
-            let mut plan = Draft::clone(&made.plan);
+            let mut plan = Draft::clone(&stored.plan);
             plan.foreign.push(one);
             let about = About { file: "orders.toml", ..ABOUT };
             for style in [WIDE, NARROW] {
@@ -349,11 +350,11 @@ proptest! {
             // are not in it at all.
             let path = "spec.template.spec.containers[etcd].env[A].value".to_owned();
             let (before, after) = (Some(json!(SECRET)), Some(json!(format!("{SECRET}x"))));
-            let field = FieldChange { path, before, after, source: Source::Stack };
+            let field = FieldChange { path, before, after, source: ChangeSource::Stack };
             let container = json!({ "name": "x", "env": [{ "name": "A", "value": SECRET }] });
-            let whole = FieldChange { path: "spec.template.spec.containers[x]".into(), before: None, after: Some(container), source: Source::Admission };
+            let whole = FieldChange { path: "spec.template.spec.containers[x]".into(), before: None, after: Some(container), source: ChangeSource::Admission };
             plan.changes.iter_mut().for_each(|change| change.fields.extend([field.clone(), whole.clone()]));
-            made.plan = finished(&plan);
+            stored.plan = finished(&plan);
         }
         let plans = [PlanWithStatus { saved: &saved, news: None }];
         prop_assert!(!render::markdown(&plans, &Links::default(), limit).text.contains(SECRET));

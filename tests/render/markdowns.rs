@@ -3,15 +3,15 @@
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::{self, Limit, Links, PlanWithStatus},
     },
     plan::{
-        Action, Against, Blocked, Change, Check, Confidence, Cost, Draft, Fact, FieldChange, Foreign,
-        Outcome, Source, Step, Verb,
+        Action, Against, Blocked, Change, ChangeSource, Check, CheckOutcome, Confidence, Cost, Draft, Fact,
+        FieldChange, Foreign, Step, Verb,
     },
     report::Unfinished,
-    review::comment::{self, Body, Marker, Missing, Note, Part, Run, State, What},
+    review::comment::{self, Body, CiRun, Marker, Missing, Note, Part, State, What},
     value::object::Kind,
     world::observed::{
         FailedRead,
@@ -37,8 +37,8 @@ pub const LINKS: Links<'_> = Links {
     plans: Some(PLANS_URL),
 };
 
-pub fn run() -> Run {
-    Run {
+pub fn run() -> CiRun {
+    CiRun {
         head: LINKS.head.map(str::to_owned),
         base: LINKS.base.map(str::to_owned),
         url: LINKS.run.map(str::to_owned),
@@ -48,16 +48,16 @@ pub fn run() -> Run {
     }
 }
 
-pub fn saved(file: &str, plan: Draft) -> Saved {
+pub fn saved(file: &str, plan: Draft) -> PlanFile {
     with(file, content(&plan))
 }
 
-pub fn with(file: &str, content: Content) -> Saved {
-    Saved { tool_version: "0.1.0".into(), made_at: Timestamp::UNIX_EPOCH, file: file.into(), content }
+pub fn with(file: &str, content: Content) -> PlanFile {
+    PlanFile { tool_version: "0.1.0".into(), made_at: Timestamp::UNIX_EPOCH, file: file.into(), content }
 }
 
 /// The text of a comment, of which every one is harmless.
-pub fn body(plans: &[(Saved, State)], limit: Limit) -> Body {
+pub fn body(plans: &[(PlanFile, State)], limit: Limit) -> Body {
     let parts: Vec<Part<'_>> =
         plans.iter().map(|(saved, state)| Part { saved, state, snapshots: &[] }).collect();
     let name = if plans.len() == 1 { "orders" } else { "all" };
@@ -87,14 +87,16 @@ fn shrink() -> Draft {
         Some("6442450944".into()),
         Some("8589934592".into()),
     );
-    let team =
-        FieldChange { source: Source::Admission, ..field("metadata.labels.team", None, Some("db".into())) };
+    let team = FieldChange {
+        source: ChangeSource::Admission,
+        ..field("metadata.labels.team", None, Some("db".into()))
+    };
     plan.changes[0].fields.extend([image, quota, team]);
     let restarts = worlds::restart().steps;
     plan.steps.extend(restarts);
     plan.checks = vec![
-        Check { name: "rights".into(), outcome: Outcome::Pass, detail: "31 permissions".into() },
-        Check { name: "pod".into(), outcome: Outcome::Pass, detail: "Pod dry-run".into() },
+        Check { name: "rights".into(), outcome: CheckOutcome::Pass, detail: "31 permissions".into() },
+        Check { name: "pod".into(), outcome: CheckOutcome::Pass, detail: "Pod dry-run".into() },
     ];
     plan.foreign = vec![foreign()];
     plan
@@ -180,7 +182,7 @@ fn offline() -> Draft {
     plan
 }
 
-fn no_plan() -> Saved {
+fn no_plan() -> PlanFile {
     let finding = json!({
         "severity": "error",
         "code": "stack::unknown_key",
@@ -276,10 +278,10 @@ fn comment_table_row_lists_identical_field_summaries_only_once() {
 #[test]
 fn comment_identifies_the_run_being_resumed() {
     let mut saved = saved("my stack.toml", worlds::grow());
-    let Content::Plan(made) = &mut saved.content else { panic!("a plan") };
-    made.intent.replace.insert("orders-1".into());
-    made.intent.skip_snapshot = true;
-    made.unfinished = Some(Unfinished {
+    let Content::Plan(stored) = &mut saved.content else { panic!("a plan") };
+    stored.intent.replace.insert("orders-1".into());
+    stored.intent.skip_snapshot = true;
+    stored.unfinished = Some(Unfinished {
         who: "ci@runner/4711".into(),
         started_at: "2026-11-20T17:00:00Z".parse().expect("a time"),
         digest: "c04d".into(),
@@ -291,7 +293,7 @@ fn comment_identifies_the_run_being_resumed() {
 }
 
 /// Twenty stacks, of every kind.
-fn twenty() -> Vec<(Saved, State)> {
+fn twenty() -> Vec<(PlanFile, State)> {
     let plans = [
         shrink(),
         worlds::grow(),
@@ -300,7 +302,7 @@ fn twenty() -> Vec<(Saved, State)> {
         worlds::unchanged(),
         worlds::restart(),
     ];
-    let mut all: Vec<(Saved, State)> = (0..18)
+    let mut all: Vec<(PlanFile, State)> = (0..18)
         .map(|number: usize| {
             let mut plan = plans[number % plans.len()].clone();
             plan.stack = format!("{}-{number:02}", ["orders", "billing", "search"][number % 3]);
@@ -395,7 +397,7 @@ fn comment_table_shows_a_changed_backup_endpoint() {
 
 #[test]
 fn comment_is_not_updated_for_a_new_leader_database_size_or_base_commit() {
-    let render = |plan: &Draft, run: &Run| {
+    let render = |plan: &Draft, run: &CiRun| {
         let part =
             Part { saved: &saved("orders.toml", plan.clone()), state: &State::Planned, snapshots: &[] };
         comment::body(&[part], run, "orders", Limit::GITHUB).text
@@ -419,7 +421,7 @@ fn comment_is_not_updated_for_a_new_leader_database_size_or_base_commit() {
     let etcd = plan.etcd.as_mut().unwrap();
     etcd.leader = Some("orders-1".into());
     etcd.db_size = 777 << 20;
-    let text = render(&plan, &Run { base: Some("c0ffee0".into()), ..run() });
+    let text = render(&plan, &CiRun { base: Some("c0ffee0".into()), ..run() });
     for detail in ["orders-1", "777", "c0ffee0"] {
         assert!(text.contains(detail) && !posted[0].body.contains(detail), "{detail}: {text}");
     }

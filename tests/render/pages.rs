@@ -1,7 +1,7 @@
 //! HTML output of plans and cluster status.
 
 use etcdctl_stack::{
-    output::{plan_file::Saved, render},
+    output::{plan_file::PlanFile, render},
     report::status::{ClusterStatus, State},
     value::{command::Target, message::Message},
 };
@@ -120,7 +120,7 @@ fn html_plan_shows_the_steps_with_their_fault_tolerance_and_any_data_loss() {
     for text in ["deletes data", "can lose 1", "DELETES DATA", "<h2>Steps</h2>"] {
         assert!(page.contains(text), "no {text} in {page}");
     }
-    let all: Vec<Saved> = [worlds::create(), worlds::unchanged(), worlds::blocked(), worlds::restart()]
+    let all: Vec<PlanFile> = [worlds::create(), worlds::unchanged(), worlds::blocked(), worlds::restart()]
         .map(|plan| saved("a.toml", plan))
         .into();
     check("plans", &render::plans_html(&all, NOW));

@@ -1,7 +1,7 @@
 //! Evaluates Rego policies against plan JSON: the two policies in `deploy/policies`, and one
 //! written for Terraform plans.
 
-use etcdctl_stack::{output::plan_file::Saved, plan::Draft};
+use etcdctl_stack::{output::plan_file::PlanFile, plan::Draft};
 use regorus::{Engine, Value as Rego};
 use serde_json::{Value, json};
 
@@ -43,8 +43,8 @@ fn pruned() -> Draft {
 
 /// A stack with a local volume that hibernates under an autoscaler.
 fn emptied() -> Draft {
-    let saved = Saved::read(include_str!("../fixtures/saved/1.5.json")).expect("a saved plan");
-    Draft::clone(&saved.made().expect("its plan").plan)
+    let saved = PlanFile::read(include_str!("../fixtures/saved/1.5.json")).expect("a saved plan");
+    Draft::clone(&saved.stored_plan().expect("its plan").plan)
 }
 
 fn worlds() -> Vec<(&'static str, Draft)> {

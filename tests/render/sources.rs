@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::render::{Detail, Style, View},
-    plan::{Draft, FieldChange, Source},
+    plan::{ChangeSource, Draft, FieldChange},
 };
 use serde_json::{Value, json};
 
@@ -16,17 +16,17 @@ use crate::{
 /// A growing stack to which the cluster adds a label, a container and defaults.
 fn added() -> Draft {
     let mut plan = worlds::grow();
-    let field = |path: &str, after: Value, source: Source| FieldChange {
+    let field = |path: &str, after: Value, source: ChangeSource| FieldChange {
         source,
         ..worlds::field(path, None, Some(after))
     };
     let sidecar = json!({ "name": "proxy", "image": "registry.example.com/mesh/proxy:1.0",
         "resources": { "limits": { "memory": "64Mi" } } });
     plan.changes[0].fields.extend([
-        field("metadata.labels.costs", json!("42"), Source::Admission),
-        field("spec.revisionHistoryLimit", json!(10), Source::Default),
-        field("spec.template.spec.containers[proxy]", sidecar, Source::Admission),
-        field("spec.template.spec.dnsPolicy", json!("ClusterFirst"), Source::Default),
+        field("metadata.labels.costs", json!("42"), ChangeSource::Admission),
+        field("spec.revisionHistoryLimit", json!(10), ChangeSource::Default),
+        field("spec.template.spec.containers[proxy]", sidecar, ChangeSource::Admission),
+        field("spec.template.spec.dnsPolicy", json!("ClusterFirst"), ChangeSource::Default),
     ]);
     plan.unchanged.clear();
     plan

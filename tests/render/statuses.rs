@@ -16,7 +16,7 @@ use etcdctl_stack::{
     world::observed::{
         EtcdState, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, PodProblem,
         Target as ClusterTarget, each_once,
-        journal::{Ending, Journal, Run},
+        journal::{Ending, Journal, RunRecord},
     },
 };
 use jiff::{SignedDuration, Timestamp};
@@ -469,7 +469,7 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
         (status.state, status.cluster_id, status.problems.texts(), status.next),
         (State::Unhealthy, Some(CLUSTER), vec!["it has no pods".to_owned()], Some(Next::Plan))
     );
-    let mut run = Run { finished_at: Some(NOW), ..crate::histories::run() };
+    let mut run = RunRecord { finished_at: Some(NOW), ..crate::histories::run() };
     run.resolved_intent.end = Some(Ending::Destroy);
     observed.live.journal = Lookup::Found(Journal { run: Some(run), ..Journal::default() });
     assert!(self::status_of(&observed).problems[0].text().starts_with("it was destroyed by"));

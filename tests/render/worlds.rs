@@ -2,8 +2,8 @@
 
 use etcdctl_stack::{
     plan::{
-        Action, BeforeAfter, Blocked, Change, Check, Code, Confidence, Cost, Digest, Draft, Etcd,
-        FieldChange, Outcome, Source, Step, Tally, Verb, WarningCode,
+        Action, BeforeAfter, Blocked, Change, ChangeSource, Check, CheckOutcome, Code, Confidence, Cost,
+        Digest, Draft, Etcd, FieldChange, Step, Tally, Verb, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -56,17 +56,21 @@ pub fn create() -> Draft {
             step("promote orders-2 once it is connected and has caught up", Some(3)),
         ],
         checks: vec![
-            check("rights", Outcome::Pass, "31 permissions"),
-            check("storage_class", Outcome::Pass, "StorageClass fast-ssd (expandable, WaitForFirstConsumer)"),
-            check("nodes", Outcome::Unchecked, "not allowed to list nodes"),
+            check("rights", CheckOutcome::Pass, "31 permissions"),
+            check(
+                "storage_class",
+                CheckOutcome::Pass,
+                "StorageClass fast-ssd (expandable, WaitForFirstConsumer)",
+            ),
+            check("nodes", CheckOutcome::Unchecked, "not allowed to list nodes"),
             check(
                 "pod",
-                Outcome::Unchecked,
+                CheckOutcome::Unchecked,
                 "the namespace does not exist yet; this is checked again once it has been created",
             ),
             check(
                 "claim",
-                Outcome::Unchecked,
+                CheckOutcome::Unchecked,
                 "the namespace does not exist yet; this is checked again once it has been created",
             ),
         ],
@@ -299,10 +303,10 @@ pub fn made(key: ObjectKey, after: Value) -> Change {
 }
 
 pub fn field(path: &str, before: Option<Value>, after: Option<Value>) -> FieldChange {
-    FieldChange { path: path.into(), before, after, source: Source::Stack }
+    FieldChange { path: path.into(), before, after, source: ChangeSource::Stack }
 }
 
-fn check(name: &str, outcome: Outcome, detail: &str) -> Check {
+fn check(name: &str, outcome: CheckOutcome, detail: &str) -> Check {
     Check { name: name.into(), outcome, detail: detail.into() }
 }
 

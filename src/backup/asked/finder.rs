@@ -34,7 +34,7 @@ use crate::{
     },
     world::{
         observed::{KnownSnapshot, Snapshots},
-        rules::backup_choice::{Judge, OwnClusters},
+        rules::backup_choice::{BackupAssessment, OwnClusters},
     },
 };
 
@@ -245,8 +245,8 @@ impl<'a> Finder<'a> {
         let rescued = self.rescued?;
         let catalog =
             Store::in_bucket(self.stack)?.catalog_for_restore(Catalog::restore_candidates).await.ok()?;
-        let judge = Judge::with_journal_facts(&catalog.known, None, Some(rescued));
-        let chosen = judge.chosen()?;
+        let assessment = BackupAssessment::with_journal_facts(&catalog.known, None, Some(rescued));
+        let chosen = assessment.chosen()?;
         if catalog.end().is_err() { chosen.path.parse().ok() } else { None }
     }
 
@@ -339,8 +339,8 @@ impl<'a> Finder<'a> {
         if let Some(other) = catalog.describe_other_install(&latest) {
             self.notes.push(WarningCode::SnapshotsOfOtherInstall.warning(other));
         }
-        let judge = Judge::of(&catalog.known);
-        let newer_logs = judge
+        let assessment = BackupAssessment::of(&catalog.known);
+        let newer_logs = assessment
             .candidates_not_contained_in(&latest.path)
             .into_iter()
             .filter(|backup| point.is_none() && backup.is_change_log_end());

@@ -20,7 +20,7 @@ use crate::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
             ancestry::{Choice, KnownTimeline, Moment},
         },
-        rules::backup_choice::{Judge, Lineage, OwnClusters, snapshot_base_name},
+        rules::backup_choice::{BackupAssessment, Lineage, OwnClusters, snapshot_base_name},
     },
 };
 
@@ -30,7 +30,7 @@ pub struct Catalog {
     pub snapshots: Vec<StoredSnapshot>,
     /// Sorted by end time, newest first.
     pub timelines: Vec<Timeline>,
-    /// The snapshots and timelines, converted for `Judge`. Each timeline keeps the index that it has in `timelines`.
+    /// The snapshots and timelines, converted for `BackupAssessment`. Each timeline keeps the index that it has in `timelines`.
     pub known: Snapshots,
     /// A message for each file that looks like a backup of the stack, but is not listed.
     pub skipped: Vec<String>,
@@ -135,7 +135,7 @@ impl Catalog {
     }
 
     /// Updates the backups in `known`: adds the end of each restorable timeline, and removes unreadable snapshots. If
-    /// `Judge` then picks the end of a timeline, that backup's path is shortened to `@end`.
+    /// `BackupAssessment` then picks the end of a timeline, that backup's path is shortened to `@end`.
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
             let Some(bytes) = timeline.bases.first().map(StoredSnapshot::restored_bytes) else { continue };
@@ -150,10 +150,11 @@ impl Catalog {
         let unreadable_reason = |backup: &KnownSnapshot| {
             unreadable.iter().find(|snapshot| snapshot.path == Path::new(&backup.path))?.unreadable.clone()
         };
-        self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason).map(Into::into);
+        self.known.unread =
+            BackupAssessment::of(&self.known).choices.iter().find_map(unreadable_reason).map(Into::into);
         self.known.found.retain(|backup| unreadable_reason(backup).is_none());
         let Some(chosen) =
-            Judge::of(&self.known).chosen().filter(|backup| backup.is_change_log_end()).cloned()
+            BackupAssessment::of(&self.known).chosen().filter(|backup| backup.is_change_log_end()).cloned()
         else {
             return;
         };
@@ -165,26 +166,26 @@ impl Catalog {
 
     /// Resolves `@end` to the backup that has every write. Returns its base snapshot and the backup itself.
     pub fn end(&self) -> Result<(&StoredSnapshot, KnownSnapshot), Error> {
-        let judge = Judge::of(&self.known);
-        if self.timelines.is_empty() || judge.choices.is_empty() {
+        let assessment = BackupAssessment::of(&self.known);
+        if self.timelines.is_empty() || assessment.choices.is_empty() {
             return Err(self.not_covered_error(&[], Point::End, Timestamp::MAX));
         }
-        let base = |backup: &KnownSnapshot| match self.timelines.get(judge.locate(&backup.path)?.0) {
+        let base = |backup: &KnownSnapshot| match self.timelines.get(assessment.locate(&backup.path)?.0) {
             Some(timeline) => self.base_for(timeline, Point::Revision(backup.revision)),
             None => self
                 .snapshots
                 .iter()
                 .find(|snapshot| backup.path.starts_with(&*snapshot.path.to_string_lossy())),
         };
-        judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
+        assessment.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
             // The catalog was listed, so the reason suggests no command.
-            let why = judge.why_user_must_choose().unwrap_or_default().text();
+            let why = assessment.why_user_must_choose().unwrap_or_default().text();
             Error::Undecided {
                 what: format!("`@end` is ambiguous: {why}"),
-                choices: judge
+                choices: assessment
                     .choices
                     .iter()
-                    .map(|backup| (backup.path.clone(), judge.describe(backup)))
+                    .map(|backup| (backup.path.clone(), assessment.describe(backup)))
                     .collect(),
             }
         })
@@ -195,16 +196,16 @@ impl Catalog {
     /// Fails if the user has to choose. This happens if no verified snapshot contains the writes of all the others, if
     /// all verified snapshots were abandoned, or if a newer snapshot is unreadable.
     pub fn resolve_latest(&self) -> Result<Option<KnownSnapshot>, Error> {
-        let judge = Judge::of(&self.known);
-        let Latest { mut heads, is_given_up } = self.latest_candidates(&judge);
+        let assessment = BackupAssessment::of(&self.known);
+        let Latest { mut heads, is_given_up } = self.latest_candidates(&assessment);
         let unreadable = self
             .snapshots
             .iter()
             .take_while(|snapshot| snapshot.proven_at.is_none())
             .find_map(|snapshot| snapshot.unreadable.as_deref());
-        let rivals = judge.rival_installs_reason(&heads);
+        let rivals = assessment.rival_installs_reason(&heads);
         let doubt = match &heads[..] {
-            [only] if is_given_up && Some(only) != judge.source.as_ref() => {
+            [only] if is_given_up && Some(only) != assessment.source.as_ref() => {
                 Some("a restore or recovery replaced the stack's data after the newest snapshot was saved")
             }
             [_, _, ..] => Some(rivals.as_deref().unwrap_or("no single snapshot contains every write")),
@@ -228,21 +229,21 @@ impl Catalog {
         })
     }
 
-    fn latest_candidates(&self, judge: &Judge<'_>) -> Latest {
+    fn latest_candidates(&self, assessment: &BackupAssessment<'_>) -> Latest {
         let proven = self.snapshots.iter().filter(|snapshot| snapshot.proven_at.is_some());
         let proven: BTreeSet<&str> = proven.filter_map(|snapshot| snapshot.path.to_str()).collect();
         let is_proven = |snapshot: &KnownSnapshot| proven.contains(snapshot.path.as_str());
-        let mut heads = judge.heads(|index, snapshot| !judge.abandoned[index] && is_proven(snapshot));
+        let mut heads =
+            assessment.heads(|index, snapshot| !assessment.abandoned[index] && is_proven(snapshot));
         let is_given_up = heads.is_empty();
         if is_given_up {
-            heads = judge.heads(|_, snapshot| is_proven(snapshot));
+            heads = assessment.heads(|_, snapshot| is_proven(snapshot));
         }
         // If the history has branched, the newest snapshot's branch can be unknown. That snapshot is then missing from
         // `heads`, but must still be offered to the user.
-        let newest =
-            self.known.found.iter().find(|snapshot| {
-                is_proven(snapshot) && (is_given_up || !judge.is_backup_abandoned(snapshot))
-            });
+        let newest = self.known.found.iter().find(|snapshot| {
+            is_proven(snapshot) && (is_given_up || !assessment.is_backup_abandoned(snapshot))
+        });
         if let Some(snapshot) = newest
             && snapshot.revision > EMPTY_REVISION
             && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
@@ -254,15 +255,15 @@ impl Catalog {
 
     /// Returns the path and a description of each snapshot that `latest` could mean.
     pub fn describe_latest_candidates(&self) -> Vec<(String, String)> {
-        let heads = self.latest_candidates(&Judge::of(&self.known)).heads;
+        let heads = self.latest_candidates(&BackupAssessment::of(&self.known)).heads;
         heads.iter().map(|head| (head.path.clone(), format!("cluster {}: {head}", head.cluster_id))).collect()
     }
 
     /// Returns the snapshots that `latest`, `@end` and the advice on restoring depend on.
     pub fn restore_candidates(&self) -> Vec<PathBuf> {
-        let judge = Judge::of(&self.known);
-        let latest = self.latest_candidates(&judge).heads;
-        let snapshots = latest.iter().chain(&judge.choices).map(|backup| {
+        let assessment = BackupAssessment::of(&self.known);
+        let latest = self.latest_candidates(&assessment).heads;
+        let snapshots = latest.iter().chain(&assessment.choices).map(|backup| {
             PathBuf::from(split_url_and_revision(&backup.path).map_or(&*backup.path, |(base, _)| base))
         });
         let bases = self.timelines.iter().flat_map(|timeline| {
@@ -334,7 +335,7 @@ impl Catalog {
 
     /// Whether the stack was restored from this snapshot, and has no backup of its own yet.
     pub fn is_last_restored(&self, snapshot: &StoredSnapshot) -> bool {
-        let source = Judge::of(&self.known).source;
+        let source = BackupAssessment::of(&self.known).source;
         // The source may be a restore point, which is written `SNAPSHOT@REVISION`.
         source.is_some_and(|source| {
             let base = split_url_and_revision(&source.path).map_or(&*source.path, |(base, _)| base);

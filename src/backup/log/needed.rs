@@ -6,7 +6,9 @@ use super::{
     catalog::{Catalog, name},
     retention::{newest_proven, oldest_needed_snapshot},
 };
-use crate::{backup::snapshot::StoredSnapshot, value::install::Install, world::rules::backup_choice::Judge};
+use crate::{
+    backup::snapshot::StoredSnapshot, value::install::Install, world::rules::backup_choice::BackupAssessment,
+};
 
 /// Why a snapshot must not be deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +82,8 @@ impl Deleter<'_> {
             return Some(Needed::ByChangeLog);
         }
         let end = catalog.known.ancestry.timelines[index].typed.as_ref();
-        let is_candidate = Judge::of(&catalog.known).choices.iter().any(|backup| Some(&backup.path) == end);
+        let is_candidate =
+            BackupAssessment::of(&catalog.known).choices.iter().any(|backup| Some(&backup.path) == end);
         (is_candidate && timeline.bases.iter().all(is_snapshot)).then_some(Needed::OnlyBase)
     }
 }

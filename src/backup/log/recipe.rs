@@ -28,7 +28,7 @@ use crate::{
         message::{Message, message},
         point::{Point, format_utc_seconds},
     },
-    world::rules::backup_choice::Judge,
+    world::rules::backup_choice::BackupAssessment,
 };
 
 /// How many segments are read ahead.
@@ -83,18 +83,21 @@ impl Log<'_> {
             On::Snapshot(base) => among = catalog.timelines_with_base(&base.to_string()),
             _ if point == Point::End => {
                 let (base, end) = catalog.end()?;
-                let judge = Judge::of(&catalog.known);
+                let assessment = BackupAssessment::of(&catalog.known);
                 let what = if end.is_change_log_end() {
                     describe_end((end.revision, end.saved_at))
                 } else {
                     format!(
                         "the change log does not have the newest data, so `@end` is {}",
-                        judge.describe(&end)
+                        assessment.describe(&end)
                     )
                 };
                 let mut notes = vec![PointNote::Resolved(what)];
                 notes.extend(
-                    judge.describe_unrestorable_timelines().into_iter().map(PointNote::UnrestorableTimeline),
+                    assessment
+                        .describe_unrestorable_timelines()
+                        .into_iter()
+                        .map(PointNote::UnrestorableTimeline),
                 );
                 return Ok(Found { base: address(base)?, revision: end.revision, notes });
             }

@@ -6,7 +6,7 @@
 use super::{Error, catalog::Catalog, timeline::Timeline};
 use crate::{
     value::{member::Id, point::Point},
-    world::rules::backup_choice::Judge,
+    world::rules::backup_choice::BackupAssessment,
 };
 
 impl Catalog {
@@ -14,10 +14,13 @@ impl Catalog {
     /// the user has abandoned the other cluster, returns a remark instead of failing.
     pub fn require_unambiguous_revision(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
         let point = Point::Revision(revision);
-        let judge = Judge::with_journal_facts(&self.known, Some(cluster), None);
+        let assessment = BackupAssessment::with_journal_facts(&self.known, Some(cluster), None);
         let all = self.distinct_timelines_covering(&Vec::from_iter(&self.timelines), point);
         let is_given_up = |timeline: &&Timeline| {
-            judge.lineage.named(&timeline.name.to_string()).is_some_and(|index| judge.abandoned[index])
+            assessment
+                .lineage
+                .named(&timeline.name.to_string())
+                .is_some_and(|index| assessment.abandoned[index])
         };
         let (given_up, mut open): (Vec<&Timeline>, Vec<&Timeline>) =
             all.iter().copied().partition(is_given_up);

@@ -7,7 +7,7 @@ use tokio::{
     sync::oneshot,
 };
 
-use super::{BUFFER, Error, Place, Saved, Verified, create_partial_file, write_and_persist};
+use super::{BUFFER, Error, Place, SavedSnapshot, Verified, create_partial_file, write_and_persist};
 use crate::{
     clients::etcd::{self, Client},
     value::member::Status,
@@ -15,7 +15,7 @@ use crate::{
 
 /// A saved snapshot that may also have been sent to a pod.
 pub(crate) struct SavedAndSent {
-    pub saved: Saved,
+    pub saved: SavedSnapshot,
     /// Whether the pod received the whole snapshot.
     pub is_sent: bool,
 }
@@ -40,7 +40,7 @@ pub(crate) async fn save_and_send(
     let (written, is_sent) =
         tokio::join!(write_and_persist(file, tee_into_pipe(snapshot, pipe, sending_ended), &path), send);
     let Verified { bytes, sha256 } = written?;
-    Ok(SavedAndSent { saved: Saved { path, bytes, sha256, revision }, is_sent })
+    Ok(SavedAndSent { saved: SavedSnapshot { path, bytes, sha256, revision }, is_sent })
 }
 
 /// Passes the stream through unchanged, and also writes each piece to `pipe` until the pipe's reader stops.

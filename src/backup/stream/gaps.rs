@@ -8,12 +8,12 @@ use std::{
 use tokio::time::sleep;
 
 use super::{SECOND, Streamer};
-use crate::world::observed::ancestry::Gap;
+use crate::world::observed::ancestry::LogGap;
 
 impl Streamer<'_> {
     /// Keeps `gaps` up to date. A gap ends where a timeline begins, so the bucket is only listed when the streamer's
     /// timeline changes, and then until that timeline has been uploaded.
-    pub(super) async fn track_gaps(&self, gaps: &Mutex<Vec<Gap>>) -> Infallible {
+    pub(super) async fn track_gaps(&self, gaps: &Mutex<Vec<LogGap>>) -> Infallible {
         let mut last_listed = None;
         loop {
             sleep(SECOND).await;

@@ -30,7 +30,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::{
-        plan_file::Made,
+        plan_file::StoredPlan,
         render::{self, About, Detail, View},
     },
     plan::{Caller, destination::Database},
@@ -101,7 +101,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
 
 async fn apply_stack_file(
     loaded: StackFile,
-    saved: Option<Made>,
+    saved: Option<StoredPlan>,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
@@ -117,7 +117,7 @@ async fn apply_stack_file(
 
 async fn plan_and_apply(
     loaded: StackFile,
-    saved: Option<Made>,
+    saved: Option<StoredPlan>,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
@@ -135,7 +135,7 @@ async fn plan_and_apply(
     let dir = arguments.how.snapshot_dir.as_deref();
     snapshot_dir::choose_snapshot_dir(dir).iter().for_each(|dir| scratch::delete_abandoned(dir));
     let Resolved { intent, warnings, mut listed } = match &saved {
-        Some(made) => Resolved { intent: made.intent.clone(), ..Resolved::default() },
+        Some(stored) => Resolved { intent: stored.intent.clone(), ..Resolved::default() },
         None => snapshots::resolve_restore(&arguments.intents, &loaded, dir, Some(global), output)
             .await
             .map_err(|error| snapshots::report_backup_not_found(&error, output))?,

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, time::Duration};
 use serde_json::json;
 
 use crate::{
-    backup::{Failure, Source, Stored, Taken, Work, snapshot, store::Location},
+    backup::{BackupFailure, BackupSource, Stored, Taken, Work, snapshot, store::Location},
     cli::{
         arguments::{
             Backup, Drill, Global, SnapshotDirOption,
@@ -107,7 +107,7 @@ async fn run_drill(
     let local_sha256 = if let Location::Local(path) = &location
         && !snapshot::is_encrypted(path)
     {
-        Some(snapshot::sha256(path).map_err(|error| report_failure(&Failure::Damaged(error), output))?)
+        Some(snapshot::sha256(path).map_err(|error| report_failure(&BackupFailure::Damaged(error), output))?)
     } else {
         None
     };
@@ -117,7 +117,7 @@ async fn run_drill(
         runner.run(async |work| work.drill(location, local_sha256).await).await?;
     if let Some((file, proven_at)) = finder.unpacked_from.zip(proven_at) {
         snapshot::record_proof(&file, &sha256, proven_at)
-            .map_err(|reason| report_failure(&Failure::ProofNotWritten { file, reason }, output))?;
+            .map_err(|reason| report_failure(&BackupFailure::ProofNotWritten { file, reason }, output))?;
     }
     if arguments.how.json {
         let value =
@@ -184,14 +184,14 @@ impl<'a> InterruptibleWork<'a> {
         global: &Global,
         output: &'a Output,
     ) -> Self {
-        let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
+        let source = BackupSource { reader: cluster.reader(), writer: cluster.writer(), desired };
         let work = Work::new(source, global.connection.clock.clone(), step_timeout);
         InterruptibleWork { work, signals: Signals::listen(), output }
     }
 
     async fn run<T>(
         &mut self,
-        operation: impl AsyncFnOnce(&mut Work<'a>) -> Result<T, Failure>,
+        operation: impl AsyncFnOnce(&mut Work<'a>) -> Result<T, BackupFailure>,
     ) -> Result<T, Exit> {
         let InterruptibleWork { work, signals, output } = self;
         let signal = tokio::select! {
@@ -205,6 +205,6 @@ impl<'a> InterruptibleWork<'a> {
     }
 }
 
-fn report_failure(failure: &Failure, output: &Output) -> Exit {
+fn report_failure(failure: &BackupFailure, output: &Output) -> Exit {
     output.error(failure.message(), failure.help())
 }

@@ -39,7 +39,7 @@ use crate::{
             Lookup,
             ancestry::{KnownTimeline, Origin},
         },
-        rules::backup_choice::{Judge, OwnClusters},
+        rules::backup_choice::{BackupAssessment, OwnClusters},
     },
 };
 
@@ -87,7 +87,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let own = cluster::own_clusters(&loaded, global).await;
     let row = |snapshot| SnapshotRow::new(snapshot, own.found(), reasons.next());
     let all = Vec::from_iter(snapshots.iter().map(row));
-    let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
+    let judged = timelines.iter().zip(&known.ancestry.timelines).zip(BackupAssessment::of(&known).abandoned);
     let timelines: Vec<TimelineSummary> = judged
         .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
         .collect();

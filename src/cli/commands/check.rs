@@ -17,7 +17,7 @@ use crate::{
     output::render,
     stack::{
         self, Stack,
-        production::{self, Gap},
+        production::{self, ChecklistGap},
     },
     value::message::escaped,
 };
@@ -63,7 +63,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                     let warnings = production::warnings(&read.checked.stack);
                     findings.extend(warnings.into_iter().map(|gap| ("stack::risky_in_production", gap)));
                 }
-                for (code, Gap { key, risk, remedy }) in findings {
+                for (code, ChecklistGap { key, risk, remedy }) in findings {
                     let what = format!("`{key}`: {risk}");
                     verdict += &format!(
                         "\n{}\n{}",

@@ -13,9 +13,9 @@ use crate::{
         terminal::output::Output,
     },
     clients::input,
-    output::{plan_file::Saved, render::Limit},
+    output::{plan_file::PlanFile, render::Limit},
     review::{
-        comment::{Body, Followed, Marker, Missing, Part, Run, State, UnreadableEvents, body},
+        comment::{Body, CiRun, Followed, Marker, Missing, Part, State, UnreadableEvents, body},
         forge::{Error, Forge},
     },
     value::{limit::EVENTS, message::message},
@@ -76,8 +76,8 @@ async fn is_read_only_token_error(error: &Error, job: &CiJob, forge: &Forge) -> 
 }
 
 /// Describes the current CI run. Flags override the job's environment. `Task::render_comment_body` sets `started_at`.
-fn ci_run(arguments: &Arguments, job: &CiJob) -> Run {
-    Run {
+fn ci_run(arguments: &Arguments, job: &CiJob) -> CiRun {
+    CiRun {
         head: arguments.head.clone().or_else(|| job.head.clone()),
         base: arguments.base.clone().or_else(|| job.base.clone()),
         url: arguments.run_url.clone().or_else(|| job.run_url.clone()),
@@ -108,8 +108,8 @@ impl Progress {
 /// The fixed inputs for rendering the comments. `Progress` holds the inputs that change during an apply.
 struct Task<'a> {
     arguments: &'a Arguments,
-    plans: Vec<Saved>,
-    run: Run,
+    plans: Vec<PlanFile>,
+    run: CiRun,
     output: &'a Output,
 }
 
@@ -184,14 +184,14 @@ impl Task<'_> {
 
     fn render_comment_body(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Body {
         let started_at = parts.iter().map(|part| part.saved.made_at).min().unwrap_or_default();
-        body(parts, &Run { started_at, ..self.run.clone() }, name, limit)
+        body(parts, &CiRun { started_at, ..self.run.clone() }, name, limit)
     }
 
     fn wanted_comment(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
         let Body { text, .. } = self.render_comment_body(parts, name, limit);
         let marker = Marker::read(&text)?;
         let is_worth_posting = parts.iter().any(|part| match part.state {
-            State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
+            State::Planned => part.saved.stored_plan().is_none_or(|stored| !stored.plan.is_empty()),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
         });

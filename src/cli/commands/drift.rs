@@ -37,9 +37,10 @@ pub async fn drift(
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
     contexts::report_errors(failed, output);
     let found = all.into_iter().map(|found| {
-        found.unwrap_or_else(|error| Outcome::Unknown(error_diagnostics(&error.message(), error.help())))
+        found.unwrap_or_else(|error| DriftOutcome::Unknown(error_diagnostics(&error.message(), error.help())))
     });
-    let mut all: Vec<(String, Outcome)> = entries.iter().map(|entry| entry.found.name()).zip(found).collect();
+    let mut all: Vec<(String, DriftOutcome)> =
+        entries.iter().map(|entry| entry.found.name()).zip(found).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
     let exit = all.iter().map(|(_, found)| exit_code(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
@@ -48,8 +49,8 @@ pub async fn drift(
         format!("{value:#}\n")
     } else {
         let shown = all.iter().filter_map(|(_, found)| match found {
-            Outcome::Compared(found) => Some(found),
-            Outcome::Unknown(_) => None,
+            DriftOutcome::Compared(found) => Some(found),
+            DriftOutcome::Unknown(_) => None,
         });
         shown
             .map(|found| render::drift(&found.stack, &found.since, &found.drift, output.stdout_style))
@@ -58,7 +59,7 @@ pub async fn drift(
     Ok(exit.worse(output.print_result(&text)))
 }
 
-enum Outcome {
+enum DriftOutcome {
     Compared(Box<StackDrift>),
     /// The drift could not be determined. Holds a JSON array of diagnostics.
     Unknown(Value),
@@ -74,14 +75,18 @@ struct StackDrift {
 ///
 /// If the stack file or the journal is unusable, the error is printed and the result holds its JSON diagnostics.
 /// Kubernetes errors are left for the caller to report.
-async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result<Outcome, kubernetes::Error> {
+async fn detect_drift(
+    entry: &Entry,
+    look: &Look<'_>,
+    output: &Output,
+) -> Result<DriftOutcome, kubernetes::Error> {
     let loaded = match &entry.loaded {
         Ok(loaded) => loaded,
-        Err(findings) => return Ok(Outcome::Unknown(json!(findings))),
+        Err(findings) => return Ok(DriftOutcome::Unknown(json!(findings))),
     };
     let report_unknown = |reason: &str, help: Message| {
         output.error(format!("{}: {reason}", loaded.file), Some(help.clone()));
-        Ok(Outcome::Unknown(error_diagnostics(&reason.into(), Some(help))))
+        Ok(DriftOutcome::Unknown(error_diagnostics(&reason.into(), Some(help))))
     };
     let reader = look.cluster_for(loaded).await?.reader();
     // This result is shared by all stacks in a context, so an unreachable API server only times out once.
@@ -92,7 +97,7 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
     };
     if since.destroyed {
         let found = StackDrift { stack: loaded.names().stack, since, drift: Drift::default() };
-        return Ok(Outcome::Compared(Box::new(found)));
+        return Ok(DriftOutcome::Compared(Box::new(found)));
     }
     let applied = match applied_stack_file(loaded, &since) {
         Ok(applied) => applied,
@@ -111,7 +116,7 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
         renewals: plan::due_renewals(&gathered.desired, &gathered.observed.live, now),
         ..plan::drift(&gathered.desired, &gathered.observed, since.finished_at)
     };
-    Ok(Outcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
+    Ok(DriftOutcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 
 fn error_diagnostics(reason: &Message, help: Option<Message>) -> Value {
@@ -129,19 +134,19 @@ fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile
     }
 }
 
-fn exit_code(found: &Outcome) -> Exit {
+fn exit_code(found: &DriftOutcome) -> Exit {
     match found {
-        Outcome::Compared(found) if !found.drift.failed_reads.is_empty() => Exit::Error,
-        Outcome::Compared(found) if found.drift.is_none() => Exit::Success,
-        Outcome::Compared(_) => Exit::Changes,
-        Outcome::Unknown(_) => Exit::Error,
+        DriftOutcome::Compared(found) if !found.drift.failed_reads.is_empty() => Exit::Error,
+        DriftOutcome::Compared(found) if found.drift.is_none() => Exit::Success,
+        DriftOutcome::Compared(_) => Exit::Changes,
+        DriftOutcome::Unknown(_) => Exit::Error,
     }
 }
 
-fn outcome_to_json((file, found): &(String, Outcome)) -> Value {
+fn outcome_to_json((file, found): &(String, DriftOutcome)) -> Value {
     match found {
-        Outcome::Compared(found) => render::drift_json(file, &found.stack, &found.since, &found.drift),
-        Outcome::Unknown(findings) => {
+        DriftOutcome::Compared(found) => render::drift_json(file, &found.stack, &found.since, &found.drift),
+        DriftOutcome::Unknown(findings) => {
             render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice))
         }
     }

@@ -15,7 +15,7 @@ use reporting::Audience;
 
 use crate::{
     backup::{
-        Failure, Members, Reported,
+        BackupFailure, Members, Reported,
         bucket::outlast_outages,
         in_pod,
         log::retention::Retention,
@@ -92,7 +92,7 @@ pub fn main() -> ExitCode {
 /// Runs a one-shot command and returns what it stored or built. `main` handles `Stream` separately.
 async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
     let say = |text: &str| output.say(text);
-    let failed = |failure: Failure| {
+    let failed = |failure: BackupFailure| {
         let exit = output.error(failure.message(), None);
         if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
@@ -163,7 +163,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             // Let the upload's last progress line be logged now. After an error, it would be taken for part of the error.
             tokio::task::yield_now().await;
             // The process that creates a pod reads the error from the end of the log instead.
-            if let Err(Failure::PvcFull(_, kept)) = &stored
+            if let Err(BackupFailure::PvcFull(_, kept)) = &stored
                 && !of.report
             {
                 reporting::report_to_status(&BackupProblem::PvcFull(kept.clone()), output);

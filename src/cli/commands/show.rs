@@ -11,7 +11,7 @@ use crate::{
         terminal::{commands, output::Output},
     },
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::{self, About, Detail, Hint, View},
     },
     plan::Allowances,
@@ -36,15 +36,15 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
     Ok(output.print_result(&text))
 }
 
-fn as_text(saved: &Saved, target: &Target, verbose: u8, output: &Output) -> String {
+fn as_text(saved: &PlanFile, target: &Target, verbose: u8, output: &Output) -> String {
     let style = output.stdout_style;
-    let Saved { tool_version, made_at, file, content } = saved;
+    let PlanFile { tool_version, made_at, file, content } = saved;
     let made_at = render::when(*made_at);
     let allowances = Allowances::default();
     match content {
-        Content::Plan(made) => {
+        Content::Plan(stored) => {
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");
-            let about = About { file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
+            let about = About { file, permissions: &allowances, unfinished: stored.unfinished.as_ref() };
             let hint = (!crate::cli::is_automated()).then_some(Hint::Saved { target });
             let view = View {
                 about,
@@ -53,7 +53,7 @@ fn as_text(saved: &Saved, target: &Target, verbose: u8, output: &Output) -> Stri
                 hint,
                 shared_warnings: &[],
             };
-            format!("{}\n\n{}", style.wrap("", 0, line), render::plan(&made.plan, view, style))
+            format!("{}\n\n{}", style.wrap("", 0, line), render::plan(&stored.plan, view, style))
         }
         Content::NoPlan(diagnostics) => {
             let line = format!("{file} could not be planned at {made_at}:");
@@ -70,15 +70,15 @@ fn as_text(saved: &Saved, target: &Target, verbose: u8, output: &Output) -> Stri
 }
 
 /// Renders a saved plan like `plan --json`, but without the allowances that were passed to `plan`.
-fn as_json(saved: &Saved) -> Value {
-    let made = match &saved.content {
-        Content::Plan(made) => made,
+fn as_json(saved: &PlanFile) -> Value {
+    let stored = match &saved.content {
+        Content::Plan(stored) => stored,
         Content::NoPlan(diagnostics) => return render::json_without_plan(&saved.file, diagnostics),
     };
     let allowances = Allowances::default();
-    let about = About { file: &saved.file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
-    match parse_stored(&saved.file, &made.stack) {
-        Ok(checked) => document::json(&made.plan, about, &made.stack, &checked, saved.made_at),
-        Err(_) => render::json(&made.plan, about),
+    let about = About { file: &saved.file, permissions: &allowances, unfinished: stored.unfinished.as_ref() };
+    match parse_stored(&saved.file, &stored.stack) {
+        Ok(checked) => document::json(&stored.plan, about, &stored.stack, &checked, saved.made_at),
+        Err(_) => render::json(&stored.plan, about),
     }
 }

@@ -16,7 +16,7 @@ use crate::{
     report::short_name,
     stack::parse_stored,
     value::{command::Command, message::message},
-    world::observed::{Lookup, journal::Run},
+    world::observed::{Lookup, journal::RunRecord},
 };
 
 /// Loads a stack without printing its file's warnings. Used by commands that do not apply the stack. If
@@ -208,7 +208,7 @@ pub async fn read_last_applied(
     reader: &Reader,
     namespace: &str,
     name: &str,
-) -> Result<Option<(StackFile, Run)>, String> {
+) -> Result<Option<(StackFile, RunRecord)>, String> {
     let run = match reader
         .read_journal_at(&Names::journal_of(namespace, name))
         .await

@@ -17,7 +17,7 @@ use crate::{
         input,
     },
     engine::stack_file::StackFile,
-    output::plan_file::{Made, Saved, Unreadable},
+    output::plan_file::{PlanFile, StoredPlan, Unreadable},
     value::{limit, message::message},
 };
 
@@ -72,19 +72,19 @@ fn relative_plan_path(stack_file: &Found) -> PathBuf {
 }
 
 /// Saves a plan to a file that only the file's owner can read.
-pub fn write(path: &Path, saved: &Saved, output: &Output) -> Result<(), Exit> {
+pub fn write(path: &Path, saved: &PlanFile, output: &Output) -> Result<(), Exit> {
     disk::write_atomically(path, &saved.text(), Readers::Owner)
         .map_err(|error| output.error(format!("cannot save the plan to `{}`: {error}", path.display()), None))
 }
 
 /// Reads a saved plan.
-pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
+pub fn read(path: &Path, output: &Output) -> Result<PlanFile, Exit> {
     let text = stacks::read(path, Wanted::Plan, output).map_err(|_| Exit::Error)?;
     parse_saved_plan(path, &text, output)
 }
 
 /// Reads the given saved plans and the `*.json` files in the given folders, skipping duplicates.
-pub fn read_plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
+pub fn read_plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<PlanFile>, Exit> {
     directories::collect_files(named, Kind::Plans, depth, output)?
         .iter()
         .map(|file| read(&file.path, output))
@@ -93,14 +93,14 @@ pub fn read_plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Ve
 
 /// Parses a saved plan without printing errors. Returns `None` if the file is unreadable or does not look like a
 /// plan.
-pub fn peek(path: &Path) -> Option<Result<Saved, Unreadable>> {
+pub fn peek(path: &Path) -> Option<Result<PlanFile, Unreadable>> {
     input::peek(path, limit::SAVED_PLAN)
-        .filter(|text| Saved::looks_like_one(text))
-        .map(|text| Saved::read(&text))
+        .filter(|text| PlanFile::looks_like_one(text))
+        .map(|text| PlanFile::read(&text))
 }
 
-fn parse_saved_plan(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
-    Saved::read(text).map_err(|error| {
+fn parse_saved_plan(path: &Path, text: &str, output: &Output) -> Result<PlanFile, Exit> {
+    PlanFile::read(text).map_err(|error| {
         output.error(format!("cannot use `{}`: {error}", path.display()), Some(error.help()))
     })
 }
@@ -110,23 +110,23 @@ pub fn read_stack_or_plan(
     path: &Path,
     warnings_shown: bool,
     output: &Output,
-) -> Result<(StackFile, Option<Made>), Exit> {
+) -> Result<(StackFile, Option<StoredPlan>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
         let mut reported = if warnings_shown { Reported::without_warnings() } else { Reported::default() };
         stacks::parse_and_report(file, text, &mut reported, output).map_err(|_| Exit::Error)
     };
-    if !Saved::looks_like_one(&text) {
+    if !PlanFile::looks_like_one(&text) {
         return Ok((checked(&path.display().to_string(), &text)?, None));
     }
-    let Saved { file, content, .. } = parse_saved_plan(path, &text, output)?;
-    let crate::output::plan_file::Content::Plan(made) = content else {
+    let PlanFile { file, content, .. } = parse_saved_plan(path, &text, output)?;
+    let crate::output::plan_file::Content::Plan(stored) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
         return Err(output.error(what, Some(message!("`etcdctl-stack show PLAN` says why"))));
     };
-    let loaded = checked(&file, &made.stack)?;
+    let loaded = checked(&file, &stored.stack)?;
     warn_if_edited(&loaded, output);
-    Ok((loaded, Some(*made)))
+    Ok((loaded, Some(*stored)))
 }
 
 /// Warns if the settings on disk have changed since the plan was saved, because `apply` uses the saved version.

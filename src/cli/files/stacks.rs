@@ -13,7 +13,7 @@ use crate::{
     cli::{arguments::DEFAULT_STACK_FILE, exit::Exit, terminal::output::Output},
     clients::input,
     engine::stack_file::{StackFile, is_shared_file},
-    output::{plan_file::Saved, render::Style},
+    output::{plan_file::PlanFile, render::Style},
     stack::{Finding, Findings},
     value::{
         command::Command,
@@ -59,7 +59,7 @@ pub enum Wanted {
 pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Value> {
     // `apply` also accepts a saved plan where a stack file is expected, so check the contents as well.
     let limit = |start: &str| {
-        let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start);
+        let is_plan = wanted == Wanted::Plan || PlanFile::looks_like_one(start);
         if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
     };
     input::text_by_start(path, limit).map_err(|error| {
@@ -133,7 +133,7 @@ pub fn parse_and_report(
     reported: &mut Reported,
     output: &Output,
 ) -> Result<StackFile, Vec<Value>> {
-    if Saved::looks_like_one(text) {
+    if PlanFile::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = message!("if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`");
         return Err(vec![report_unusable_file(file, what, Some(help), output)]);

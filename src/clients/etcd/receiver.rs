@@ -8,7 +8,7 @@
 //! POST /raft/snapshot   length of the message, message, database
 //! ```
 //!
-//! A [`Mark`] is an empty marker file that is uploaded in the same way. The pod's probes look for these files.
+//! A [`TransferSignal`] is an empty marker file that is uploaded in the same way. The pod's probes look for these files.
 //!
 //! etcd has no public API for uploading a file. This peer API has not changed since 3.5, and is tested with every
 //! version that the tool supports. See `snapshotHandler` in `server/etcdserver/api/rafthttp/http.go`.
@@ -35,7 +35,7 @@ use crate::{
     },
     value::{
         limit,
-        transfer::{Mark, SILENCE, SNAPSHOT_INDEX},
+        transfer::{SILENCE, SNAPSHOT_INDEX, TransferSignal},
     },
 };
 
@@ -90,7 +90,7 @@ fn encode_snapshot_message(index: u64) -> Vec<u8> {
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
 }
 
-/// Uploads a snapshot of size `bytes`, and then sends `Mark::Arrived`. `dial` must connect to the peer port. The
+/// Uploads a snapshot of size `bytes`, and then sends `TransferSignal::Arrived`. `dial` must connect to the peer port. The
 /// upload only times out if it stalls.
 ///
 /// # Errors
@@ -118,26 +118,26 @@ pub async fn send_snapshot(
     };
     sent.map_err(|error| ambiguous_to_broken_off(meter.bytes(), error))?;
     meter.finish();
-    send_mark(dial, Mark::Arrived)
+    send_signal(dial, TransferSignal::Arrived)
         .await
         .map_err(|error| Error::BrokenOff { received: bytes, reason: error.to_string() })
 }
 
 /// Creates a marker file on the receiver. Sending the same marker twice is harmless.
 ///
-/// `Mark::Arrived` is retried for up to `SILENCE`, because giving up would mean uploading the snapshot again.
+/// `TransferSignal::Arrived` is retried for up to `SILENCE`, because giving up would mean uploading the snapshot again.
 ///
 /// # Errors
 ///
 /// Fails if etcd did not confirm that it saved the file.
-pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
+pub async fn send_signal(dial: &Dial, signal: TransferSignal) -> Result<(), Error> {
     let began = tokio::time::Instant::now();
     loop {
         let attempt = async {
-            upload_file(dial, fetch_cluster_id(dial).await?, mark.index(), stream::empty(), 0).await
+            upload_file(dial, fetch_cluster_id(dial).await?, signal.index(), stream::empty(), 0).await
         };
         match with_timeout(SMALL_REQUEST_TIMEOUT, attempt).await {
-            Err(_) if mark == Mark::Arrived && began.elapsed() < SILENCE => {
+            Err(_) if signal == TransferSignal::Arrived && began.elapsed() < SILENCE => {
                 tokio::time::sleep(Duration::from_secs(1)).await;
             }
             done => return done,

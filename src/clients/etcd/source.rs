@@ -28,7 +28,7 @@ mod trust;
 use endpoint::{Endpoint, TlsSettings, non_empty_env};
 
 /// The source cluster, with a client for each endpoint.
-pub struct Source {
+pub struct SourceCluster {
     endpoints: Vec<Endpoint>,
     ca_pem: Option<String>,
 }
@@ -46,17 +46,17 @@ pub fn dial_tcp(address: String) -> Dial {
     })
 }
 
-impl Source {
+impl SourceCluster {
     /// Reads the `ETCDCTL_*` variables. If `ETCDCTL_ENDPOINTS` is unset, the source has no endpoints. We do not
     /// fall back on etcdctl's default, which could be an unrelated etcd on this machine.
     pub fn from_environment() -> Result<Self, String> {
         let Some(all) = non_empty_env("ETCDCTL_ENDPOINTS") else {
-            return Ok(Source { endpoints: Vec::new(), ca_pem: None });
+            return Ok(SourceCluster { endpoints: Vec::new(), ca_pem: None });
         };
         let tls_settings = TlsSettings::read()?;
         let urls = all.split(',').map(str::trim).filter(|url| !url.is_empty());
         let endpoints = urls.map(|url| Endpoint::at(url, &tls_settings)).collect::<Result<_, _>>()?;
-        Ok(Source { endpoints, ca_pem: tls_settings.ca_pem })
+        Ok(SourceCluster { endpoints, ca_pem: tls_settings.ca_pem })
     }
 
     /// Returns true if any endpoint is configured.

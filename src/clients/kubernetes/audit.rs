@@ -69,12 +69,13 @@ mod tests {
     use jiff::Timestamp;
 
     use super::*;
-    use crate::world::observed::journal::Run;
+    use crate::world::observed::journal::RunRecord;
 
     const STORED: &str = include_str!("../../../tests/fixtures/journals/audit.v1.txt");
 
     fn with_summary(summary: &str) -> Journal {
-        let run = Run { summary: summary.trim_end().to_owned(), ..Run::started(Timestamp::UNIX_EPOCH) };
+        let run =
+            RunRecord { summary: summary.trim_end().to_owned(), ..RunRecord::started(Timestamp::UNIX_EPOCH) };
         Journal { run: Some(run), ..Journal::default() }
     }
 

@@ -9,7 +9,7 @@ use super::{Error, Reader, parse, path};
 use crate::{
     desired::Names,
     value::{
-        git_ops::Mark,
+        git_ops::GitOpsResource,
         object::{Kind, Object, ObjectKey, items, selector::selects_labels},
         options::Started,
     },
@@ -65,7 +65,7 @@ impl Reader {
         names: &Names,
         set: &Object,
     ) -> Result<Option<BTreeSet<String>>, Error> {
-        let Some(mark) = Mark::of(set) else { return Ok(None) };
+        let Some(applied_by) = GitOpsResource::of(set) else { return Ok(None) };
         let Lookup::Found(policies) = self.network_policies(&names.namespace).await? else { return Ok(None) };
         let pod_labels = &set.body["spec"]["template"]["metadata"]["labels"];
         let mut needed = BTreeSet::new();
@@ -74,7 +74,7 @@ impl Reader {
                 ObjectKey::new(Kind::NetworkPolicy, &names.namespace, parse::metadata_field(&body, "name"));
             let policy = Object { key, body };
             if selects_labels(&policy.body["spec"]["podSelector"], pod_labels)
-                && Mark::of(&policy).as_ref() == Some(&mark)
+                && GitOpsResource::of(&policy).as_ref() == Some(&applied_by)
             {
                 needed.insert(policy.key.name);
             }

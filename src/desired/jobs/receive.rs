@@ -11,7 +11,7 @@ use crate::{
     stack::Stack,
     value::{
         object::{Kind, Object, ObjectKey},
-        transfer::{Mark, SILENCE, SNAPSHOT_INDEX},
+        transfer::{SILENCE, SNAPSHOT_INDEX, TransferSignal},
     },
 };
 
@@ -33,9 +33,9 @@ pub fn received_snapshot_path() -> String {
     snapshot_path(SNAPSHOT_INDEX)
 }
 
-/// The path of the empty file that signals `mark`.
-pub fn signal_file_path(mark: Mark) -> String {
-    snapshot_path(mark.index())
+/// The path of the empty file that signals `signal`.
+pub fn signal_file_path(signal: TransferSignal) -> String {
+    snapshot_path(signal.index())
 }
 
 fn snapshot_path(index: u64) -> String {
@@ -74,17 +74,17 @@ pub fn pod(stack: &Stack, names: &Names, suffix: &str) -> Object {
     let receiver = container(stack, "receive", "etcd", receive, json!([shared_mount(), log_mount]));
     let mut spec = json!({
         "terminationGracePeriodSeconds": 1,
-        "initContainers": [blocking_sidecar(receiver, Mark::Arrived)],
+        "initContainers": [blocking_sidecar(receiver, TransferSignal::Arrived)],
         "volumes": [{ "name": "incoming", "emptyDir": {} }, log],
     });
     schedule::configure_to_run_once(&mut spec, stack);
     schedule::pod(stack, names, key(names, suffix), spec)
 }
 
-/// Turns a container into a sidecar that blocks later containers until the file for `mark` exists.
-pub fn blocking_sidecar(mut container: Value, mark: Mark) -> Value {
+/// Turns a container into a sidecar that blocks later containers until the file for `signal` exists.
+pub fn blocking_sidecar(mut container: Value, signal: TransferSignal) -> Value {
     // The image has no `test` command, but `etcdctl` fails if its `--cacert` file is missing.
-    let file = format!("--cacert={}", signal_file_path(mark));
+    let file = format!("--cacert={}", signal_file_path(signal));
     let command = ["/usr/local/bin/etcdctl", "--endpoints=http://127.0.0.1:2379", &file, "member", "list"];
     container["restartPolicy"] = json!("Always");
     container["startupProbe"] = json!({

@@ -27,7 +27,7 @@ use crate::{
     value::{
         object::{DATA_MOUNT, Kind, Object, ObjectKey, items},
         quantity::Quantity,
-        transfer::Mark,
+        transfer::TransferSignal,
     },
 };
 
@@ -60,8 +60,10 @@ pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Sta
     verify["name"] = json!("verify");
     verify["volumeMounts"] = json!([shared_mount()]);
     let idle = json!(["--endpoints=http://127.0.0.1:2379", "watch", "nothing"]);
-    let hold =
-        blocking_sidecar(container(stack, "hold", "etcdctl", idle, json!([shared_mount()])), Mark::Stopped);
+    let hold = blocking_sidecar(
+        container(stack, "hold", "etcdctl", idle, json!([shared_mount()])),
+        TransferSignal::Stopped,
+    );
     append(&mut spec["initContainers"], [verify, hold]);
     for list in ["initContainers", "containers"] {
         for container in spec[list].as_array_mut().into_iter().flatten() {

@@ -7,7 +7,9 @@ use crate::{
     clients::kubernetes,
     desired::Desired,
     engine::{
-        execute::{Failure, LiveWorld, Options, Stop, World as _, execute, finished, forget_settings_before},
+        execute::{
+            Failure, LiveWorld, Options, StopSignal, World as _, execute, finished, forget_settings_before,
+        },
         handle::{Handle, LockWait, PendingApply, Ready},
         identity::is_dead,
         observe::{Planned, observe_adjusted},
@@ -134,7 +136,7 @@ impl<'a> Locked<'a> {
         &self,
         planned: &Planned,
         digest: &str,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Report {
         let plan = &planned.plan;
@@ -179,7 +181,7 @@ impl<'a> Locked<'a> {
         &self,
         planned: &Planned,
         options: &Options,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Report {
         if let Some(destination) = &self.approved.caller.destination {
@@ -214,7 +216,7 @@ impl<'a> Locked<'a> {
         planned: &Planned,
         mut report: Report,
         options: &Options,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Report {
         let names = &planned.desired.names;
@@ -292,7 +294,7 @@ impl<'a> Locked<'a> {
         &self,
         planned: &Planned,
         report: &mut Report,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) {
         let is_due = report.outcome == Outcome::Completed

@@ -8,7 +8,7 @@ use crate::{
     },
     world::observed::{
         Journal,
-        journal::{Account, AccountRecord, Made},
+        journal::{Account, AccountRecord, AuthRecord},
     },
 };
 
@@ -40,7 +40,7 @@ impl<W: World> Run<'_, W> {
         self.update_journal(|journal| {
             update_accounts(&mut journal.accounts, change);
             if is_creation {
-                update_made(&mut journal.auth, change, password);
+                update_auth_record(&mut journal.auth, change, password);
             }
         })
         .await?;
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.change_auth(via, change, password).await)
         })
         .await?;
-        self.update_journal(|journal| update_made(&mut journal.auth, change, password)).await
+        self.update_journal(|journal| update_auth_record(&mut journal.auth, change, password)).await
     }
 
     /// Edits the journal, and writes it unless it is unchanged.
@@ -62,8 +62,8 @@ impl<W: World> Run<'_, W> {
 
 /// Records an auth change, along with the version of the password's Secret. Permissions and role assignments are not
 /// recorded.
-fn update_made(made: &mut Made, change: &Change, password: Option<&SecretVersion>) {
-    let Made { enabled, roles, users, had_password } = made;
+fn update_auth_record(recorded: &mut AuthRecord, change: &Change, password: Option<&SecretVersion>) {
+    let AuthRecord { enabled, roles, users, had_password } = recorded;
     match change {
         Change::AddRole { role } => drop(roles.insert(role.clone())),
         Change::DeleteRole { role } => drop(roles.remove(role)),

@@ -11,7 +11,7 @@ use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use super::{Failure, OnVolume, Options, Run, Stop, World};
+use super::{Failure, OnVolume, Options, Run, StopSignal, World};
 use crate::{
     backup::snapshot::Confirmed,
     clients::etcd::{Change, KeyWrite},
@@ -89,11 +89,11 @@ impl Fake {
         let names = Names::for_tests();
         let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
         state.journal.cluster_id = Some(CLUSTER);
-        state.journal.run = Some(journal::Run {
+        state.journal.run = Some(journal::RunRecord {
             digest: "a".into(),
             who: "you".into(),
             tool_version: "1".into(),
-            ..journal::Run::started(state.now)
+            ..journal::RunRecord::started(state.now)
         });
         let mut list = Vec::new();
         for ordinal in 0..members {
@@ -128,7 +128,7 @@ impl Fake {
             commit: None,
             step_timeout: Duration::from_secs(120),
         };
-        let stop = Stop::default();
+        let stop = StopSignal::default();
         let mut ignore_events = |_| {};
         let journal = self.state().journal.clone();
         let mut run =

@@ -39,7 +39,7 @@ use crate::{
         quantity::Quantity,
         revocation::ClientCertificate,
         source::{Fence, Position, Question, SourceState},
-        transfer::{Mark, Transfer},
+        transfer::{Transfer, TransferSignal},
     },
     world::{
         observed::{
@@ -94,7 +94,7 @@ pub struct LiveWorld {
     snapshots: snapshots::SnapshotState,
     /// The source cluster of `--move-in`, or an error message if its environment variables are unusable. Set on first
     /// use.
-    move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
+    move_source: std::sync::OnceLock<Result<etcd::SourceCluster, String>>,
     /// When this run was told that the source has stopped.
     pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
     /// Asks the user to approve blocking writes on a move's source, and to stop the source. `None` if there
@@ -611,7 +611,7 @@ impl World for LiveWorld {
 
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        Ok(etcd::send_mark(&dial, Mark::Stopped).await?)
+        Ok(etcd::send_signal(&dial, TransferSignal::Stopped).await?)
     }
 
     async fn read_source(&self) -> Result<SourceState, Failure> {

@@ -19,7 +19,7 @@ use crate::{
         observed::{EtcdState, Lookup},
         rules::{
             certificates, peer_connections,
-            stopping::{Evidence, Obstacle, Stop, obstacles},
+            stopping::{Evidence, MemberStop, Obstacle, obstacles},
         },
     },
 };
@@ -28,7 +28,7 @@ impl<W: World> Run<'_, W> {
     /// Waits until the members in `stops` are safe to stop, and fails if an obstacle persists.
     ///
     /// Returns `true` if it had to wait, in which case the caller must check the step's preconditions again.
-    pub(super) async fn wait_until_safe_to_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
+    pub(super) async fn wait_until_safe_to_stop(&mut self, stops: &[MemberStop]) -> Result<bool, Halt> {
         let mut has_waited = false;
         let clear = self.poll_until_done(
             Deadline::After(SETTLE.min(self.rejection_timeout())),
@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
     /// All members share a pod template, so only the first replacement pod is dry-run.
     async fn first_obstacle_to_stopping<'s>(
         &mut self,
-        stops: &'s [Stop],
+        stops: &'s [MemberStop],
     ) -> Result<Option<(&'s str, Obstacle)>, Halt> {
         let mut members = Vec::new();
         for stop in stops.iter().filter(|stop| stop.is_blocked_by_obstacles()) {

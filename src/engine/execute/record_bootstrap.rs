@@ -14,7 +14,7 @@ use crate::{
     plan::Wait,
     value::{member::Alarm, object::Object},
     world::{
-        observed::journal::{BootstrapRecord, Made},
+        observed::journal::{AuthRecord, BootstrapRecord},
         rules::pvcs::was_never_bound,
     },
 };
@@ -26,7 +26,7 @@ impl<W: World> Run<'_, W> {
         let started_at = self.world.now();
         self.journal.bootstrap.get_or_insert(BootstrapRecord { started_at, pvc_uid: None, snapshot: None });
         // A new cluster has no users.
-        self.journal.auth = Made::default();
+        self.journal.auth = AuthRecord::default();
         self.write_journal().await
     }
 

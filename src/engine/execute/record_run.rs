@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
         self.record_live_cluster(plan).await?;
         let Options { approved, made_namespace, who, tool_version, stack, .. } = self.options;
         let summary = crate::report::run_summary(plan, *made_namespace, self.journal.version.as_deref());
-        let run = journal::Run {
+        let run = journal::RunRecord {
             digest: approved.clone(),
             actions: action_hashes(&plan.steps),
             removed: removed(&plan.steps).collect(),
@@ -109,7 +109,7 @@ impl<W: World> Run<'_, W> {
         };
         let kubernetes_user = self.world.kubernetes_user().await;
         let now = self.world.now();
-        let run = journal::Run {
+        let run = journal::RunRecord {
             digest: plan.digest.clone(),
             who: self.options.who.clone(),
             tool_version: self.options.tool_version.clone(),
@@ -119,7 +119,7 @@ impl<W: World> Run<'_, W> {
             steps: StepCount { all: 1, done: 1 },
             stack: plan.stack.clone(),
             settings_before: before.run.as_ref().and_then(|run| run.settings_before.clone()),
-            ..journal::Run::started(plan.record.failure.as_ref().map_or(now, |failure| failure.at))
+            ..journal::RunRecord::started(plan.record.failure.as_ref().map_or(now, |failure| failure.at))
         };
         set_current_run(&mut self.journal, run);
         self.journal.guard.clone_from(&before.guard);
@@ -303,8 +303,8 @@ fn starting_etcd_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<Strin
 /// If `run` resumes the previous run, it inherits the approval and the saved snapshot, so that the planner still knows
 /// about that snapshot. A `destroy` does not inherit the snapshot, because the planner has already chosen which
 /// snapshot to use.
-fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
-    run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
+fn set_current_run(journal: &mut Journal, mut run: journal::RunRecord) {
+    run.earliest_start = journal.unfinished().map(journal::RunRecord::changing_since);
     if let Some(last) = journal.run.take() {
         // The two phases of `--restore previous` share a digest, but each has its own actions and snapshot.
         let is_same_phase = last.resolved_intent.is_rebuild() == run.resolved_intent.is_rebuild();
@@ -335,8 +335,8 @@ fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
     journal.run = Some(run);
 }
 
-fn history_entry(run: journal::Run) -> PastRun {
-    let journal::Run {
+fn history_entry(run: journal::RunRecord) -> PastRun {
+    let journal::RunRecord {
         digest,
         actions: _,
         removed: _,
@@ -380,11 +380,11 @@ mod tests {
         world::observed::{ResolvedIntent, journal::Snapshot},
     };
 
-    fn run(digest: &str, seconds: i64) -> journal::Run {
+    fn run(digest: &str, seconds: i64) -> journal::RunRecord {
         let digest = digest.to_owned();
         let started_at = Timestamp::constant(seconds, 0);
         let begun = Fake::of(1).state().journal.run.clone().unwrap();
-        journal::Run { digest, started_at, steps: StepCount { all: 3, done: 1 }, ..begun }
+        journal::RunRecord { digest, started_at, steps: StepCount { all: 3, done: 1 }, ..begun }
     }
 
     fn saved_snapshot() -> Option<Snapshot> {
@@ -399,11 +399,11 @@ mod tests {
     #[test]
     fn only_a_resumed_run_inherits_the_snapshot_of_the_previous_run() {
         let finished_at = Some(Timestamp::constant(2, 0));
-        let before = journal::Run { snapshot: saved_snapshot(), ..run("a", 1) };
+        let before = journal::RunRecord { snapshot: saved_snapshot(), ..run("a", 1) };
         for (last, next, expected) in [
             (before.clone(), "a", saved_snapshot()),
             (before.clone(), "b", None),
-            (journal::Run { finished_at, ..before.clone() }, "a", None),
+            (journal::RunRecord { finished_at, ..before.clone() }, "a", None),
         ] {
             let mut journal = Journal { run: Some(last), ..Journal::default() };
             set_current_run(&mut journal, run(next, 3));
@@ -453,11 +453,14 @@ mod tests {
 
     #[test]
     fn resumed_run_inherits_the_approved_actions() {
-        let before =
-            journal::Run { actions: vec!["a".into(), "b".into()], removed: [Id(4)].into(), ..run("a", 1) };
+        let before = journal::RunRecord {
+            actions: vec!["a".into(), "b".into()],
+            removed: [Id(4)].into(),
+            ..run("a", 1)
+        };
         for (digest, kept) in [("a", true), ("b", false)] {
             let mut journal = Journal { run: Some(before.clone()), ..Journal::default() };
-            set_current_run(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
+            set_current_run(&mut journal, journal::RunRecord { actions: vec!["b".into()], ..run(digest, 3) });
             let run = journal.run.unwrap();
             assert_eq!((run.actions.len() == 2, run.removed.contains(&Id(4))), (kept, kept));
         }
@@ -466,10 +469,10 @@ mod tests {
     #[test]
     fn resumed_destroy_uses_the_snapshot_from_its_plan() {
         let resolved_intent = ResolvedIntent { end: Some(Ending::Destroy), ..ResolvedIntent::default() };
-        let last = journal::Run { snapshot: saved_snapshot(), resolved_intent, ..run("a", 1) };
+        let last = journal::RunRecord { snapshot: saved_snapshot(), resolved_intent, ..run("a", 1) };
         for named in [None, saved_snapshot()] {
             let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
-            set_current_run(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
+            set_current_run(&mut journal, journal::RunRecord { snapshot: named.clone(), ..last.clone() });
             assert_eq!(journal.run.unwrap().snapshot, named);
         }
     }
@@ -506,7 +509,7 @@ mod tests {
     #[test]
     fn run_without_steps_is_left_out_of_the_history() {
         let steps = StepCount::default();
-        let idle = journal::Run { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
+        let idle = journal::RunRecord { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
         let mut journal = Journal { run: Some(idle), ..Journal::default() };
         set_current_run(&mut journal, run("b", 3));
         assert_eq!(journal.history, []);
@@ -515,7 +518,7 @@ mod tests {
     #[test]
     fn run_that_only_changed_settings_stays_in_the_history_with_its_audit_record() {
         let audit = Some(Audit { kubernetes_user: Some("ann".into()), ..Audit::default() });
-        let last = journal::Run { steps: StepCount::default(), audit: audit.clone(), ..run("a", 1) };
+        let last = journal::RunRecord { steps: StepCount::default(), audit: audit.clone(), ..run("a", 1) };
         let mut journal = Journal { run: Some(last), ..Journal::default() };
         set_current_run(&mut journal, run("b", 3));
         assert_eq!(journal.history[0].audit, audit);
@@ -531,6 +534,6 @@ mod tests {
         assert_eq!(began, (9..39).rev().collect::<Vec<_>>());
         // None of the runs finished, so `earliest_start` is still the first run's start time.
         let earliest_start = Some(Timestamp::UNIX_EPOCH);
-        assert_eq!(journal.run, Some(journal::Run { earliest_start, ..run("a", 39) }));
+        assert_eq!(journal.run, Some(journal::RunRecord { earliest_start, ..run("a", 39) }));
     }
 }

@@ -61,7 +61,7 @@ impl<W: World> Run<'_, W> {
     /// that will never be created. Does nothing in a user's run, or if the StatefulSet cannot be read.
     pub(super) async fn fail_if_scaled(&self) -> Result<(), Halt> {
         if self.planned_replicas().is_none()
-            || !self.journal.run.as_ref().is_some_and(journal::Run::is_repair)
+            || !self.journal.run.as_ref().is_some_and(journal::RunRecord::is_repair)
         {
             return Ok(());
         }

@@ -25,7 +25,7 @@ use crate::{
     world::{
         observed::{
             Conflict, DormantCluster,
-            journal::{BootstrapRecord, Snapshot, Source},
+            journal::{BootstrapRecord, RestoreSource, Snapshot},
         },
         rules::{
             leftovers::abandons_restore,
@@ -145,9 +145,8 @@ impl<W: World> Run<'_, W> {
             run.and_then(|run| Some(run.resolved_intent.restore.clone()?.source)),
             run.and_then(|run| run.snapshot.clone()),
         ) {
-            (Some(Source::Snapshot { sha256, path, .. }), _) | (_, Some(Snapshot { sha256, path, .. })) => {
-                Ok(SnapshotFile { sha256, path })
-            }
+            (Some(RestoreSource::Snapshot { sha256, path, .. }), _)
+            | (_, Some(Snapshot { sha256, path, .. })) => Ok(SnapshotFile { sha256, path }),
             _ => Err(Halt::because("there is no saved snapshot to restore")),
         }
     }

@@ -5,7 +5,7 @@
 //! repeated after an outage of the API server.
 
 use super::{
-    Halt, Options, Run, Stop, World,
+    Halt, Options, Run, StopSignal, World,
     template_change::Member,
     until::{Deadline, HALF_A_SECOND, PollOutcome, Probe, SOON},
 };
@@ -53,7 +53,7 @@ pub(crate) async fn execute_rollback<W: World>(
     names: &Names,
     world: &W,
     options: &Options,
-    stop: &Stop,
+    stop: &StopSignal,
     events: &mut dyn FnMut(Event),
 ) -> RollbackEnd {
     let mut run = Run { number, ..Run::new(world, names, options, stop, events) };

@@ -10,7 +10,7 @@ use futures::future::join_all;
 use jiff::Timestamp;
 
 use super::{
-    Halt, Options, Run, Stop, World,
+    Halt, Options, Run, StopSignal, World,
     until::{Deadline, HALF_A_SECOND, PollOutcome, Probe},
 };
 use crate::{
@@ -66,7 +66,7 @@ pub(crate) async fn execute_template_change<W: World>(
     names: &Names,
     world: &W,
     options: &Options,
-    stop: &Stop,
+    stop: &StopSignal,
     change: TemplateChange,
     events: &mut dyn FnMut(Event),
 ) -> Execution {

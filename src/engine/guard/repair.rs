@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{
     desired::{Names, Window},
-    engine::execute::{Failure, Options, Stop, World, execute, finished, perform_single_action},
+    engine::execute::{Failure, Options, StopSignal, World, execute, finished, perform_single_action},
     plan::{
         Action, Plan, action_hashes,
         guard::{Notice, Reason, Task, scaled_during},
@@ -89,7 +89,7 @@ pub async fn carry_out<W: World>(
     names: &Names,
     world: &W,
     who: &str,
-    stop: &Stop,
+    stop: &StopSignal,
     events: &mut dyn FnMut(Event),
 ) -> Ended {
     let done = match task {
@@ -109,7 +109,7 @@ async fn execute_repair<W: World>(
     names: &Names,
     world: &W,
     who: &str,
-    stop: &Stop,
+    stop: &StopSignal,
     events: &mut dyn FnMut(Event),
 ) -> Result<Ended, Failure> {
     let journal = world.journal().await?;

@@ -13,7 +13,7 @@ use crate::{
         guard::{SNAPSHOTS, approved, repairs_needing_cluster_view, rules_to_repair},
     },
     engine::{
-        execute::{LiveWorld, Stop},
+        execute::{LiveWorld, StopSignal},
         identity,
         observe::observe_for_guard,
     },
@@ -225,7 +225,7 @@ impl Guard<'_> {
                 self.publish(&Notice::about(Reason::RepairStarted, *repair, message)).await;
             }
         }
-        let stop = Stop::default();
+        let stop = StopSignal::default();
         let mut log = |event| log_line(event).into_iter().for_each(self.log);
         let ended: Ended = tokio::select! {
             ended = Box::pin(carry_out(&task, &self.names, world, &self.who, &stop, &mut log)) => ended,
@@ -253,7 +253,7 @@ impl Guard<'_> {
 
     /// Stops the run after its current step if a user pauses the guard. Stops it immediately if that step
     /// outlasts the grace period, or if the pod is shutting down.
-    async fn stop_on_pause_or_shutdown(&self, stop: &Stop) -> std::convert::Infallible {
+    async fn stop_on_pause_or_shutdown(&self, stop: &StopSignal) -> std::convert::Infallible {
         let asked = async {
             let pause = async || self.reader.read_lease_state(&self.names).await.1;
             while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {

@@ -12,7 +12,7 @@ use crate::{
     value::key_restore::{KeyChanges, KeyRestore, NotCompared},
     world::observed::{
         Live, Lookup, Snapshots,
-        journal::{Ending, Run},
+        journal::{Ending, RunRecord},
     },
 };
 
@@ -58,7 +58,8 @@ pub async fn look_for_saved_snapshot(
     effort: Effort,
 ) -> Lookup<()> {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
-    let counts = |run: &&Run| run.finished_at.is_none() || run.resolved_intent.end == Some(Ending::Destroy);
+    let counts =
+        |run: &&RunRecord| run.finished_at.is_none() || run.resolved_intent.end == Some(Ending::Destroy);
     let Some(saved) = run.filter(counts).and_then(|run| run.snapshot.clone()) else { return Lookup::Absent };
     let found = Box::pin(store::look_for(&saved.path, &saved.sha256, stack, effort)).await;
     // The run that follows may need the backup PVC on another node, or delete the namespace.

@@ -4,12 +4,12 @@ use crate::{
     backup::store::Store,
     clients::{etcd, kubernetes::Reader, tunnel},
     desired::{Desired, guard::PORT, streamer_pod_labels},
-    world::observed::ancestry::Gap,
+    world::observed::ancestry::LogGap,
 };
 
 /// Asks the streamer for the gaps. If no streamer answers, or its image is from an earlier release, lists the bucket
 /// with this machine's credentials. Returns no gaps if that fails too.
-pub async fn fetch_gaps(reader: &Reader, desired: &Desired) -> Vec<Gap> {
+pub async fn fetch_gaps(reader: &Reader, desired: &Desired) -> Vec<LogGap> {
     if let Some(gaps) = ask_streamer(reader, desired).await {
         return gaps;
     }
@@ -20,8 +20,8 @@ pub async fn fetch_gaps(reader: &Reader, desired: &Desired) -> Vec<Gap> {
         .unwrap_or_default()
 }
 
-async fn ask_streamer(reader: &Reader, Desired { names, .. }: &Desired) -> Option<Vec<Gap>> {
+async fn ask_streamer(reader: &Reader, Desired { names, .. }: &Desired) -> Option<Vec<LogGap>> {
     let pod = reader.running_pod(&names.namespace, &streamer_pod_labels(names)).await.ok()??;
-    let page = etcd::fetch_body(tunnel::dial(reader, pod, PORT)(), Gap::PATH).await.ok()?;
+    let page = etcd::fetch_body(tunnel::dial(reader, pod, PORT)(), LogGap::PATH).await.ok()?;
     serde_json::from_slice(&page).ok()
 }

@@ -331,7 +331,7 @@ impl<'a> Survey<'a> {
                 let target = reader.target().await?;
                 let read = async {
                     let limits = Some(stack.etcd.request_limits());
-                    let source = etcd::Source::from_environment().map_err(SourceError::Failed)?;
+                    let source = etcd::SourceCluster::from_environment().map_err(SourceError::Failed)?;
                     source.read(&journal, target.cluster_uid.found(), limits).await
                 };
                 deferred_update(read.await, |to, value| to.live.source = Some(value))

@@ -10,7 +10,7 @@ use super::{
     style::{Style, count, escaped, verbatim, visible_width},
     text,
 };
-use crate::plan::{Change, FieldChange, Source};
+use crate::plan::{Change, ChangeSource, FieldChange};
 
 /// Service fields that the API server allocates. A dry run allocates different values than the real write.
 const SERVER_ALLOCATED_FIELDS: [&str; 4] = [".nodePort", ".clusterIP", ".clusterIPs", ".healthCheckNodePort"];
@@ -23,9 +23,9 @@ pub fn render_changed_fields(change: &Change, detail: Detail, style: Style) -> S
     let (chosen, rest): (Vec<_>, Vec<_>) =
         change.fields.iter().partition(|field| is_server_allocated(change, field));
     let (defaults, rest): (Vec<_>, Vec<_>) =
-        rest.into_iter().partition(|field| field.source == Source::Default);
+        rest.into_iter().partition(|field| field.source == ChangeSource::Default);
     let (added, requested): (Vec<_>, Vec<_>) =
-        rest.into_iter().partition(|field| field.source == Source::Admission);
+        rest.into_iter().partition(|field| field.source == ChangeSource::Admission);
     let mut lines: Vec<String> = requested.into_iter().map(|field| render_field(field, 6, style)).collect();
     lines.extend(chosen.into_iter().map(|field| {
         style.wrap(
@@ -163,7 +163,12 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
     let part = |(path, before, after): (String, Option<&Value>, Option<&Value>)| match (before, after) {
         (Some(before), Some(after)) if is_nested(before) || is_nested(after) => parts(&path, before, after),
         _ => {
-            vec![FieldChange { path, before: before.cloned(), after: after.cloned(), source: Source::Stack }]
+            vec![FieldChange {
+                path,
+                before: before.cloned(),
+                after: after.cloned(),
+                source: ChangeSource::Stack,
+            }]
         }
     };
     differing.flat_map(part).collect()
@@ -249,7 +254,7 @@ mod tests {
 
     fn render_affinity_change(before: Option<Value>, after: Option<Value>) -> String {
         render_field(
-            &FieldChange { path: "spec.affinity".into(), before, after, source: Source::Stack },
+            &FieldChange { path: "spec.affinity".into(), before, after, source: ChangeSource::Stack },
             0,
             STYLE,
         )

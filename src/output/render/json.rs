@@ -22,7 +22,7 @@ mod foreign;
 mod schema;
 mod stepwise;
 
-use document::{Check, Document, Etcd, Members, StackFile, Step, Summary, Target};
+use document::{Check, Document, Etcd, Members, StackFileInfo, Step, Summary, Target};
 pub use document::{Conflict, Diagnostic, ForeignField, Severity};
 pub use foreign::convert_foreign_field;
 pub(super) use schema::of;
@@ -33,7 +33,7 @@ use super::{
     cost::{Deleted, deleted_data},
 };
 use crate::{
-    plan::{Blocked, Confidence, Consent, Contested, Counts, Help, Outcome, Plan, Tally, Verb},
+    plan::{Blocked, CheckOutcome, Confidence, Consent, Contested, Counts, Help, Plan, Tally, Verb},
     value::safeguard::Safeguard,
 };
 
@@ -51,7 +51,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
     let missing = permissions.missing(plan);
     let deleted = deleted_data(plan);
     Document {
-        stack: StackFile { name: Some(plan.stack.clone()), file: file.to_owned(), sha256: None },
+        stack: StackFileInfo { name: Some(plan.stack.clone()), file: file.to_owned(), sha256: None },
         target: Some(Target {
             context: plan.target.context.clone(),
             cluster_uid: plan.target.cluster_uid.found().cloned(),
@@ -111,7 +111,7 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
         deletes_backups: plan.safeguards_given_up().contains(&Safeguard::BackupHistory),
         verified: count_with(Confidence::Verified),
         predicted: count_with(Confidence::Predicted),
-        unchecked: plan.checks.iter().filter(|check| check.outcome == Outcome::Unchecked).count(),
+        unchecked: plan.checks.iter().filter(|check| check.outcome == CheckOutcome::Unchecked).count(),
         members: voter_counts(plan),
         needs: plan.needs(),
     }
@@ -173,9 +173,9 @@ fn step_kind(step: &crate::plan::Step) -> String {
 
 fn convert_check(check: &crate::plan::Check) -> Check {
     let status = match check.outcome {
-        Outcome::Pass => "pass",
-        Outcome::Fail => "fail",
-        Outcome::Unchecked => "unknown",
+        CheckOutcome::Pass => "pass",
+        CheckOutcome::Fail => "fail",
+        CheckOutcome::Unchecked => "unknown",
     };
     Check { name: check.name.clone(), status, detail: check.detail.clone() }
 }

@@ -16,7 +16,7 @@
 //! escape   escapes untrusted text
 //! ```
 
-use crate::{output::plan_file::Saved, plan::Change};
+use crate::{output::plan_file::PlanFile, plan::Change};
 
 mod alerts;
 mod alike;
@@ -42,7 +42,7 @@ pub fn changed_lines(change: &Change) -> Vec<String> {
 #[derive(Clone, Debug)]
 pub struct PlanWithStatus<'a> {
     /// The plan, or the errors that prevented planning.
-    pub saved: &'a Saved,
+    pub saved: &'a PlanFile,
     /// The plan's status, or `None` while the plan awaits approval.
     pub news: Option<News>,
 }

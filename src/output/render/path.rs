@@ -4,7 +4,7 @@
 
 use super::style::Style;
 use crate::{
-    report::path::{Changed, Checked, Failure, Likely, Seen, Verdict},
+    report::path::{Changed, Checked, Likely, Seen, StageFailure, Verdict},
     value::{
         certificate::Side,
         message::{Message, message},
@@ -22,11 +22,11 @@ fn stage_name(checked: &Checked) -> String {
 }
 
 /// Describes a failure at one stage of the network path, with its evidence and probable cause.
-pub(super) fn describe_failure(checked: &Checked, failure: &Failure) -> Problem {
+pub(super) fn describe_failure(checked: &Checked, failure: &StageFailure) -> Problem {
     (format!("{}: {}", stage_name(checked), failure.problem).into(), failure_details(failure))
 }
 
-pub(super) fn failure_details(failure: &Failure) -> Vec<Message> {
+pub(super) fn failure_details(failure: &StageFailure) -> Vec<Message> {
     let seen = |Seen { source, at, text }: &Seen| {
         message!("seen: {at} {source}: {text}", at = at.strftime("%H:%M:%S"), source, text)
     };

@@ -16,7 +16,9 @@ use super::{
     volatile::{DATABASE, LEADER},
 };
 use crate::{
-    plan::{self, Against, Allowances, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning, needed},
+    plan::{
+        self, Against, Allowances, Check, CheckOutcome, Code, Digest, Ending, Etcd, Plan, Warning, needed,
+    },
     report::{self, Unfinished, format_failed_reads, in_numbers, short_name},
     value::{
         command::{Command, Target},
@@ -256,9 +258,9 @@ fn checks_section(plan: &Plan, style: Style) -> String {
         .checks
         .iter()
         .filter_map(|check| match check.outcome {
-            Outcome::Pass => Some(message!("{detail} ok", detail = check.detail)),
-            Outcome::Fail => Some(message!("{detail}: NOT OK", detail = check.detail)),
-            Outcome::Unchecked => None,
+            CheckOutcome::Pass => Some(message!("{detail} ok", detail = check.detail)),
+            CheckOutcome::Fail => Some(message!("{detail}: NOT OK", detail = check.detail)),
+            CheckOutcome::Unchecked => None,
         })
         .collect();
     let mut text = String::new();
@@ -283,7 +285,7 @@ fn with_trailing_blank_line(lines: String) -> String {
 pub fn open(checks: &[Check]) -> Vec<(&Message, Vec<&str>)> {
     let mut reasons: Vec<(&Message, Vec<&str>)> = Vec::new();
     for Check { name, outcome, detail } in checks {
-        if *outcome != Outcome::Unchecked {
+        if *outcome != CheckOutcome::Unchecked {
             continue;
         }
         let name = Check::display_name(name);
@@ -408,7 +410,7 @@ pub fn apply_command(plan: &Plan, digest: &str, target: &Target, flags: Vec<Stri
 
 #[cfg(test)]
 mod tests {
-    use super::{Check, Outcome, open};
+    use super::{Check, CheckOutcome, open};
 
     #[test]
     fn a_check_that_was_skipped_for_several_members_is_listed_once_per_reason() {
@@ -419,7 +421,7 @@ mod tests {
             ("nodes", "forbidden"),
             ("nodes", "timed out"),
         ]
-        .map(|(name, reason)| Check::new(name, Outcome::Unchecked, reason));
+        .map(|(name, reason)| Check::new(name, CheckOutcome::Unchecked, reason));
         assert_eq!(
             open(&checks),
             [(&"forbidden".into(), vec!["nodes", "volumes"]), (&"timed out".into(), vec!["nodes"])]

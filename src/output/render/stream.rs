@@ -57,7 +57,7 @@ pub enum Line {
     /// An object that the plan changes.
     PlannedChange {
         /// Which object, and what happens to it.
-        change: Planned,
+        change: PlannedObject,
     },
     /// A foreign field: set in the stack's objects by another tool or user, and
     /// not by the stack.
@@ -168,7 +168,7 @@ pub enum Line {
 
 /// An object and what is planned for it.
 #[derive(Serialize, JsonSchema)]
-pub struct Planned {
+pub struct PlannedObject {
     /// The object.
     pub resource: Resource,
     /// The action planned for the object.
@@ -286,7 +286,7 @@ fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) ->
     let addr = key.to_string();
     let resource_name = key.name.clone();
     let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
-    let change = Planned { resource, action };
+    let change = PlannedObject { resource, action };
     json_line("info", format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
 }
 

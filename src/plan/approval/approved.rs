@@ -7,7 +7,7 @@ use crate::{
     plan::{Intent, Plan, Restore},
     world::observed::{
         Journal, Live, Lookup, Target,
-        journal::{Run, Source},
+        journal::{RestoreSource, RunRecord},
     },
 };
 
@@ -98,7 +98,7 @@ impl Approval {
         if let Some(run) = before.filter(|run| plan.is_empty() && run.digest.starts_with(&self.digest)) {
             return Ok(run.digest.clone());
         }
-        let is_approved_run = |run: &&Run| {
+        let is_approved_run = |run: &&RunRecord| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or dropped after the approval.
             let has_same_operations = plan.resolved_intent.is_same(&run.resolved_intent)
@@ -120,7 +120,7 @@ impl Approval {
     }
 
     /// Returns true if the command-line flags request the same operations as `run`. Always true for a saved plan.
-    fn requests_same_operations(&self, requested: &Intent, run: &Run) -> bool {
+    fn requests_same_operations(&self, requested: &Intent, run: &RunRecord) -> bool {
         self.saved.is_some() || requested.repeats(&run.resolved_intent)
     }
 }
@@ -141,9 +141,11 @@ fn find_completed_run<'a>(
 }
 
 /// Returns true if the user gave a different snapshot path from the one that `run` recorded.
-fn has_different_snapshot_path(requested: &Restore, run: &Run) -> bool {
+fn has_different_snapshot_path(requested: &Restore, run: &RunRecord) -> bool {
     match (requested, run.resolved_intent.restore.as_ref().map(|restored| &restored.source)) {
-        (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,
+        (Restore::Snapshot { path, .. }, Some(RestoreSource::Snapshot { path: recorded, .. })) => {
+            path != recorded
+        }
         _ => false,
     }
 }

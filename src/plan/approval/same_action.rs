@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CLUSTER_ID, WAL_DIR, install},
-    plan::{Action, Draft, FieldChange, Foreign, Source, Step},
+    plan::{Action, ChangeSource, Draft, FieldChange, Foreign, Step},
     value::{
         canonical::sha256,
         certificate::Writes,
@@ -14,7 +14,7 @@ use crate::{
         member::Id,
         object::{Kind, ObjectKey},
     },
-    world::observed::{Journal, Live, ResolvedIntent, journal::Run},
+    world::observed::{Journal, Live, ResolvedIntent, journal::RunRecord},
 };
 
 /// Returns the content hash of every action in `steps`, in order.
@@ -47,7 +47,7 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 /// Every action and every removed member must have been approved. If the run has yet to save an approved snapshot,
 /// the plan must not skip that snapshot. A plan skips it with `--skip-snapshot`, or if a restore has no member left
 /// to take the snapshot from.
-pub fn is_left_of(run: &Run, plan: &Draft, skips_snapshot: bool) -> bool {
+pub fn is_left_of(run: &RunRecord, plan: &Draft, skips_snapshot: bool) -> bool {
     let cannot_save = plan.resolved_intent.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
         && [&plan.steps, &without_saved_checksum(run, &plan.steps)]
@@ -57,7 +57,7 @@ pub fn is_left_of(run: &Run, plan: &Draft, skips_snapshot: bool) -> bool {
 }
 
 /// Returns the unfinished run, if `plan` contains only that run's remaining work.
-pub fn resumed_run<'a>(plan: &Draft, live: &'a Live) -> Option<&'a Run> {
+pub fn resumed_run<'a>(plan: &Draft, live: &'a Live) -> Option<&'a RunRecord> {
     live.journal.found().and_then(Journal::unfinished).filter(|run| is_left_of(run, plan, false))
 }
 
@@ -76,7 +76,7 @@ pub fn hashes_for_digest(plan: &Draft, live: &Live) -> Vec<String> {
 
 /// Clears the checksum from each `RestoreKeys` action that reads the snapshot saved by `run`. The checksum was
 /// not yet known when the plan was approved.
-fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
+fn without_saved_checksum(run: &RunRecord, steps: &[Step]) -> Vec<Step> {
     let mut steps = steps.to_vec();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::RestoreKeys {
@@ -119,7 +119,7 @@ pub fn fields_set_by_others(plan: &Draft) -> BTreeMap<String, String> {
         )
     });
     let admitted = plan.changes.iter().flat_map(|change| {
-        let by_admission = change.fields.iter().filter(|field| field.source == Source::Admission);
+        let by_admission = change.fields.iter().filter(|field| field.source == ChangeSource::Admission);
         by_admission.map(move |FieldChange { path, after, .. }| {
             let key = &change.key;
             (json!([key.to_string(), path, after]), format!("{} {path}, by admission", kind_and_name(key)))
@@ -129,7 +129,7 @@ pub fn fields_set_by_others(plan: &Draft) -> BTreeMap<String, String> {
 }
 
 /// Returns true if `run` was approved with a snapshot that it has not saved yet.
-fn owes_snapshot(run: &Run) -> bool {
+fn owes_snapshot(run: &RunRecord) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     run.snapshot.is_none()
         && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE_PREFIX))

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::placement::rejection_reason;
 use crate::{
     desired::Desired,
-    plan::{Check, Draft, Intent, Outcome, Step, WarningCode, model::blocked::NOBODY_ASKED},
+    plan::{Check, CheckOutcome, Draft, Intent, Step, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
         observed::{Live, Lookup, Node, Volume},
         rules::placement::selects_node,
@@ -39,11 +39,13 @@ pub fn check(plan: &mut Draft, desired: &Desired, live: &Live, intent: &Intent) 
     };
     match mounting {
         Mounting::Possible => {}
-        Mounting::Unknown(why) => plan.checks.push(Check::new(Check::BACKUP_PVC, Outcome::Unchecked, why)),
+        Mounting::Unknown(why) => {
+            plan.checks.push(Check::new(Check::BACKUP_PVC, CheckOutcome::Unchecked, why))
+        }
         Mounting::Impossible(why) => {
             plan.checks.push(Check::new(
                 Check::BACKUP_PVC,
-                Outcome::Fail,
+                CheckOutcome::Fail,
                 format!("no node can mount PVC {pvc}"),
             ));
             plan.warnings.push(WarningCode::BackupPvcUnmountable.warning(format!(

@@ -2,7 +2,7 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, Code, Outcome, model::blocked::NOBODY_ASKED},
+    plan::{Blocked, Check, CheckOutcome, Code, model::blocked::NOBODY_ASKED},
     value::quantity::join_with_and,
     world::observed::Permission,
 };
@@ -23,7 +23,7 @@ pub fn check_permissions(required: &[Permission]) -> Checked {
     let has_guard = all.iter().any(|permission| permission.resource == "roles");
     let blocked =
         Blocked::because(Code::MissingPermissions, reason, missing_permissions_help(&missing, has_guard));
-    (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
+    (Check::new("rights", CheckOutcome::Fail, format!("{share} missing")), Some(blocked))
 }
 
 /// Formats permissions as in `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{
     plan::{
-        Action, Blocked, Check, Code, Outcome,
+        Action, Blocked, Check, CheckOutcome, Code,
         compare::memory_limit_advice,
         members::procedures::Moved,
         model::context::PlanContext,
@@ -33,7 +33,9 @@ pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check,
         return None;
     }
     let quotas = match &context.observed.live.quotas {
-        Lookup::Failed(reason) => return Some((Check::new("quota", Outcome::Unchecked, reason), Vec::new())),
+        Lookup::Failed(reason) => {
+            return Some((Check::new("quota", CheckOutcome::Unchecked, reason), Vec::new()));
+        }
         Lookup::Absent => return None,
         Lookup::Found(quotas) if quotas.is_empty() => return None,
         Lookup::Found(quotas) => quotas,
@@ -41,7 +43,7 @@ pub fn check_quotas(context: PlanContext<'_>, moves: &[Moved]) -> Option<(Check,
     let blocked: Vec<Blocked> = quotas.iter().flat_map(|quota| demand.exceeded_resources(quota)).collect();
     let names: Vec<String> = quotas.iter().map(|quota| format!("`{}`", quota.name)).collect();
     let what = if names.len() == 1 { "quota" } else { "quotas" };
-    let outcome = if blocked.is_empty() { Outcome::Pass } else { Outcome::Fail };
+    let outcome = if blocked.is_empty() { CheckOutcome::Pass } else { CheckOutcome::Fail };
     Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
 }
 

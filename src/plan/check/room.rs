@@ -9,7 +9,7 @@ use super::{
     skipped_node_check, unchecked,
 };
 use crate::{
-    plan::{Blocked, Check, Code, Command, Outcome, Warning, WarningCode, model::context::PlanContext},
+    plan::{Blocked, Check, CheckOutcome, Code, Command, Warning, WarningCode, model::context::PlanContext},
     value::message::{Message, message},
     world::{
         observed::{Lookup, Observed},
@@ -44,7 +44,7 @@ pub fn check_any_volume_is_free(context: PlanContext<'_>, replaced: &[usize]) ->
          another class",
         storage.size
     );
-    let check = Check::new(Check::VOLUMES, Outcome::Fail, "no suitable free volume");
+    let check = Check::new(Check::VOLUMES, CheckOutcome::Fail, "no suitable free volume");
     Some((check, Some(Blocked::because(Code::NoNode, reason, help))))
 }
 
@@ -245,6 +245,6 @@ fn failed_node_check(subject: &str, reason: String, mut help: Message, new_node:
     if new_node == NewNode::Helps {
         help.push(format!(". {AUTOSCALER_HELP}"));
     }
-    let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));
+    let check = Check::new(Check::NODES, CheckOutcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

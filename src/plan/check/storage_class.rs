@@ -2,7 +2,7 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, Code, Outcome, Warning, WarningCode, model::context::PlanContext},
+    plan::{Blocked, Check, CheckOutcome, Code, Warning, WarningCode, model::context::PlanContext},
     value::{command::Command, message::message},
     world::observed::{Lookup, StorageClass},
 };
@@ -27,14 +27,14 @@ pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>) -> Checked {
     let Some(found) = classes.iter().find(|class| class.is_selected_by(wanted)) else {
         let missing = |name| format!("StorageClass `{name}` does not exist");
         let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
-        let check = Check::new(NAME, Outcome::Fail, &reason);
+        let check = Check::new(NAME, CheckOutcome::Fail, &reason);
         let help = format!("set `storage.class` to one of: {names}");
         return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
     };
     if let Some(warning) = waiting_pvc_warning(context, found) {
         warnings.push(warning);
         let detail = format!("StorageClass {} has not provided a volume", found.name);
-        return (Check::new(NAME, Outcome::Fail, detail), None);
+        return (Check::new(NAME, CheckOutcome::Fail, detail), None);
     }
     warnings.extend(provisioner_warning(context, found));
     let grows = if found.expandable { "expandable" } else { "not expandable" };

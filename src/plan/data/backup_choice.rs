@@ -1,6 +1,6 @@
 //! Recommends a backup to restore, and reports the writes that a plan loses by using other data.
 //!
-//! `Judge` in `world::rules::backup_choice` compares the backups with each other. This module adds the journal and the
+//! `BackupAssessment` in `world::rules::backup_choice` compares the backups with each other. This module adds the journal and the
 //! members' revisions to that comparison, and turns the result into errors, warnings and advice.
 //!
 //! For example, the only member that still has data is at revision 900, and a snapshot of the same cluster has
@@ -21,7 +21,7 @@ use crate::{
     world::{
         observed::{EMPTY_REVISION, Journal, KnownSnapshot, Live, Snapshots},
         roster::MemberFacts,
-        rules::backup_choice::{Judge, Lineage, describe_writes_in},
+        rules::backup_choice::{BackupAssessment, Lineage, describe_writes_in},
     },
 };
 
@@ -30,11 +30,11 @@ fn recorded_cluster_id(desired: &Desired, live: &Live) -> Option<Id> {
     recorded_cluster(desired, live).ok()?
 }
 
-/// Returns a `Judge` that compares this stack's backups. It takes into account the recorded cluster ID, and the time
+/// Returns a `BackupAssessment` that compares this stack's backups. It takes into account the recorded cluster ID, and the time
 /// at which any unfinished restore began saving the members' data.
-pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
+pub fn assess_backups<'a>(desired: &Desired, live: &'a Live) -> BackupAssessment<'a> {
     let rescued = live.journal.found().and_then(Journal::restore_started_at);
-    Judge::with_journal_facts(&live.snapshots, recorded_cluster_id(desired, live), rescued)
+    BackupAssessment::with_journal_facts(&live.snapshots, recorded_cluster_id(desired, live), rescued)
 }
 
 /// Returns the newest backup of the members' cluster, or `None` if no cluster is recorded or it has no backup.
@@ -42,7 +42,7 @@ pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
 /// If the cluster's history has diverged, the members could be on any branch. We then take the newest backup of each
 /// branch, and return the backup with the lowest revision.
 pub fn newest_backup_of_cluster(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
-    judge(desired, live)
+    assess_backups(desired, live)
         .candidates_of_cluster(recorded_cluster_id(desired, live)?)
         .into_iter()
         .min_by_key(|backup| backup.revision)
@@ -70,20 +70,20 @@ pub fn block_if_backup_is_newer(
 /// Returns advice with a restore command for each candidate backup. If the user has to choose, the advice explains
 /// why. Returns `None` if there are no backups.
 pub fn help(desired: &Desired, live: &Live) -> Option<Message> {
-    help_for_choices(&judge(desired, live))
+    help_for_choices(&assess_backups(desired, live))
 }
 
 /// Like [`help`], for the candidates of this judge.
-pub fn help_for_choices(judge: &Judge<'_>) -> Option<Message> {
-    if judge.choices.is_empty() {
+pub fn help_for_choices(assessment: &BackupAssessment<'_>) -> Option<Message> {
+    if assessment.choices.is_empty() {
         return None;
     }
-    let options = judge.choices.iter().map(|backup| {
+    let options = assessment.choices.iter().map(|backup| {
         let restore = Command::restore(&backup.path);
-        message!("use {restore} for {data}", restore, data = judge.describe(backup))
+        message!("use {restore} for {data}", restore, data = assessment.describe(backup))
     });
     let advice = Message::join(options, ". Or ");
-    Some(match judge.why_user_must_choose() {
+    Some(match assessment.why_user_must_choose() {
         Some(why) => message!("you have to choose a backup, because {why}: {advice}", why, advice),
         None => advice,
     })
@@ -99,7 +99,11 @@ pub fn backups_ahead_of_members(
     let best = roster.members().filter_map(MemberFacts::response).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
-    judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()
+    assess_backups(desired, &observed.live)
+        .candidates_ahead_of(cluster, revision)
+        .into_iter()
+        .cloned()
+        .collect()
 }
 
 /// Returns the backups that have data which this stack may have lost. Leaves out those whose data a `destroy` has
@@ -126,14 +130,14 @@ pub fn leaves_out_later_writes(
     PlanContext { desired, observed, resolved_intent, .. }: PlanContext<'_>,
 ) -> bool {
     let Some(path) = resolved_intent.restored_backup() else { return false };
-    let judge = judge(desired, &observed.live);
-    let Some((_, restored)) = judge.locate(path) else { return false };
+    let assessment = assess_backups(desired, &observed.live);
+    let Some((_, restored)) = assessment.locate(path) else { return false };
     let lost = backups_of_lost_data(&observed.live).found;
     let is_later = |backup: &KnownSnapshot| {
         backup.cluster_id == restored.cluster_id
             || backup.saved_at > restored.saved_at && lost.contains(backup)
     };
-    judge.candidates_not_contained_in(path).into_iter().any(is_later)
+    assessment.candidates_not_contained_in(path).into_iter().any(is_later)
 }
 
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
@@ -144,10 +148,10 @@ pub fn newer_backup_warnings(
     if !resolved_intent.chooses_data_to_keep() {
         return Vec::new();
     }
-    let judge = judge(desired, &observed.live);
+    let assessment = assess_backups(desired, &observed.live);
     let beyond = backups_ahead_of_members(context);
     let left_out = match (resolved_intent.restored_backup(), &resolved_intent.restore) {
-        (Some(path), _) => judge.candidates_not_contained_in(path),
+        (Some(path), _) => assessment.candidates_not_contained_in(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
         _ => beyond.iter().collect(),
     };
@@ -179,10 +183,10 @@ pub fn newer_backup_warnings(
 /// The pod raises the revision above every backup's revision, so that etcd never reuses a revision that clients have
 /// seen. Counting the earlier restores in the journal is not enough, because the journal may have been recreated.
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
-    let judge = judge(desired, live);
-    let from =
-        source.map_or_else(|| newest_backup_of_cluster(desired, live), |path| Some(judge.locate(path)?.1));
-    let highest = judge.lineage.copies.iter().map(|copy| copy.end.revision).max().unwrap_or(0);
+    let assessment = assess_backups(desired, live);
+    let from = source
+        .map_or_else(|| newest_backup_of_cluster(desired, live), |path| Some(assessment.locate(path)?.1));
+    let highest = assessment.lineage.copies.iter().map(|copy| copy.end.revision).max().unwrap_or(0);
     let ahead = usize::try_from(highest - from.map_or(0, |backup| backup.revision)).unwrap_or(0);
     restore_pod_past_seen_revisions(
         &desired.stack,

@@ -195,7 +195,7 @@ mod tests {
     use super::*;
     use crate::{
         desired::{backup_test_pod, desired},
-        world::observed::journal::{Restored, Source},
+        world::observed::journal::{RestoreSource, Restored},
     };
 
     fn with_backup(keys: &str) -> Desired {
@@ -227,7 +227,8 @@ mod tests {
     fn failed_test_fails_the_run_only_with_a_schedule_and_without_a_restore() {
         let mut desired = with_backup("");
         assert!(must_pass(&desired, &Live::unread(), &ResolvedIntent::default()));
-        let restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+        let restore =
+            Some(Restored { source: RestoreSource::Survivors, instead_of: None, old_version: None });
         assert!(!must_pass(
             &desired,
             &Live::unread(),

@@ -31,7 +31,7 @@ use crate::{
         quantity::{Quantity, count},
     },
     world::{
-        observed::{EMPTY_REVISION, Members, Observed, ResolvedIntent, journal::Run},
+        observed::{EMPTY_REVISION, Members, Observed, ResolvedIntent, journal::RunRecord},
         roster::MemberFacts,
     },
 };
@@ -152,7 +152,7 @@ pub fn resolve(
 
 /// The steps, blocking problems and warnings that a key restore adds to a plan.
 #[derive(Debug, Default)]
-pub struct Planned {
+pub struct KeyRestorePlan {
     pub steps: Vec<Step>,
     pub blocked: Vec<Blocked>,
     pub warnings: Vec<Warning>,
@@ -163,23 +163,23 @@ pub struct Planned {
 /// outdated backup.
 ///
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
-pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
+pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> KeyRestorePlan {
     let PlanContext { observed, resolved_intent, .. } = context;
     if resolved_intent.keys_restored {
-        return Planned::default();
+        return KeyRestorePlan::default();
     }
     let Some(request) = resolved_intent.key_restore.as_ref() else {
-        return Planned::default();
+        return KeyRestorePlan::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
     if let Some(reason) =
         check_preconditions(context, request).or_else(|| check_size_limits(context, changes?))
     {
-        return Planned { blocked: vec![reason], ..Planned::default() };
+        return KeyRestorePlan { blocked: vec![reason], ..KeyRestorePlan::default() };
     }
     let mut warnings = changes.map(skipped_key_warnings).unwrap_or_default();
     if changes.is_some_and(|changes| changes.writes() == 0) {
-        return Planned { warnings, ..Planned::default() };
+        return KeyRestorePlan { warnings, ..KeyRestorePlan::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
     let is_rollback =
@@ -199,7 +199,7 @@ pub fn plan(context: PlanContext<'_>, needs_snapshot: bool) -> Planned {
         ),
     });
     let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
-    Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
+    KeyRestorePlan { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
 
 /// Leaves only the numbers of keys in the plan, unless the command line has `--restore`.
@@ -371,7 +371,7 @@ fn comparison_error(context: PlanContext<'_>, request: &KeyRestore, why: &NotCom
         })
     };
     // A snapshot includes etcd's history, so it still has revisions that were compacted after it was saved.
-    let saved = run.and_then(|run: &Run| run.snapshot.as_ref());
+    let saved = run.and_then(|run: &RunRecord| run.snapshot.as_ref());
     let from = match (origin, saved) {
         (Origin::Revision(revision), Some(saved)) => format!("{}@{revision}", saved.path),
         _ => origin.argument_and_identity().0,

@@ -19,7 +19,7 @@
 use crate::{
     desired::{Names, VOLUME_RECORD, restored_data_dir},
     value::{member::Id, source::Phase},
-    world::observed::{DormantCluster, Journal, Pvc, Served, VolumeRecord, journal::Source},
+    world::observed::{DormantCluster, Journal, Pvc, Served, VolumeRecord, journal::RestoreSource},
 };
 
 /// The inputs to `reconcile`, as they are stored in Kubernetes.
@@ -250,7 +250,7 @@ fn switch_to_configmap_data_dir(journal: &mut Journal, served: &mut Served, data
 
 /// Whether the unfinished run is a `--restore previous` to this directory.
 fn is_rolling_back_to(journal: &Journal, data_dir: &str) -> bool {
-    journal
-        .unfinished_restore()
-        .is_some_and(|restore| matches!(&restore.source, Source::DataDir(target) if target == data_dir))
+    journal.unfinished_restore().is_some_and(
+        |restore| matches!(&restore.source, RestoreSource::DataDir(target) if target == data_dir),
+    )
 }

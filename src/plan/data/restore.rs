@@ -39,7 +39,7 @@ use crate::{
     world::{
         observed::{
             Live, Observed, Pvc, ResolvedIntent,
-            journal::{Restored, Run, Source},
+            journal::{RestoreSource, Restored, RunRecord},
         },
         roster::{MemberFacts, Roster},
         rules::space::MAINTAIN_DELETES,
@@ -131,7 +131,7 @@ fn requested_restore(
         None | Some(Restore::Revision(_)) => {
             // The stack file might have changed, so recheck the snapshot's compatibility until a member has started
             // on its data.
-            let needs_recheck = |run: &&Run| {
+            let needs_recheck = |run: &&RunRecord| {
                 pending(desired, live, &run.resolved_intent).is_some()
                     || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
             };
@@ -139,7 +139,7 @@ fn requested_restore(
                 .unfinished_run(live)
                 .filter(needs_recheck)
                 .and_then(|run| run.resolved_intent.restore.as_ref());
-            if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
+            if let Some(Restored { source: RestoreSource::Snapshot { contents, .. }, .. }) = left {
                 blocked.extend(check_snapshot_compatibility(desired, *contents));
             }
             return (begun, blocked);
@@ -149,16 +149,16 @@ fn requested_restore(
             let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
             let is_full = || if is_down { None } else { check_database_quota(desired, *bytes) };
             blocked.extend(check_volume_capacity(roster, *bytes).or_else(is_full));
-            Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
+            RestoreSource::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
-        Some(Restore::Survivors) => Source::Survivors,
+        Some(Restore::Survivors) => RestoreSource::Survivors,
         Some(Restore::Moved) => return (restore_for_move_in(live, begun), blocked),
         // Resume an interrupted `--restore previous`. If that run has already switched directories, "previous" now
         // means the directory that the run left. Treating the command as a new request would therefore undo the
         // switch.
         Some(Restore::Previous) if is_returning => return (begun, blocked),
         Some(Restore::Previous) => match previous::previous_data_directory(desired, live, roster) {
-            Ok(data_dir) => Source::DataDir(data_dir),
+            Ok(data_dir) => RestoreSource::DataDir(data_dir),
             Err(reason) => return (None, vec![reason]),
         },
     };
@@ -183,10 +183,11 @@ fn requested_restore(
 /// cluster that is already fenced, or else from the cluster at `ETCDCTL_ENDPOINTS`. Returns `None` if no source is
 /// known.
 fn restore_for_move_in(live: &Live, begun: Option<Restored>) -> Option<Restored> {
-    begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
+    begun.filter(|begun| matches!(begun.source, RestoreSource::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
         let fenced = moving.filter(|moving| moving.phase > Phase::Open).map(|moving| moving.fence.cluster_id);
-        let source = Source::Cluster(fenced.or_else(|| live.source.as_ref()?.as_ref().ok()?.cluster_id())?);
+        let source =
+            RestoreSource::Cluster(fenced.or_else(|| live.source.as_ref()?.as_ref().ok()?.cluster_id())?);
         Some(Restored { source, instead_of: None, old_version: None })
     })
 }
@@ -287,8 +288,11 @@ pub(super) fn active_data_dir(desired: &Desired, live: &Live) -> Option<String> 
 /// bootstraps a new cluster.
 pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
-        Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_) => None,
-        Source::DataDir(data_dir) => live.journal.found()?.dormant_clusters.get(data_dir)?.cluster_id,
+        RestoreSource::Snapshot { .. }
+        | RestoreSource::Rebuild
+        | RestoreSource::Survivors
+        | RestoreSource::Cluster(_) => None,
+        RestoreSource::DataDir(data_dir) => live.journal.found()?.dormant_clusters.get(data_dir)?.cluster_id,
     }
 }
 
@@ -327,13 +331,13 @@ pub fn warning(context: PlanContext<'_>, saves_snapshot: bool, deletes_pvcs: boo
     }
     Some(match &restored.source {
         // The members never had volumes, so there is no old data to warn about.
-        Source::Snapshot { .. }
+        RestoreSource::Snapshot { .. }
             if journal.members.is_empty() && live.pvcs.found().is_some_and(Vec::is_empty) =>
         {
             return None;
         }
-        Source::DataDir(_) | Source::Cluster(_) => return None,
-        Source::Survivors => {
+        RestoreSource::DataDir(_) | RestoreSource::Cluster(_) => return None,
+        RestoreSource::Survivors => {
             let lost = match may_revive(context.desired, live, roster) {
                 true => "writes will be lost unless at least one member has saved them to its database",
                 false => "any writes that were not replicated to a surviving member will be lost",
@@ -352,7 +356,7 @@ pub fn warning(context: PlanContext<'_>, saves_snapshot: bool, deletes_pvcs: boo
                 describe_recoverable_data(context)
             ))
         }
-        Source::Snapshot { .. } if recoverable_data_on_request(context).is_ok() => {
+        RestoreSource::Snapshot { .. } if recoverable_data_on_request(context).is_ok() => {
             WarningCode::RestoreDiscardsNewerData.warning(message!(
                 "members or their volumes may still have newer data{details}. To keep that data instead of \
                  restoring the snapshot, use {recover}. `--restore previous` cannot undo this restore",
@@ -360,8 +364,8 @@ pub fn warning(context: PlanContext<'_>, saves_snapshot: bool, deletes_pvcs: boo
                 recover = Command::recover(),
             ))
         }
-        Source::Snapshot { .. } if live.pvcs.found().is_some_and(Vec::is_empty) => return None,
-        Source::Snapshot { .. }
+        RestoreSource::Snapshot { .. } if live.pvcs.found().is_some_and(Vec::is_empty) => return None,
+        RestoreSource::Snapshot { .. }
             if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
             WarningCode::RestoreUndoUncertain.warning(format!(
@@ -369,18 +373,18 @@ pub fn warning(context: PlanContext<'_>, saves_snapshot: bool, deletes_pvcs: boo
                  The remaining data stays on the volumes, in the directory `{data_dir}`"
             ))
         }
-        Source::Snapshot { .. } if changes_version(context) => {
+        RestoreSource::Snapshot { .. } if changes_version(context) => {
             WarningCode::RestoreUndoImpossible.warning(format!(
                 "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
                  The current data stays on the members' volumes, in the directory `{data_dir}`"
             ))
         }
-        Source::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
+        RestoreSource::Snapshot { .. } => WarningCode::RestoreKeepsOldData.warning(format!(
             "the members' current data stays on their volumes, in the directory `{data_dir}`, so you can undo \
              this restore with `--restore previous`. {}",
             room::describe_databases_on_volumes(live)
         )),
-        Source::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
+        RestoreSource::Rebuild => WarningCode::RestoreKeepsOldData.warning(format!(
             "this plan finishes `--restore previous`: it raises the revision, so that clients' watches fail \
              instead of missing changes. No write is lost, and the cluster gets a new ID. The members' \
              current data also stays on their volumes, in the directory `{data_dir}`"

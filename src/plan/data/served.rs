@@ -23,20 +23,20 @@ use crate::{
     },
     value::message::{Message, message},
     world::{
-        observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
+        observed::{Journal, Live, Observed, Served, VolumeRecord, journal::RestoreSource},
         roster::Roster,
     },
 };
 
 /// Describes how the active data directory may be older than the data that clients last used.
-pub struct Gap {
+pub struct MissingWrites {
     /// A phrase naming the data that the members would serve, and the data that may be newer.
     pub what: String,
     /// The flags that switch back to the newer data, or `None` if that is not possible.
     pub switch_back: Option<Intent>,
 }
 
-impl Gap {
+impl MissingWrites {
     /// Describes the missing data and how to return to it. `start` begins the sentence, as in "this plan starts".
     pub fn of(&self, start: &str) -> Message {
         let advice = match &self.switch_back {
@@ -58,7 +58,7 @@ fn switch_back_advice(intent: Intent) -> Message {
 /// that directory has every write, or if the cluster has a quorum or no volumes.
 ///
 /// An unreadable volume record is reported too, because any directory could then be the newest.
-pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<Gap> {
+pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<MissingWrites> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
     }
@@ -67,7 +67,7 @@ pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<Gap
 
 /// Describes the missing writes if the members are already serving older data without the user's approval. This
 /// happens if they restart after someone has restored an old bootstrap ConfigMap.
-fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
+fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<MissingWrites> {
     let live = &observed.live;
     if !data_dirs::has_unapproved_directory_switch(desired, live) {
         return None;
@@ -78,7 +78,7 @@ fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if is_serving { missing_writes_in_active_data_dir(desired, live) } else { None }
 }
 
-fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<Gap> {
+fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<MissingWrites> {
     let data_dir = current_data_dir(desired, live);
     let record = match reconciled_volume_record(desired, live) {
         Ok(record) => record,
@@ -87,12 +87,12 @@ fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<G
                 "the data in the directory `{data_dir}`, which may be older than the data that clients last \
                  used: {why}"
             );
-            return Some(Gap { what, switch_back: None });
+            return Some(MissingWrites { what, switch_back: None });
         }
     };
     let journal = live.journal.found()?;
     let left_out = describe_omitted_data(journal, &record, &data_dir)?;
-    Some(Gap {
+    Some(MissingWrites {
         what: format!("{}, and not {left_out}", describe_data_dir_contents(journal, &record, &data_dir)),
         switch_back: previous::switch_back_intent(desired, live),
     })
@@ -102,10 +102,11 @@ fn missing_writes_in_active_data_dir(desired: &Desired, live: &Live) -> Option<G
 /// returning to the earlier data.
 pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<Message> {
     let live = &observed.live;
-    if let Some(gap) = unapproved_rollback(desired, observed) {
-        return Some(gap.of("the members serve"));
+    if let Some(missing_writes) = unapproved_rollback(desired, observed) {
+        return Some(missing_writes.of("the members serve"));
     }
-    let gap = find_missing_writes(desired, observed).map(|gap| gap.of("the next start would serve"));
+    let gap = find_missing_writes(desired, observed)
+        .map(|missing_writes| missing_writes.of("the next start would serve"));
     let restore = live.journal.found().and_then(Journal::unfinished_restore);
     let roster = Roster::of(&desired.names, observed);
     if roster.has_quorum() && rebuild::is_outstanding(desired, live) {
@@ -150,10 +151,12 @@ pub fn describe_discarded_writes(plan: &Draft, desired: &Desired, live: &Live) -
         plan.resolved_intent.restore.as_ref().map(|restore| &restore.source),
         &plan.resolved_intent.key_restore,
     ) {
-        (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
-        (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
-        (Some(Source::Cluster(_)), _) => "any writes that were not copied from the source cluster".to_owned(),
-        (Some(Source::DataDir(_) | Source::Rebuild), _) => {
+        (Some(RestoreSource::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
+        (Some(RestoreSource::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
+        (Some(RestoreSource::Cluster(_)), _) => {
+            "any writes that were not copied from the source cluster".to_owned()
+        }
+        (Some(RestoreSource::DataDir(_) | RestoreSource::Rebuild), _) => {
             format!("any writes that are only in the data directory `{}`", current_data_dir(desired, live))
         }
         _ if missing_keys::snapshot_argument(desired, live).is_some() => {
@@ -228,7 +231,7 @@ pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &
     let resumes = intent.unfinished_run(live).is_some_and(|run| run.resolved_intent.restore.is_some());
     let missing_writes = if is_restoring || resumes { None } else { find_missing_writes(desired, observed) };
     let warning = missing_writes
-        .map(|gap| WarningCode::StartsOlderData.warning(gap.of("this plan starts")))
+        .map(|missing_writes| WarningCode::StartsOlderData.warning(missing_writes.of("this plan starts")))
         .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.resolved_intent))
         .or_else(|| missing_keys::warning(desired, live, &plan.resolved_intent));
     if let Some(warning) = warning
@@ -238,11 +241,12 @@ pub fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &
         plan.warnings.push(warning);
     }
     if !is_restoring
-        && let Some(gap) = unapproved_rollback(desired, observed)
+        && let Some(missing_writes) = unapproved_rollback(desired, observed)
         && let Some(step) = plan.steps.first_mut()
     {
         step.costs.push(Cost::Rollback);
-        plan.warnings.push(WarningCode::ContinuesWithOlderData.warning(gap.of("this plan continues with")));
+        plan.warnings
+            .push(WarningCode::ContinuesWithOlderData.warning(missing_writes.of("this plan continues with")));
     }
     if is_restoring && find_missing_writes(desired, observed).is_some() {
         plan.warnings.extend(omitted_data_warning(plan, desired, live));
@@ -320,7 +324,7 @@ fn omitted_data_warning(plan: &Draft, desired: &Desired, live: &Live) -> Option<
     let journal = live.journal.found()?;
     let record = reconciled_volume_record(desired, live).ok()?;
     let started = match &plan.resolved_intent.restore.as_ref()?.source {
-        Source::DataDir(data_dir) => data_dir.as_str(),
+        RestoreSource::DataDir(data_dir) => data_dir.as_str(),
         _ => "",
     };
     Some(WarningCode::RestoreOmitsData.warning(format!(

@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     plan::{Intent, Step, action_hashes},
-    world::observed::{Live, journal::Run},
+    world::observed::{Live, journal::RunRecord},
 };
 
 /// How long a resumed run may reuse the snapshot that the interrupted run saved.
@@ -39,7 +39,11 @@ impl Snapshot {
 
 /// Returns the interrupted run if its snapshot can be reused: the snapshot is less than 24 hours old, and this
 /// machine can access it. Returns `None` if the run is being abandoned.
-pub fn run_with_reusable_snapshot<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
+pub fn run_with_reusable_snapshot<'a>(
+    live: &'a Live,
+    intent: &Intent,
+    now: Timestamp,
+) -> Option<&'a RunRecord> {
     let run = intent.unfinished_run(live)?;
     // An upgrade across several minor versions saves one snapshot per version. The saved snapshot could belong to an
     // earlier stage of the upgrade, so it is not reused.

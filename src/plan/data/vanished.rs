@@ -16,7 +16,7 @@ use crate::{
     value::message::message,
     world::{
         observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
-        rules::backup_choice::Judge,
+        rules::backup_choice::BackupAssessment,
     },
 };
 
@@ -26,7 +26,7 @@ pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     if !is_stack_absent(desired, live) {
         return None;
     }
-    let choices = backup_choice::judge(desired, live).choices;
+    let choices = backup_choice::assess_backups(desired, live).choices;
     choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
@@ -88,7 +88,7 @@ impl Draft {
 
 fn lost_data_warning(live: &Live) -> Option<Warning> {
     let lost = backup_choice::backups_of_lost_data(live);
-    let message = match backup_choice::help_for_choices(&Judge::of(&lost)) {
+    let message = match backup_choice::help_for_choices(&BackupAssessment::of(&lost)) {
         Some(help) => message!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
              that data back, {help}",

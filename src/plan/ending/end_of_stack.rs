@@ -20,7 +20,7 @@ use crate::{
     world::{
         observed::{
             FailedRead, Observed,
-            journal::{Ending, Run},
+            journal::{Ending, RunRecord},
         },
         roster::Roster,
     },
@@ -85,7 +85,7 @@ fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) ->
 }
 
 /// Reports an interrupted destroy or release, and how to resume or abandon it.
-fn unfinished_run_reason(plan: &Draft, run: &Run, begun: Ending) -> Blocked {
+fn unfinished_run_reason(plan: &Draft, run: &RunRecord, begun: Ending) -> Blocked {
     let command = Command::apply(Intent { end: Some(begun), ..Intent::default() });
     let (code, what) = match begun {
         Ending::Destroy => (Code::UnfinishedDestroy, "is being destroyed"),

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Command, Cost, Draft, Intent, Outcome, Step, Wait, WarningCode},
+    plan::{Action, Check, CheckOutcome, Command, Cost, Draft, Intent, Step, Wait, WarningCode},
     value::{
         message::{Message, message},
         quantity::count,
@@ -92,7 +92,7 @@ fn unread_nodes_check(live: &Live) -> Option<Check> {
         Lookup::Failed(why) => format!("whether Karpenter manages them ({reason}), or is installed: {why}"),
         Lookup::Absent => format!("whether an autoscaler may remove them once they are empty: {reason}"),
     };
-    Some(Check::new(Check::NODES, Outcome::Unchecked, detail))
+    Some(Check::new(Check::NODES, CheckOutcome::Unchecked, detail))
 }
 
 /// Returns the PVCs of the members that `step` stops. Skips PVCs that the plan deletes anyway or whose node is already
@@ -158,13 +158,13 @@ fn is_snapshot_safe(plan: &mut Draft, desired: &Desired, live: &Live, intent: &I
 fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
         _ if !local.is_empty() => {
-            (Outcome::Fail, format!("{} under an autoscaler", count(local.len(), "local volume")))
+            (CheckOutcome::Fail, format!("{} under an autoscaler", count(local.len(), "local volume")))
         }
-        _ if unknown.is_empty() => (Outcome::Pass, "other nodes can mount the volumes".to_owned()),
-        Lookup::Failed(reason) => (Outcome::Unchecked, reason.clone()),
+        _ if unknown.is_empty() => (CheckOutcome::Pass, "other nodes can mount the volumes".to_owned()),
+        Lookup::Failed(reason) => (CheckOutcome::Unchecked, reason.clone()),
         Lookup::Found(_) | Lookup::Absent => {
             let pvcs: Vec<&str> = unknown.iter().map(|kept| kept.pvc.as_str()).collect();
-            (Outcome::Unchecked, format!("whether other nodes can mount {}", pvcs.join(", ")))
+            (CheckOutcome::Unchecked, format!("whether other nodes can mount {}", pvcs.join(", ")))
         }
     };
     Check::new(Check::VOLUMES, outcome, detail)

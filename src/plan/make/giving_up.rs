@@ -18,13 +18,13 @@ use crate::{
     },
     value::message::message,
     world::{
-        observed::{Journal, Members, Observed, journal::Run},
+        observed::{Journal, Members, Observed, journal::RunRecord},
         roster::Roster,
     },
 };
 
 /// Returns the unfinished run if it is a restore, a recovery or a `--move-in`.
-fn unfinished_restore(observed: &Observed) -> Option<&Run> {
+fn unfinished_restore(observed: &Observed) -> Option<&RunRecord> {
     observed.live.journal.found()?.unfinished().filter(|run| run.resolved_intent.restore.is_some())
 }
 
@@ -45,14 +45,14 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
     if served::can_abandon(desired, &observed.live) {
         return None;
     }
-    let gap = served::find_missing_writes(desired, observed)?;
-    let switch_back = Command::apply(gap.switch_back?);
+    let missing_writes = served::find_missing_writes(desired, observed)?;
+    let switch_back = Command::apply(missing_writes.switch_back?);
     let finish = Command::plain_apply();
     Some(Blocked::because(
         Code::UnfinishedRestore,
         format!(
             "`--abandon` cannot undo this restore, because the members are already configured to use {}",
-            gap.what
+            missing_writes.what
         ),
         message!(
             "{switch_back} returns to the data from before the restore, and {finish} finishes the restore",
@@ -64,7 +64,7 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
 
 /// Blocks `release` during a restore or `--move-in`, unless the cluster is known to be serving clients. Also
 /// returns `None` for a `--move-in` that has no unfinished stage recorded.
-fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
+fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &RunRecord) -> Option<Blocked> {
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, advice) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
@@ -77,7 +77,8 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
         None => {
             let is_pending = restore::pending(desired, &observed.live, &run.resolved_intent).is_some();
             let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
-            let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.switch_back);
+            let undo = served::find_missing_writes(desired, observed)
+                .map_or(abandon, |missing_writes| missing_writes.switch_back);
             let undo = undo.map(|intent| message!(", or undo it with {undo}", undo = Command::apply(intent)));
             (
                 "a restore is unfinished, and the cluster does not appear to be serving clients".to_owned(),
@@ -128,11 +129,12 @@ pub fn add_warnings(plan: &mut Draft, desired: &Desired, observed: &Observed, in
                 );
             }
             let keeps_data = plan.needs().data_loss.is_empty();
-            if let Some(gap) = served::find_missing_writes(desired, observed)
+            if let Some(missing_writes) = served::find_missing_writes(desired, observed)
                 && keeps_data
             {
                 plan.warnings.push(
-                    WarningCode::NextStartServesOlderData.warning(gap.of("the next start would serve")),
+                    WarningCode::NextStartServesOlderData
+                        .warning(missing_writes.of("the next start would serve")),
                 );
             }
         }
@@ -143,12 +145,12 @@ const NOTHING_TO_ABANDON: &str = "`--abandon` has no effect on this plan, becaus
     recorded for this stack. If a move has made its source cluster read-only, that cluster stays read-only";
 
 /// Describes each one-time operation that `run` was asked to perform.
-fn describe_operations(run: &Run) -> Vec<String> {
+fn describe_operations(run: &RunRecord) -> Vec<String> {
     OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.resolved_intent)).collect()
 }
 
 /// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.
-fn abandoned_run_warning(run: &Run) -> Warning {
+fn abandoned_run_warning(run: &RunRecord) -> Warning {
     let done = run.steps.done;
     let total = run.steps.all;
     match describe_operations(run).join("; ") {

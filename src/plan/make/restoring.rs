@@ -36,7 +36,7 @@ use crate::{
     value::message::message,
     world::observed::{
         Observed,
-        journal::{Restored, Source},
+        journal::{RestoreSource, Restored},
     },
 };
 
@@ -66,7 +66,8 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
     if context.roster.has_quorum() {
-        members.to_return = if matches!(restored.source, Source::DataDir(_)) { 0..ORDINALS } else { 0..1 };
+        members.to_return =
+            if matches!(restored.source, RestoreSource::DataDir(_)) { 0..ORDINALS } else { 0..1 };
     }
     findings.add_to(&mut comparison);
     let budget = budget::schedule(context, &members.moves, &mut comparison);
@@ -134,7 +135,7 @@ fn build_restore_state(
     }
     let mut earlier = None;
     let mut lost = BTreeSet::new();
-    if let Source::DataDir(data_dir) = &restored.source {
+    if let RestoreSource::DataDir(data_dir) = &restored.source {
         let cluster = live
             .journal
             .found()

@@ -31,7 +31,7 @@ use crate::{
     world::{
         observed::{
             Journal, Lookup, Members, Observed, ResolvedIntent,
-            journal::{Restored, Source},
+            journal::{RestoreSource, Restored},
         },
         roster::{MemberFacts, Roster},
     },
@@ -40,7 +40,7 @@ use crate::{
 /// The progress of a recovery of a cluster without volumes.
 pub enum Recovery {
     /// The old cluster is still in the journal. This module plans the recovery from the given source.
-    Due(Source),
+    Due(RestoreSource),
     /// The old cluster is gone, and an ordinary plan can finish creating the new cluster.
     Begun,
 }
@@ -74,7 +74,7 @@ pub fn requested_recovery(
     match intent.restore.clone() {
         None => return Some(Recovery::Due(run?.restore.clone()?.source)),
         Some(Restore::Snapshot { path, sha256, contents, .. }) if intent.prefix.is_none() && is_lost() => {
-            return Some(Recovery::Due(Source::Snapshot { sha256, path, contents }));
+            return Some(Recovery::Due(RestoreSource::Snapshot { sha256, path, contents }));
         }
         Some(Restore::Survivors) => {}
         Some(_) => return None,
@@ -89,7 +89,7 @@ pub fn requested_recovery(
     Some(if run.is_some_and(is_filling_new_cluster) {
         Recovery::Begun
     } else {
-        Recovery::Due(Source::Survivors)
+        Recovery::Due(RestoreSource::Survivors)
     })
 }
 
@@ -98,14 +98,16 @@ pub fn plan(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
-    source: Source,
+    source: RestoreSource,
     now: Timestamp,
 ) -> Draft {
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
     let emptied = state_without_old_cluster(desired, observed);
     let restore = Some(match source.clone() {
-        Source::Snapshot { sha256, path, contents } => Restore::Snapshot { path, sha256, bytes: 0, contents },
+        RestoreSource::Snapshot { sha256, path, contents } => {
+            Restore::Snapshot { path, sha256, bytes: 0, contents }
+        }
         _ => Restore::unread_snapshot("the saved snapshot".to_owned()),
     });
     let new_stack_intent = Intent { restore, ..intent.clone() };

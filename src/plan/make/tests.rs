@@ -6,8 +6,8 @@ use serde_json::json;
 use crate::{
     desired::Desired,
     plan::{
-        Check, Ending, Intent, Outcome, Plan, PlanInputs, Step, WarningCode, action_hashes, adjust_to_live,
-        helm, plan, predict, reads, removed,
+        Check, CheckOutcome, Ending, Intent, Plan, PlanInputs, Step, WarningCode, action_hashes,
+        adjust_to_live, helm, plan, predict, reads, removed,
     },
     quickstart,
     value::canonical::sha256,
@@ -190,7 +190,8 @@ fn helm_token_stays_spent_after_an_earlier_release_has_rolled_back() {
 }
 
 fn unchecked(plan: &Plan, name: &str) -> Option<String> {
-    let check = plan.checks.iter().find(|check| check.name == name && check.outcome == Outcome::Unchecked)?;
+    let check =
+        plan.checks.iter().find(|check| check.name == name && check.outcome == CheckOutcome::Unchecked)?;
     Some(check.detail.text())
 }
 

@@ -10,7 +10,7 @@ use crate::{
     plan::{Warning, WarningCode, model::context::PlanContext},
     value::{command::Command, message::message},
     world::{
-        observed::{Journal, Pod, journal::Run},
+        observed::{Journal, Pod, journal::RunRecord},
         roster::MemberFacts,
     },
 };
@@ -19,7 +19,8 @@ use crate::{
 pub fn unresponsive_since_restart(context: PlanContext<'_>) -> BTreeSet<usize> {
     let answering = context.roster.members().filter(|member| member.response().is_some());
     let answering: Vec<&Pod> = answering.filter_map(|member| member.pod).collect();
-    let since = context.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
+    let since =
+        context.observed.live.journal.found().and_then(Journal::unfinished).map(RunRecord::changing_since);
     // A pod's creation time has a resolution of one second.
     let is_from_unfinished_run =
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());

@@ -16,7 +16,7 @@ use super::{
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Action, Blocked, Change, Code, FieldChange, Intent, Source, Verb, Warning, WarningCode,
+        Action, Blocked, Change, ChangeSource, Code, FieldChange, Intent, Verb, Warning, WarningCode,
         model::{context::PlanContext, facts::matches_storage},
         objects::immutable,
     },
@@ -314,7 +314,7 @@ pub fn expansion_changes(context: PlanContext<'_>, small: &BTreeSet<usize>) -> V
             path: "spec.resources.requests.storage".to_owned(),
             before: Some(json!(has)),
             after: Some(json!(wanted)),
-            source: Source::Stack,
+            source: ChangeSource::Stack,
         };
         Some(Change {
             before: Some(body(has)),

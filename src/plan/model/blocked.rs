@@ -127,7 +127,7 @@ pub struct Check {
     /// The check's name, such as `rights`, `storage_class` or `nodes`.
     pub name: String,
     /// The result.
-    pub outcome: Outcome,
+    pub outcome: CheckOutcome,
     /// A description for the user, such as `StorageClass fast-ssd (expandable, WaitForFirstConsumer)`.
     pub detail: Message,
 }
@@ -161,10 +161,10 @@ impl Check {
     /// Returns the check for a plan that depends on the snapshot at `path`, which is not known to exist.
     pub(crate) fn unconfirmed_snapshot(path: &str, reason: impl Into<Message>) -> Self {
         let detail = message!("whether `{path}` still exists: {reason}", path, reason = reason.into());
-        Check::new(Check::SNAPSHOT, Outcome::Unchecked, detail)
+        Check::new(Check::SNAPSHOT, CheckOutcome::Unchecked, detail)
     }
 
-    pub(crate) fn new(name: &str, outcome: Outcome, detail: impl Into<Message>) -> Self {
+    pub(crate) fn new(name: &str, outcome: CheckOutcome, detail: impl Into<Message>) -> Self {
         Check { name: name.to_owned(), outcome, detail: detail.into() }
     }
 }
@@ -172,7 +172,7 @@ impl Check {
 /// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+pub enum CheckOutcome {
     /// Nothing is wrong.
     Pass,
     /// The check found a problem. The node and volume checks describe the problem in a warning, and the other checks in

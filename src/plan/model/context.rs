@@ -11,7 +11,7 @@ use crate::{
     world::{
         observed::{
             Observed, ResolvedIntent,
-            journal::{Restored, Source},
+            journal::{RestoreSource, Restored},
         },
         roster::{MemberFacts, Roster},
     },
@@ -74,7 +74,7 @@ impl<'a> PlanContext<'a> {
     /// Returns the members' peer URLs from the journal. Empty when restoring a snapshot, which assigns new URLs.
     pub fn recorded_peer_urls(self) -> impl Iterator<Item = &'a str> {
         let is_snapshot =
-            self.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
+            self.restore.is_some_and(|restored| matches!(restored.source, RestoreSource::Snapshot { .. }));
         let journal = if is_snapshot { None } else { self.observed.live.journal.found() };
         journal
             .into_iter()
@@ -94,8 +94,13 @@ impl<'a> PlanContext<'a> {
     pub fn planned_data_dir(self) -> Option<String> {
         match self.restore.map(|restored| &restored.source) {
             None => Some(facts::current_data_dir(self.desired, &self.observed.live)),
-            Some(Source::DataDir(data_dir)) => Some(data_dir.clone()),
-            Some(Source::Snapshot { .. } | Source::Rebuild | Source::Survivors | Source::Cluster(_)) => None,
+            Some(RestoreSource::DataDir(data_dir)) => Some(data_dir.clone()),
+            Some(
+                RestoreSource::Snapshot { .. }
+                | RestoreSource::Rebuild
+                | RestoreSource::Survivors
+                | RestoreSource::Cluster(_),
+            ) => None,
         }
     }
 

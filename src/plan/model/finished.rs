@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::rollback::Rollback;
 use crate::{
-    plan::{Cost, Draft, Outcome, Verb},
+    plan::{CheckOutcome, Cost, Draft, Verb},
     value::object::Kind,
 };
 
@@ -54,7 +54,7 @@ impl Plan {
         if let Some(against) = &mut plan.against {
             against.file.clear();
         }
-        plan.checks.retain(|check| check.outcome != Outcome::Pass);
+        plan.checks.retain(|check| check.outcome != CheckOutcome::Pass);
         plan.foreign.retain(|field| field.lost || !self.blocked.is_empty());
         // The leader restarts last, so the restart order varies between otherwise identical plans.
         for step in &mut plan.steps {

@@ -5,7 +5,7 @@ use crate::{
     value::key_restore::Origin,
     world::observed::{
         Journal, Live, ResolvedIntent,
-        journal::{Run, Source},
+        journal::{RestoreSource, RunRecord},
     },
 };
 
@@ -20,7 +20,7 @@ impl Intent {
     }
 
     /// Returns the interrupted run to resume. Returns `None` if there is none, or with `--abandon`.
-    pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a Run> {
+    pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a RunRecord> {
         if self.abandon {
             return None;
         }
@@ -39,12 +39,14 @@ impl Restore {
     }
 
     /// Returns true if `source` refers to the same data. Snapshots are compared by hash, not by path.
-    pub fn is(&self, source: &Source) -> bool {
+    pub fn is(&self, source: &RestoreSource) -> bool {
         match (self, source) {
-            (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
-            (Restore::Previous, Source::DataDir(_) | Source::Rebuild)
-            | (Restore::Survivors, Source::Survivors)
-            | (Restore::Moved, Source::Cluster(_)) => true,
+            (Restore::Snapshot { sha256, .. }, RestoreSource::Snapshot { sha256: other, .. }) => {
+                sha256 == other
+            }
+            (Restore::Previous, RestoreSource::DataDir(_) | RestoreSource::Rebuild)
+            | (Restore::Survivors, RestoreSource::Survivors)
+            | (Restore::Moved, RestoreSource::Cluster(_)) => true,
             _ => false,
         }
     }
@@ -63,7 +65,7 @@ mod tests {
 
     #[test]
     fn run_resumes_unless_operations_are_added_or_abandoned() {
-        let source = Source::Snapshot {
+        let source = RestoreSource::Snapshot {
             sha256: "a".to_owned(),
             path: "/here".to_owned(),
             contents: Contents::default(),

@@ -9,7 +9,7 @@ use crate::{
     desired::{CLUSTER_ID, Desired, FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
     value::{
         field::takeover,
-        git_ops::Mark,
+        git_ops::GitOpsResource,
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{Inventory, Live},
@@ -81,7 +81,9 @@ pub fn first_owner_reference(object: &Object) -> Option<String> {
 
 /// Names the Flux or Argo CD resource that applies `object` from Git, if any.
 pub fn gitops_resource_name(object: &Object) -> Option<String> {
-    Mark::of(object).filter(|mark| mark.name.is_some()).map(|mark| mark.to_string())
+    GitOpsResource::of(object)
+        .filter(|applied_by| applied_by.name.is_some())
+        .map(|applied_by| applied_by.to_string())
 }
 
 /// Returns the object's other field managers, ignoring controllers that only write its status.

@@ -9,7 +9,7 @@ use crate::{
         object::{Kind, Named},
         shell::quoted,
     },
-    world::observed::{ResolvedIntent, journal::Source},
+    world::observed::{ResolvedIntent, journal::RestoreSource},
 };
 
 /// A one-time operation that is requested with a flag, such as `--restart`.
@@ -141,15 +141,20 @@ pub const OPERATIONS: &[Operation] = &[
             None => flags_with_values(description_if(intent.restore == Some(Restore::Previous), "previous")),
         },
         recorded: |run| match restore_source(run) {
-            Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
+            Some(RestoreSource::Snapshot { sha256, .. }) => vec![sha256.clone()],
             None => to_strings(run.key_restore.iter().map(|keys| keys.origin.argument_and_identity().1)),
-            other => description_if(matches!(other, Some(Source::DataDir(_) | Source::Rebuild)), "previous"),
+            other => description_if(
+                matches!(other, Some(RestoreSource::DataDir(_) | RestoreSource::Rebuild)),
+                "previous",
+            ),
         },
         describe: |run| match restore_source(run) {
-            Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
-            Some(Source::DataDir(data_dir)) => vec![format!("switch back to data directory {data_dir}")],
-            Some(Source::Rebuild) => vec!["raise the revision after `--restore previous`".to_owned()],
-            Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
+            Some(RestoreSource::Snapshot { path, .. }) => vec![format!("restore {path}")],
+            Some(RestoreSource::DataDir(data_dir)) => {
+                vec![format!("switch back to data directory {data_dir}")]
+            }
+            Some(RestoreSource::Rebuild) => vec!["raise the revision after `--restore previous`".to_owned()],
+            Some(RestoreSource::Survivors | RestoreSource::Cluster(_)) | None => Vec::new(),
         },
     },
     Operation {
@@ -192,10 +197,10 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.restore == Some(Restore::Survivors)),
-        recorded: |run| description_if(restore_source(run) == Some(&Source::Survivors), ""),
+        recorded: |run| description_if(restore_source(run) == Some(&RestoreSource::Survivors), ""),
         describe: |run| {
             description_if(
-                restore_source(run) == Some(&Source::Survivors),
+                restore_source(run) == Some(&RestoreSource::Survivors),
                 "recover from the members that are left",
             )
         },
@@ -266,7 +271,7 @@ impl Intent {
     }
 }
 
-fn restore_source(run: &ResolvedIntent) -> Option<&Source> {
+fn restore_source(run: &ResolvedIntent) -> Option<&RestoreSource> {
     run.restore.as_ref().map(|restored| &restored.source)
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use crate::{
-    plan::{FieldChange, Source},
+    plan::{ChangeSource, FieldChange},
     value::object::{NOT_SHOWN, ObjectKey},
 };
 
@@ -28,6 +28,11 @@ impl Removal {
     /// Returns the entry that shows this removal in the object's diff.
     pub fn change(&self) -> FieldChange {
         let before = self.value.clone().unwrap_or_else(|| json!(NOT_SHOWN));
-        FieldChange { path: self.field.clone(), before: Some(before), after: None, source: Source::Other }
+        FieldChange {
+            path: self.field.clone(),
+            before: Some(before),
+            after: None,
+            source: ChangeSource::Other,
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! A plan's promise to roll back its pod template, or the reason that it makes none.
 
-use super::blocked::{Check, Outcome};
+use super::blocked::{Check, CheckOutcome};
 
 /// The name under which JSON, saved plans and digests list the promise among the checks.
 const CHECK_NAME: &str = "rollback";
@@ -69,7 +69,7 @@ impl Rollback {
 
     /// Converts the promise to the form in which it is stored.
     pub(in crate::plan) fn to_check(self) -> Check {
-        let outcome = if self.is_promised() { Outcome::Pass } else { Outcome::Unchecked };
+        let outcome = if self.is_promised() { CheckOutcome::Pass } else { CheckOutcome::Unchecked };
         Check::new(CHECK_NAME, outcome, self.describe())
     }
 

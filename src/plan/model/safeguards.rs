@@ -18,7 +18,7 @@ use crate::{
         safeguard::{Safeguard, SafeguardSettings},
     },
     world::{
-        observed::{Journal, Live, journal::Run},
+        observed::{Journal, Live, journal::RunRecord},
         rules::policies::admits_everyone,
     },
 };
@@ -105,12 +105,12 @@ pub(crate) fn last_applied_settings(live: &Live) -> Option<SafeguardSettings> {
     settings_in_force(live.journal.found()?.run.as_ref()?)
 }
 
-/// Returns [`Run::settings_before`] for a run that follows `last` and has the stack file `text`.
-pub fn settings_before(last: &Run, text: &str) -> Option<SafeguardSettings> {
+/// Returns [`RunRecord::settings_before`] for a run that follows `last` and has the stack file `text`.
+pub fn settings_before(last: &RunRecord, text: &str) -> Option<SafeguardSettings> {
     settings_in_force(last).filter(|settings| Some(settings) != settings_of_file(text).as_ref())
 }
 
-/// Returns [`Run::settings_before`] for the journal's run once that run has succeeded.
+/// Returns [`RunRecord::settings_before`] for the journal's run once that run has succeeded.
 ///
 /// A run can succeed without disabling auth, for example while the stack hibernates. Auth then stays in force, so that
 /// the run that does disable it still needs consent.
@@ -121,7 +121,7 @@ pub fn settings_after_success(journal: &Journal) -> Option<SafeguardSettings> {
     is_auth_left.then_some(SafeguardSettings { has_auth: true, ..settings })
 }
 
-fn settings_in_force(run: &Run) -> Option<SafeguardSettings> {
+fn settings_in_force(run: &RunRecord) -> Option<SafeguardSettings> {
     run.settings_before.clone().or_else(|| settings_of_file(&run.stack))
 }
 

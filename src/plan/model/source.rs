@@ -30,13 +30,13 @@ pub struct FieldChange {
     /// The new value, or `None` if the field is removed.
     pub after: Option<Value>,
     /// The cause of the change.
-    pub source: Source,
+    pub source: ChangeSource,
 }
 
 /// The cause of a change to a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Source {
+pub enum ChangeSource {
     /// The stack file requests the change.
     Stack,
     /// The value is an API server default in this Kubernetes version.
@@ -114,32 +114,32 @@ impl Sides<'_> {
         &self,
         difference: &Difference,
         Indexes { before, after, sent }: &Indexes<'_>,
-    ) -> Source {
+    ) -> ChangeSource {
         // A dry-run result always lists us as a field manager. If we own no fields, there was no dry run, and `after`
         // is the apply body.
         if after.ours.is_empty() {
             let theirs = |part: &Part| before.ours.is_empty() && overlaps_owned_field(&before.others, part);
             let removes_foreign_field =
                 difference.after.is_none() && difference.before.as_ref().is_some_and(theirs);
-            return if removes_foreign_field { Source::Other } else { Source::Stack };
+            return if removes_foreign_field { ChangeSource::Other } else { ChangeSource::Stack };
         }
         let (owned, part) = match (&difference.after, &difference.before) {
             (Some(part), _) => (after, part),
             (None, Some(part)) => (before, part),
-            (None, None) => return Source::Stack,
+            (None, None) => return ChangeSource::Stack,
         };
         let was_ours =
             || difference.before.as_ref().is_some_and(|part| overlaps_owned_field(&before.ours, part));
         if overlaps_owned_field(&owned.ours, part) {
-            if has_sent_value(sent, difference) { Source::Stack } else { Source::Admission }
+            if has_sent_value(sent, difference) { ChangeSource::Stack } else { ChangeSource::Admission }
         } else if overlaps_owned_field(&owned.others, part) {
-            Source::Other
+            ChangeSource::Other
         } else if was_ours() {
-            Source::Stack
+            ChangeSource::Stack
         } else if self.defaults.is_default(self.kind, self.body_with_field(difference), part) {
-            Source::Default
+            ChangeSource::Default
         } else {
-            Source::Admission
+            ChangeSource::Admission
         }
     }
 

@@ -22,7 +22,7 @@ use crate::{
         model::{
             change,
             defaults::Defaults,
-            source::{self, FieldChange, Sides, Source},
+            source::{self, ChangeSource, FieldChange, Sides},
         },
         trust::certificates,
     },
@@ -133,7 +133,7 @@ impl<'a> StepChanges<'a> {
         let mut fields = base.fields;
         fields.retain(|field| !is_changed_by_steps(&field.path));
         let moved = source::differences(&sides).into_iter().filter(|field| is_changed_by_steps(&field.path));
-        fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
+        fields.extend(moved.map(|field| FieldChange { source: ChangeSource::Stack, ..field }));
         fields.sort_by(|a, b| a.path.cmp(&b.path));
         let mut notes = base.notes;
         if fields.is_empty() || is_budget {

@@ -12,7 +12,7 @@ use super::{
 use crate::{
     desired::{Desired, SecretRequest},
     plan::{
-        Blocked, Change, Code, FieldChange, IssueReason, Source, Verb,
+        Blocked, Change, ChangeSource, Code, FieldChange, IssueReason, Verb,
         model::{
             change,
             defaults::Defaults,
@@ -76,7 +76,7 @@ pub fn change(
 
 fn to_field_change(one: &Unchangeable) -> FieldChange {
     let Unchangeable { path, before, after, fallback: _ } = one.clone();
-    FieldChange { path, before, after, source: Source::Stack }
+    FieldChange { path, before, after, source: ChangeSource::Stack }
 }
 
 /// Decides how to handle a certificate whose Secret must be recreated. A leaf certificate is issued again. A CA blocks

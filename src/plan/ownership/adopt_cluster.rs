@@ -30,7 +30,7 @@ use crate::{
     world::{
         observed::{
             Live, Members, Observed,
-            journal::{Adopted, Run},
+            journal::{Adopted, RunRecord},
         },
         roster::{MemberFacts, Roster},
     },
@@ -95,7 +95,7 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
 }
 
 /// If the StatefulSet is gone, returns the unfinished run that was adopting it.
-pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
+pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a RunRecord> {
     let key = desired.names.stateful_set();
     let run = live.journal.found()?.unfinished()?;
     (live.object(&key).is_none() && run.resolved_intent.adopt.iter().any(|adopted| adopted.object == key))

@@ -22,15 +22,15 @@ use crate::{
 };
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
-/// `backup_choice::judge` finds no clear best backup. Returns `None` if there is no backup.
+/// `backup_choice::assess_backups` finds no clear best backup. Returns `None` if there is no backup.
 pub fn restore_backup(context: PlanContext<'_>) -> Option<Advice> {
-    let judge = backup_choice::judge(context.desired, &context.observed.live);
-    let first = judge.choices.first()?;
+    let assessment = backup_choice::assess_backups(context.desired, &context.observed.live);
+    let first = assessment.choices.first()?;
     let volumes = caveats::unread_volumes(context);
-    let Some(why) = judge.why_user_must_choose() else {
+    let Some(why) = assessment.why_user_must_choose() else {
         return Some(advise_restoring_snapshot(context, first, volumes).with_last_resort_as_sentence());
     };
-    let choices = judge
+    let choices = assessment
         .choices
         .iter()
         .map(|backup| advise_restoring_snapshot(context, backup, "").into_remedy())
@@ -44,8 +44,8 @@ pub fn restore_backup(context: PlanContext<'_>) -> Option<Advice> {
 ///
 /// Returns `None` if the members are serving, if starting them would lose no writes, or if both choices are blocked.
 pub fn choose_data_directory(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let gap = served::find_missing_writes(context.desired, context.observed)?;
-    let back = gap
+    let missing_writes = served::find_missing_writes(context.desired, context.observed)?;
+    let back = missing_writes
         .switch_back
         .and_then(|intent| advise_unless_blocked(context, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
     let onward = advise_unless_blocked(
@@ -160,7 +160,7 @@ fn advise_restoring_snapshot(
         context,
         Intent { restore: Some(restore), ..Intent::default() },
     );
-    let what = backup_choice::judge(context.desired, &context.observed.live).describe(backup);
+    let what = backup_choice::assess_backups(context.desired, &context.observed.live).describe(backup);
     planned.into_advice(message!(
         "goes back to {what}{other_cluster}{caveat}",
         what,

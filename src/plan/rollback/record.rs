@@ -21,7 +21,7 @@ use crate::{
     world::{
         observed::{
             Live, Observed,
-            journal::Run,
+            journal::RunRecord,
             template_record::{FailedTemplate, HelmRevision, TemplateRecord, Trial},
         },
         roster::Roster,
@@ -101,7 +101,7 @@ fn template_hash(desired: &Desired) -> String {
 }
 
 /// Whether this run is a rollback.
-pub(crate) fn is_rollback(run: &Run, live: &Live) -> bool {
+pub(crate) fn is_rollback(run: &RunRecord, live: &Live) -> bool {
     let history = live.journal.found().into_iter().flat_map(|journal| &journal.history);
     history.take(1).any(|failed| rollback_digest(&failed.digest) == run.digest)
 }

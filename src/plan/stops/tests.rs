@@ -22,9 +22,9 @@ fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
     let observed = quickstart::observed();
     let restart = |ordinal: usize| {
         let name = quickstart::desired("").names.member(ordinal);
-        Stop { ordinal, name, deletes_pod: true, deletes_pvc: false, returns: true, others_serve: true }
+        MemberStop { ordinal, name, deletes_pod: true, deletes_pvc: false, returns: true, others_serve: true }
     };
-    let shutdown = |ordinal: usize| Stop { returns: false, ..restart(ordinal) };
+    let shutdown = |ordinal: usize| MemberStop { returns: false, ..restart(ordinal) };
     assert_eq!(ordinal_to_dry_run(&observed, &[restart(2), restart(1), shutdown(0)]), Some(1));
     assert_eq!(ordinal_to_dry_run(&observed, &[restart(3)]), None);
 }

@@ -20,7 +20,7 @@ use crate::{
     value::access::{Auth, ROOT, User},
     world::observed::{
         EtcdState, FailedRead, Journal, Live, Lookup, Members, Observed,
-        journal::{Account, Made},
+        journal::{Account, AuthRecord},
     },
 };
 
@@ -101,7 +101,7 @@ pub struct Changes {
     /// The users and roles of others, as the journal will list them. `None` if they are unknown.
     pub kept: Option<BTreeSet<Account>>,
     /// The users and roles of a released stack, which the journal will list as the stack's own.
-    pub adopted: Option<Made>,
+    pub adopted: Option<AuthRecord>,
     /// The users and roles that others have created since the last apply, and that the plan leaves alone.
     pub appeared: Vec<AccessChange>,
     /// Why the plan cannot be applied.
@@ -133,8 +133,8 @@ pub fn before_restore(desired: &Desired, observed: &Observed) -> Changes {
         && journal.and_then(Journal::unfinished_restore).is_none()
     {
         let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
-        let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
-        changes.track_others(current, &wanted, &made, journal);
+        let recorded = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
+        changes.track_others(current, &wanted, &recorded, journal);
     }
     changes
 }
@@ -154,7 +154,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
     // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
     let journal = if cluster == Cluster::Existing { observed.live.journal.found() } else { None };
     let adopted = released::accounts_to_adopt(desired, &observed.live, intent);
-    let made = adopted.clone().or_else(|| Some(journal?.auth.clone())).unwrap_or_default();
+    let recorded = adopted.clone().or_else(|| Some(journal?.auth.clone())).unwrap_or_default();
     if desired.stack.auth.is_none() && !journal.is_some_and(Journal::manages_auth) {
         return Changes::default();
     }
@@ -180,19 +180,19 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
                 applied: applied.as_ref(),
                 wanted: &wanted,
                 current: &current,
-                made: &made,
+                recorded: &recorded,
                 delete: &intent.delete,
                 revived: &journal.map(others::revived).unwrap_or_default(),
                 origin,
                 distrusts_passwords: enables && !current.enabled && is_serving,
             };
             let edits = comparison.subject_changes(
-                &passwords_with_placeholders(desired, &observed.live, &current, &made),
+                &passwords_with_placeholders(desired, &observed.live, &current, &recorded),
                 &mut changes,
             );
-            changes.track_others(&current, &wanted, &made, journal);
-            let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
-            let stays_enabled = current.enabled && (enables || !made.enabled);
+            changes.track_others(&current, &wanted, &recorded, journal);
+            let enable = changes.toggle_auth(&wanted, &current, &recorded, journal, is_serving);
+            let stays_enabled = current.enabled && (enables || !recorded.enabled);
             // Hibernation closes every watch by itself.
             if stays_enabled && !desired.stack.hibernate {
                 changes.disconnected = watches::users_to_disconnect(&current, &wanted, &edits);
@@ -211,20 +211,20 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
 
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
-    let made = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
+    let recorded = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
     let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
     let mut changes = Changes::default();
     let compared = AuthComparison {
         wanted: &wanted,
         applied: None,
         current,
-        made: &made,
+        recorded: &recorded,
         delete: &BTreeSet::new(),
         revived: &BTreeSet::new(),
         origin: "",
         distrusts_passwords: false,
     };
-    compared.subject_changes(&passwords_with_placeholders(desired, live, current, &made), &mut changes);
+    compared.subject_changes(&passwords_with_placeholders(desired, live, current, &recorded), &mut changes);
     changes.blocked
 }
 

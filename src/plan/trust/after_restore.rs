@@ -4,7 +4,7 @@ use crate::{
     desired::Desired,
     plan::{Action, Cost, Draft, RestartReason, Warning, WarningCode},
     value::access::Change,
-    world::observed::{Members, Observed, ResolvedIntent, journal::Source},
+    world::observed::{Members, Observed, ResolvedIntent, journal::RestoreSource},
 };
 
 /// Warns that clients that log in with a password must be restarted after a restore.
@@ -32,8 +32,8 @@ pub fn client_restart_warning(
     let names =
         ours.chain(others).map(|name| format!("`{name}`")).reduce(|list, name| format!("{list} or {name}"));
     let source = resolved_intent.restore.as_ref().map(|restored| &restored.source);
-    let is_unmanaged =
-        !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);
+    let is_unmanaged = !wanted.enabled
+        && matches!(source, Some(RestoreSource::Snapshot { contents, .. }) if contents.has_auth);
     Some(WarningCode::AuthTokensInvalid.warning(format!(
         "after this restore, restart every client that logs in with a password as {}. Otherwise their \
          requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",

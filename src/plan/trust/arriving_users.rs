@@ -11,7 +11,7 @@ use crate::{
         access::{Auth, ROOT},
         message::message,
     },
-    world::observed::journal::Source,
+    world::observed::journal::RestoreSource,
 };
 
 /// Reports problems with the incoming users. They can block a move, but only cause warnings for a restore,
@@ -20,12 +20,12 @@ pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>, blocked: &mu
     let desired = context.desired;
     let live = &context.observed.live;
     match (context.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
-        (Some(Source::Cluster(_)), Some(Ok(source)), _) => {
+        (Some(RestoreSource::Cluster(_)), Some(Ok(source)), _) => {
             warnings.extend(lost_access_warnings(desired, &source.auth, "source"));
             warnings.extend(replaced_password_warnings(desired, &source.auth));
             blocked.extend(access::blockers_after_restore(desired, live, &source.auth));
         }
-        (Some(Source::Snapshot { .. }), _, Some(incoming)) => {
+        (Some(RestoreSource::Snapshot { .. }), _, Some(incoming)) => {
             warnings.extend(lost_access_warnings(desired, incoming, "snapshot"));
             warnings.extend(access::blockers_after_restore(desired, live, incoming).into_iter().map(
                 |blocker| {
@@ -38,7 +38,7 @@ pub fn check(context: PlanContext<'_>, warnings: &mut Vec<Warning>, blocked: &mu
                 },
             ));
         }
-        (Some(Source::Snapshot { contents, .. }), _, None) if contents.has_auth => {
+        (Some(RestoreSource::Snapshot { contents, .. }), _, None) if contents.has_auth => {
             let without_users = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &without_users).map(|name| {
                 WarningCode::SnapshotUsersUnchecked.warning(format!(

@@ -40,7 +40,7 @@ pub enum Verdict {
 
 /// The inputs for deciding whether a certificate must be issued.
 #[derive(Clone, Copy)]
-pub struct Judge<'a> {
+pub struct CertificateChecker<'a> {
     /// The objects that the stack file asks for.
     pub desired: &'a Desired,
     /// The objects read from Kubernetes.
@@ -53,10 +53,10 @@ pub struct Judge<'a> {
     pub now: Timestamp,
 }
 
-impl Judge<'_> {
+impl CertificateChecker<'_> {
     /// Decides whether the certificate in this Secret must be issued.
     pub fn judge(self, secret: &SecretRequest) -> Verdict {
-        let Judge { desired, live, bootstrapped, .. } = self;
+        let CertificateChecker { desired, live, bootstrapped, .. } = self;
         if let Some(source) = &secret.copy_of {
             return self.judge_imported_ca(secret, source);
         }
@@ -152,7 +152,7 @@ impl Judge<'_> {
     }
 
     fn judge_leaf(self, secret: &SecretRequest, ca: &SecretRequest) -> Verdict {
-        let Judge { desired, live, bootstrapped, now, .. } = self;
+        let CertificateChecker { desired, live, bootstrapped, now, .. } = self;
         let ca_verdict = self.judge(ca);
         // A leaf signed by the previous CA would not match the leaves that the new CA signs.
         if ca_verdict == Verdict::Issue(IssueReason::Missing) {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::certificates::{Judge, Verdict, days_left};
+use super::certificates::{CertificateChecker, Verdict, days_left};
 use crate::{
     desired::{Desired, SecretRequest},
     plan::model::facts::certificate_in,
@@ -33,11 +33,11 @@ pub fn leaves_to_renew<'a>(
     live: &'a Live,
     now: Timestamp,
 ) -> BTreeMap<&'a ObjectKey, &'a Facts> {
-    let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
+    let checker = CertificateChecker { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let would_extend_validity = |secret: &SecretRequest, leaf: &Facts| {
         let ca = secret.ca.as_ref().and_then(|key| certificate_in(live, key));
         ca.is_some_and(|ca| ca.not_after > leaf.not_after.max(now))
-            && matches!(judge.judge(secret), Verdict::Issue(_))
+            && matches!(checker.judge(secret), Verdict::Issue(_))
     };
     let is_due = |(key, leaf): &(&ObjectKey, &Facts)| {
         let secret = desired.secrets.iter().find(|secret| secret.object.key == **key);

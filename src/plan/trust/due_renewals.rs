@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::certificates::{Judge, Verdict, describe_issuance};
+use super::certificates::{CertificateChecker, Verdict, describe_issuance};
 use crate::{
     desired::{Desired, SecretRequest},
     plan::IssueReason,
@@ -16,8 +16,8 @@ use crate::{
 /// Returns the Secrets whose certificates `apply` would renew, each with the plan's description of that renewal. A
 /// missing Secret has nothing to renew, and is left out.
 pub fn due_renewals(desired: &Desired, live: &Live, now: Timestamp) -> BTreeMap<ObjectKey, String> {
-    let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
-    let renewal = |secret: &SecretRequest| match judge.judge(secret) {
+    let checker = CertificateChecker { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
+    let renewal = |secret: &SecretRequest| match checker.judge(secret) {
         Verdict::Good | Verdict::Stop(_) | Verdict::Issue(IssueReason::Missing) => None,
         Verdict::Issue(reason) => Some((secret.object.key.clone(), describe_issuance(secret, &reason))),
     };

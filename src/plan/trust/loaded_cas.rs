@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    certificates::{Judge, Verdict},
+    certificates::{CertificateChecker, Verdict},
     fit, rotation,
 };
 use crate::{
@@ -39,9 +39,9 @@ pub fn outlived(
 ) -> Outlived {
     let before = SignedDuration::from_hours(24 * i64::from(desired.stack.tls.renew_before_days));
     let mut all = Outlived::default();
-    let judge = Judge { desired, live: &observed.live, rotate, bootstrapped: true, now };
+    let checker = CertificateChecker { desired, live: &observed.live, rotate, bootstrapped: true, now };
     for side in Side::BOTH {
-        let Some(mounted) = MountedCas::of(judge, observed, side) else { continue };
+        let Some(mounted) = MountedCas::of(checker, observed, side) else { continue };
         for (member, handshake) in &observed.handshakes {
             let pod = observed.live.pod(member).filter(|pod| !pod.terminating);
             let ordinal = pod.and_then(|pod| desired.names.ordinal_named(&pod.name));
@@ -76,25 +76,25 @@ struct MountedCas<'a> {
 }
 
 impl<'a> MountedCas<'a> {
-    fn of(judge: Judge<'_>, observed: &'a Observed, side: Side) -> Option<Self> {
+    fn of(checker: CertificateChecker<'_>, observed: &'a Observed, side: Side) -> Option<Self> {
         let live = &observed.live;
-        let names = &judge.desired.names;
-        let request = |key| judge.desired.secrets.iter().find(|secret| secret.object.key == key);
+        let names = &checker.desired.names;
+        let request = |key| checker.desired.secrets.iter().find(|secret| secret.object.key == key);
         let Some(ca) = request(names.ca(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
-            let fits = side == Side::Peer || fit::find_trust_mismatch(judge.desired, observed).is_none();
+            let fits = side == Side::Peer || fit::find_trust_mismatch(checker.desired, observed).is_none();
             return Some(MountedCas {
                 cas: &secret.trusts,
                 is_renewed: false,
                 names: secret.trusts.iter().map(|ca| ca.name.clone()).collect(),
                 presented_valid_certificate: presented.signed_by.is_some()
-                    && presented.not_after > judge.now
+                    && presented.not_after > checker.now
                     && fits,
                 is_provided: true,
             });
         };
-        let verdict = judge.judge(ca);
+        let verdict = checker.judge(ca);
         let key = &ca.object.key;
         let leaf = live.secrets.get(&names.mounted(side))?;
         let own = live.secrets.get(key)?;
@@ -111,7 +111,7 @@ impl<'a> MountedCas<'a> {
             cas: &leaf.trusts,
             is_renewed: matches!(verdict, Verdict::Issue(IssueReason::Expiring(_) | IssueReason::NotYet(_))),
             names: all,
-            presented_valid_certificate: judge.judge(request(names.presented(side))?) == Verdict::Good,
+            presented_valid_certificate: checker.judge(request(names.presented(side))?) == Verdict::Good,
             is_provided: false,
         })
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use super::{
-    certificates::{Judge, Verdict},
+    certificates::{CertificateChecker, Verdict},
     rotation,
 };
 use crate::{
@@ -28,8 +28,8 @@ fn is_caused_by_lost_ca(reason: &Blocked) -> bool {
 
 /// Returns the sides (client, peer) whose CA is missing, or is not the CA that issued their certificates.
 fn sides_with_lost_ca(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSet<Side> {
-    let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
-    let is_stuck = |secret: &&SecretRequest| matches!(judge.judge(secret), Verdict::Stop(reason) if is_caused_by_lost_ca(&reason));
+    let checker = CertificateChecker { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
+    let is_stuck = |secret: &&SecretRequest| matches!(checker.judge(secret), Verdict::Stop(reason) if is_caused_by_lost_ca(&reason));
     desired.secrets.iter().filter(is_stuck).filter_map(|secret| side_of_secret(desired, secret)).collect()
 }
 

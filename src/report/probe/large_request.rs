@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::{AttemptOutcome, Probed, Probing, classify_attempt};
 use crate::{
     plan::Remedy,
-    report::path::{Checked, Failure, Seen, Verdict},
+    report::path::{Checked, Seen, StageFailure, Verdict},
     value::path_stage::PathStage,
 };
 
@@ -19,7 +19,7 @@ pub(super) fn add_result(probing: Probing<'_>, probed: &mut Probed, now: Timesta
         AttemptOutcome::Failed(PathStage::Quorum, error) if error == "context deadline exceeded" => {
             let seen = Seen::new("etcdctl to the Service", now, error);
             let failure =
-                Failure::new("small requests pass, but a request of 10 KB times out".to_owned(), seen);
+                StageFailure::new("small requests pass, but a request of 10 KB times out".to_owned(), seen);
             let verdict = Verdict::from_failures_or(vec![failure], Verdict::Ok);
             if let Some(stage) = probed.path.iter_mut().find(|stage| stage.stage == PathStage::Connection) {
                 *stage = Checked::client_stage(PathStage::Connection, verdict);

@@ -44,7 +44,7 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
         helm::last_release(live).into_iter().flat_map(|release| helm::release_warnings(&release));
     status.add_notes(release_warnings.map(|warning| warning.message));
     status.add_notes(live.snapshots.unread.clone());
-    status.add_notes(plan::backup_choice::judge(desired, live).describe_unrestorable_timelines());
+    status.add_notes(plan::backup_choice::assess_backups(desired, live).describe_unrestorable_timelines());
     if status.state != State::Unhealthy {
         // A running or hibernating cluster looks fine even while its PVCs are being deleted.
         let lost =

@@ -14,7 +14,7 @@ use crate::{
         quantity::count,
         streamer::BEHIND,
     },
-    world::observed::{Live, ancestry::Gap},
+    world::observed::{Live, ancestry::LogGap},
 };
 
 /// How long a new streamer may take to save its first snapshot.
@@ -106,7 +106,7 @@ pub fn gap_note(desired: &Desired, live: &Live, now: Timestamp) -> Option<Messag
     let mut gaps =
         if live.log_gaps.is_empty() { live.snapshots.ancestry.gaps() } else { live.log_gaps.clone() };
     gaps.retain(|gap| is_current_cluster(gap.cluster_id, live) && now.duration_since(gap.to) < window);
-    let Gap { from, to, .. } = gaps.pop()?;
+    let LogGap { from, to, .. } = gaps.pop()?;
     let start = from.map_or("up".to_owned(), |from| format!("from {}", format_utc_seconds(from)));
     let earlier =
         if gaps.is_empty() { String::new() } else { format!(", and {}", count(gaps.len(), "earlier gap")) };

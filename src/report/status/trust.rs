@@ -6,7 +6,7 @@ use super::MemberStatus;
 use crate::{
     desired::Desired,
     plan::Outlived,
-    report::path::{Failure, Seen},
+    report::path::{Seen, StageFailure},
     value::certificate::Side,
     world::{
         observed::{Live, Observed},
@@ -55,7 +55,7 @@ pub fn failures(
     roster: &Roster<'_>,
     outlived: &Outlived,
     now: Timestamp,
-) -> Vec<Failure> {
+) -> Vec<StageFailure> {
     let missing_name = missing_service_name_failure(desired, &observed.live, now);
     missing_name.into_iter().chain(rejected_certificate_failure(observed, roster, outlived, now)).collect()
 }
@@ -73,7 +73,7 @@ fn rejected_certificate_failure(
     roster: &Roster<'_>,
     outlived: &Outlived,
     now: Timestamp,
-) -> Option<Failure> {
+) -> Option<StageFailure> {
     let refusals = members_refusing_certificate(roster, outlived).filter_map(|member| {
         let handshake = observed.handshakes.get(&member.name)?.get(&Side::Client)?;
         handshake.refused.map(|_| (member.name.as_str(), handshake))
@@ -81,7 +81,7 @@ fn rejected_certificate_failure(
     let (names, handshakes): (Vec<&str>, Vec<_>) = refusals.unzip();
     let accepted = handshakes.first()?.accepts.as_deref().unwrap_or_default().join(", ");
     let refuse = if names.len() == 1 { "refuses" } else { "refuse" };
-    Some(Failure::new(
+    Some(StageFailure::new(
         format!("{} {refuse} the stack's admin certificate", names.join(", ")),
         Seen::new(
             format!("a handshake with {}", names[0]),
@@ -93,7 +93,7 @@ fn rejected_certificate_failure(
 
 /// Reports a server certificate that lacks the client Service's DNS name. The certificate is only checked if the stack
 /// manages it and it has not expired.
-fn missing_service_name_failure(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
+fn missing_service_name_failure(desired: &Desired, live: &Live, now: Timestamp) -> Option<StageFailure> {
     let names = &desired.names;
     let secret = names.server_secret();
     let host = format!("{}.{}.svc", names.client_service().name, names.namespace);
@@ -103,7 +103,7 @@ fn missing_service_name_failure(desired: &Desired, live: &Live, now: Timestamp) 
     let facts = live.secrets.get(&secret)?.certificate.as_ref()?.as_ref().ok()?;
     (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
         let dns_names = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
-        Failure::new(
+        StageFailure::new(
             format!(
                 "the certificate in `{secret}` is not valid for {host}, so clients that connect to that \
                  address reject the certificate"

@@ -15,7 +15,7 @@ use super::describe_deletion;
 use crate::{
     desired::Desired,
     plan::{Drift, applications::probes},
-    report::path::{Checked, Failure, Seen, Verdict},
+    report::path::{Checked, Seen, StageFailure, Verdict},
     value::{
         certificate::Side,
         field,
@@ -40,7 +40,7 @@ pub fn check_client_path(
     live: &Live,
     roster: &Roster<'_>,
     drift: Option<&Drift>,
-    tls: Vec<Failure>,
+    tls: Vec<StageFailure>,
     now: Timestamp,
 ) -> Vec<Checked> {
     let service = service_failures(desired, live, drift, now);
@@ -119,11 +119,16 @@ fn lookup_error_message<T>(lookup: &Lookup<T>) -> Option<String> {
 
 /// Reports deleted Services, and a client Service whose selector or ports were edited or lack the client port.
 /// Port-forwards keep working in all of these cases.
-fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp) -> Vec<Failure> {
+fn service_failures(
+    desired: &Desired,
+    live: &Live,
+    drift: Option<&Drift>,
+    now: Timestamp,
+) -> Vec<StageFailure> {
     let key = desired.names.client_service();
     let mut failures = Vec::new();
     for gone in drift.iter().flat_map(|drift| &drift.gone).filter(|gone| gone.kind == Kind::Service) {
-        failures.push(Failure::new(
+        failures.push(StageFailure::new(
             describe_deletion(gone),
             Seen::new(API_SERVER, now, format!("no Service {}", gone.name)),
         ));
@@ -149,7 +154,7 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
         pods.filter_map(|pod| pod.client_port).chain([desired.names.ports.client]).collect();
     let has_port = items(&spec["ports"]).any(|port| ports.iter().any(|number| port["port"] == *number));
     let lacks_port = || (!has_port).then(|| format!("`{key}` has no port {}", desired.names.ports.client));
-    failures.extend(edit.or_else(lacks_port).map(|problem| Failure::new(problem, seen_on_service())));
+    failures.extend(edit.or_else(lacks_port).map(|problem| StageFailure::new(problem, seen_on_service())));
     failures
 }
 
@@ -164,23 +169,23 @@ fn describe_routing(spec: &Value) -> String {
     format!("selector [{}], ports [{}]", labels.join(", "), ports.join(", "))
 }
 
-fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failure {
+fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> StageFailure {
     let names = &desired.names;
     let seen_on_pod = |pod: &Pod, text: String| Seen::new(format!("pod {}", pod.name), now, text);
     match mismatch {
         Mismatch::Stranger(endpoint) => non_member_failure(&names.client_service().name, endpoint, now),
-        Mismatch::Unlabelled(pod) => Failure::new(
+        Mismatch::Unlabelled(pod) => StageFailure::new(
             format!("the pod of {} lacks a label, so the Services and the StatefulSet ignore it", pod.name),
             seen_on_pod(pod, format!("{}, without {}", pod.phase, pod.missing_labels.join(" and "))),
         ),
-        Mismatch::Unready(pod) => Failure::new(
+        Mismatch::Unready(pod) => StageFailure::new(
             format!(
                 "{} answers, but its pod is not Ready, so the Service does not route clients to it",
                 pod.name
             ),
             seen_on_pod(pod, "not Ready for more than 30 s".to_owned()),
         ),
-        Mismatch::Unfit(pod) => Failure::new(
+        Mismatch::Unfit(pod) => StageFailure::new(
             format!(
                 "Service {} sends clients to {}, whose pod is not Ready",
                 names.client_service().name,
@@ -192,7 +197,7 @@ fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) 
             let service =
                 if *side == Side::Client { names.client_service() } else { names.peer_service() }.name;
             let address = pod.ip.map_or_else(|| pod.name.clone(), |ip| ip.to_string());
-            Failure::new(
+            StageFailure::new(
                 format!("Service {service} does not route to {}, although the pod is running", pod.name),
                 Seen::new(
                     format!("the EndpointSlices of {service}"),
@@ -204,21 +209,21 @@ fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) 
     }
 }
 
-fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> Failure {
+fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> StageFailure {
     let address =
         endpoint.address.zip(endpoint.port).map(|address| std::net::SocketAddr::from(address).to_string());
     let pod = endpoint.pod.map(|pod| format!("pod {pod}"));
     let Some(slice) = endpoint.slice else {
         let pod = pod.unwrap_or_default();
         let problem = format!("Service {service} also selects {pod}, which is not an etcd member");
-        return Failure::new(problem, Seen::new(pod, now, "Ready, with the members' labels"));
+        return StageFailure::new(problem, Seen::new(pod, now, "Ready, with the members' labels"));
     };
     let address = address.unwrap_or_else(|| "an address".to_owned());
     let last = field::last_manager(slice);
     let text = [Some(format!("{address} is ready")), pod.map(|pod| format!("for {pod}"))];
     let text = text.into_iter().chain([last.map(|owner| format!("last written by {}", owner.manager))]);
     let source = format!("EndpointSlice {}", slice["metadata"]["name"].as_str().unwrap_or_default());
-    Failure::new(
+    StageFailure::new(
         format!("Service {service} routes to {address}, which is not an etcd member"),
         Seen::new(source, now, Vec::from_iter(text.flatten()).join(", ")),
     )
@@ -228,9 +233,9 @@ fn guard_connection_failure(
     Unreached { member, address, error, .. }: &Unreached,
     live: &Live,
     now: Timestamp,
-) -> Failure {
+) -> StageFailure {
     let node = live.pod(member).and_then(|pod| pod.node.as_deref()).unwrap_or("its node");
-    Failure::new(
+    StageFailure::new(
         format!("the guard gets no answer from {member} at {address}, although {member} answers through a port-forward"),
         Seen::new("the guard", now, error),
     )

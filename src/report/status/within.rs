@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use super::{MemberStatus, health::quorum_problem};
 use crate::{
-    report::path::{Checked, Failure, Seen, Verdict},
+    report::path::{Checked, Seen, StageFailure, Verdict},
     value::{
         member::{Id, quorum},
         path_stage::PathStage,
@@ -23,7 +23,7 @@ const THIS_TOOL: &str = "this tool";
 pub fn check_cluster_stages(
     roster: &Roster<'_>,
     members: &[MemberStatus],
-    other_cluster: Option<Failure>,
+    other_cluster: Option<StageFailure>,
     healthy_voters: usize,
     now: Timestamp,
 ) -> Vec<Checked> {
@@ -40,7 +40,8 @@ pub fn check_cluster_stages(
             );
             Verdict::from_failures_or(
                 Vec::from_iter(
-                    quorum_problem(etcd_state, healthy_voters).map(|problem| Failure::new(problem, seen)),
+                    quorum_problem(etcd_state, healthy_voters)
+                        .map(|problem| StageFailure::new(problem, seen)),
                 ),
                 Verdict::Ok,
             )
@@ -65,7 +66,7 @@ pub fn check_cluster_stages(
 
 /// Reports a loss of quorum based on the recorded members' metrics. The members that report no leader are set aside.
 /// Quorum is lost if the remaining members cannot form a majority.
-pub fn no_leader_failure(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
+pub fn no_leader_failure(roster: &Roster<'_>, now: Timestamp) -> Option<StageFailure> {
     let recorded: Vec<_> = roster.members().filter(|member| member.record.is_some()).collect();
     let leaderless: Vec<&str> = recorded
         .iter()
@@ -76,7 +77,7 @@ pub fn no_leader_failure(roster: &Roster<'_>, now: Timestamp) -> Option<Failure>
         return None;
     }
     let source = format!("the metrics of {}", leaderless.join(", "));
-    Some(Failure::new(
+    Some(StageFailure::new(
         format!("there is no quorum: {source} show no leader"),
         Seen::new(source, now, "etcd_server_has_leader 0"),
     ))
@@ -87,26 +88,29 @@ pub fn wrong_cluster_id_failure(
     roster: &Roster<'_>,
     recorded: Option<Id>,
     now: Timestamp,
-) -> Option<Failure> {
+) -> Option<StageFailure> {
     let actual = roster.etcd_state?.membership.cluster_id;
     let recorded = recorded?;
     let seen = Seen::new("the member list", now, format!("cluster {actual}"));
     (actual != recorded).then(|| {
-        Failure::new(format!("the members report a different cluster ID than the recorded {recorded}"), seen)
+        StageFailure::new(
+            format!("the members report a different cluster ID than the recorded {recorded}"),
+            seen,
+        )
     })
 }
 
-fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
+fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<StageFailure> {
     let problem = format!("{} {}", member.name, member.problem.as_ref()?);
-    let mut failure = Failure::new(problem.clone(), Seen::new(THIS_TOOL, now, problem));
+    let mut failure = StageFailure::new(problem.clone(), Seen::new(THIS_TOOL, now, problem));
     failure.seen.extend(member.evidence.iter().map(|clue| Seen::new(&clue.source, now, &clue.text)));
-    Some(Failure { likely: member.likely.clone(), ..failure })
+    Some(StageFailure { likely: member.likely.clone(), ..failure })
 }
 
 /// Finds peer connection failures in the members' metrics and logs. No probe pod is needed, because members probe
 /// each other every five seconds.
-fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<PathStage, Vec<Failure>> {
-    let mut failures: BTreeMap<PathStage, Vec<Failure>> = BTreeMap::new();
+fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<PathStage, Vec<StageFailure>> {
+    let mut failures: BTreeMap<PathStage, Vec<StageFailure>> = BTreeMap::new();
     for failure in roster.etcd_state.into_iter().flat_map(peer_connections::confirmed_failures) {
         let stage = failure
             .error
@@ -118,12 +122,12 @@ fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<PathStage, Vec
         failures
             .entry(stage.unwrap_or(PathStage::Connection))
             .or_default()
-            .push(Failure::new(failure.to_string(), seen));
+            .push(StageFailure::new(failure.to_string(), seen));
     }
     for member in roster.members() {
         if let Some(cause @ Cause::PeerRequestFailed(stage, line)) = member.cause_from_evidence() {
             let seen = Seen::new("a member's log", line.at, &line.text);
-            let failure = Failure::new(
+            let failure = StageFailure::new(
                 format!("a request between {} and another member has failed", member.name),
                 seen,
             );

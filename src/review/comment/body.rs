@@ -1,8 +1,8 @@
 //! Renders a comment: the marker line, followed by each plan and its progress.
 
-use super::{Marker, Mentioned, Part, Run, State};
+use super::{CiRun, Marker, Mentioned, Part, State};
 use crate::output::{
-    plan_file::{Content, Saved},
+    plan_file::{Content, PlanFile},
     render::{Limit, Links, News, PlanWithStatus, by_danger, count, markdown},
 };
 
@@ -19,13 +19,13 @@ pub struct Body {
 ///
 /// The text fits within `limit`, provided that the limit is at least 4,000 and `name` is not unusually long.
 /// The same arguments always produce the same bytes.
-pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
+pub fn body(parts: &[Part<'_>], run: &CiRun, name: &str, limit: Limit) -> Body {
     let mut sections: Vec<PlanWithStatus<'_>> = Vec::new();
     for part in parts {
         let news = describe_state(part.state).map(|news| with_snapshot_locations(news, part.snapshots));
         sections.push(PlanWithStatus { saved: part.saved, news });
     }
-    let Run { head, base, url, artifact, started_at, attempt } = run;
+    let CiRun { head, base, url, artifact, started_at, attempt } = run;
     let links = Links {
         head: head.as_deref(),
         base: base.as_deref(),
@@ -73,8 +73,8 @@ fn shorten_marker(marker: &mut Marker, limit: Limit) -> bool {
     marker.stacks.len() < original_count
 }
 
-fn has_changes(saved: &Saved) -> bool {
-    saved.made().is_some_and(|made| !made.plan.is_empty() || made.unfinished.is_some())
+fn has_changes(saved: &PlanFile) -> bool {
+    saved.stored_plan().is_some_and(|stored| !stored.plan.is_empty() || stored.unfinished.is_some())
 }
 
 fn unapprovable_plans_warning(plans: usize) -> String {
@@ -92,12 +92,12 @@ fn marker_entries(plans: &[PlanWithStatus<'_>]) -> Vec<Mentioned> {
 }
 
 fn marker_entry(plan_with_status: &PlanWithStatus<'_>) -> Mentioned {
-    let Saved { file, content, .. } = plan_with_status.saved;
+    let PlanFile { file, content, .. } = plan_with_status.saved;
     let file = file.clone();
-    let Content::Plan(made) = content else {
+    let Content::Plan(stored) = content else {
         return Mentioned { file, stack: None, target: None, plan: None };
     };
-    let plan = &made.plan;
+    let plan = &stored.plan;
     let is_approvable = plan.is_applicable() && plan_with_status.news.as_ref().is_none_or(|news| news.holds);
     Mentioned {
         file,

@@ -136,7 +136,7 @@ mod tests {
     use jiff::Timestamp;
 
     use super::*;
-    use crate::output::{plan_file::Saved, render};
+    use crate::output::{plan_file::PlanFile, render};
 
     fn step_start_line() -> String {
         let event = Event::StepStart { number: 2, of: 3, title: "restart".into() };
@@ -145,8 +145,8 @@ mod tests {
 
     fn summary_line(outcome: Outcome) -> String {
         let report = Report { outcome, done: 2, left: vec!["restart".into()] };
-        let saved = Saved::read(include_str!("../../../tests/fixtures/saved/1.0.json")).unwrap();
-        let plan = &saved.made().unwrap().plan;
+        let saved = PlanFile::read(include_str!("../../../tests/fixtures/saved/1.0.json")).unwrap();
+        let plan = &saved.stored_plan().unwrap().plan;
         let lines = render::report_json(&report, plan, Timestamp::UNIX_EPOCH);
         lines.last().unwrap().to_string()
     }

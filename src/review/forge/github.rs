@@ -13,7 +13,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{
-    Error, Patience, Sent, Token,
+    Error, RetryBudget, Sent, Token,
     http::{Http, PAGE, Purpose, Retry, encode_path_segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
@@ -132,14 +132,14 @@ impl GitHub {
         (api, graphql): (&str, &str),
         (repository, number): (&str, u64),
         token: Option<&Token>,
-        patience: Patience,
+        retry_budget: RetryBudget,
     ) -> Result<Self, Error> {
         let mut headers = vec![
             ("accept", HeaderValue::from_static("application/vnd.github+json")),
             ("x-github-api-version", HeaderValue::from_static("2022-11-28")),
         ];
         headers.extend(token.map(|token| ("authorization", token.bearer_header_value())));
-        let http = Http::new(api, &headers, patience)?;
+        let http = Http::new(api, &headers, retry_budget)?;
         let repository = format!("{}/repos/{repository}", api.trim_end_matches('/'));
         Ok(GitHub { http, graphql: graphql.trim_end_matches('/').to_owned(), repository, number })
     }

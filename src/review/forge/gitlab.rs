@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{
-    Error, Patience, Sent, Token,
+    Error, RetryBudget, Sent, Token,
     http::{Http, Purpose, Response, Retry, encode_path_segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
@@ -106,11 +106,11 @@ impl GitLab {
         api: &str,
         (project, number): (&str, u64),
         token: Option<&Token>,
-        patience: Patience,
+        retry_budget: RetryBudget,
     ) -> Result<Self, Error> {
         let headers: Vec<(&'static str, HeaderValue)> =
             token.map(|token| ("private-token", token.header_value())).into_iter().collect();
-        let http = Http::new(api, &headers, patience)?;
+        let http = Http::new(api, &headers, retry_budget)?;
         let api = api.trim_end_matches('/').to_owned();
         Ok(GitLab { http, project: format!("{api}/projects/{}", encode_path_segment(project)), api, number })
     }

@@ -86,18 +86,18 @@ impl fmt::Debug for Token {
 
 /// The time budget for waiting between retries (`--patience`), shared by all requests.
 #[derive(Clone, Debug)]
-pub struct Patience {
+pub struct RetryBudget {
     /// The remaining budget in milliseconds.
     left: Arc<AtomicU64>,
     /// Returns the Unix time in seconds. Some rate limits give their reset time as a timestamp.
     now: fn() -> i64,
 }
 
-impl Patience {
+impl RetryBudget {
     /// Creates a budget that allows waiting for `longest` in total. `now` must return the current Unix time in seconds.
     pub fn new(longest: Duration, now: fn() -> i64) -> Self {
         let milliseconds = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
-        Patience { left: Arc::new(AtomicU64::new(milliseconds)), now }
+        RetryBudget { left: Arc::new(AtomicU64::new(milliseconds)), now }
     }
 
     /// Deducts `wait` from the budget.
@@ -161,7 +161,7 @@ pub(super) struct Response {
 pub(super) struct Http {
     client: Client,
     server: String,
-    patience: Patience,
+    retry_budget: RetryBudget,
 }
 
 impl Http {
@@ -169,7 +169,7 @@ impl Http {
     pub(super) fn new(
         url: &str,
         headers: &[(&'static str, HeaderValue)],
-        patience: Patience,
+        retry_budget: RetryBudget,
     ) -> Result<Self, Error> {
         let server = reqwest::Url::parse(url).ok().and_then(|url| url.host_str().map(str::to_owned));
         let unusable = |reason: String| Error::Unreachable { server: without_login(url), reason };
@@ -185,7 +185,7 @@ impl Http {
             .timeout(REQUEST_TIMEOUT)
             .build()
             .map_err(|error| unusable(innermost_cause(&error)))?;
-        Ok(Http { client, server, patience })
+        Ok(Http { client, server, retry_budget })
     }
 
     /// Sends a request, and retries if that may help.
@@ -194,20 +194,20 @@ impl Http {
         loop {
             let (error, wait) = match self.send_once(sent, purpose).await {
                 Ok(response) => return Ok(response),
-                Err(Failure::Permanent(error)) => return Err(error),
-                Err(Failure::Limited(seconds)) => {
-                    let left = self.patience.left.load(Ordering::Relaxed) / 1000;
+                Err(AttemptFailure::Permanent(error)) => return Err(error),
+                Err(AttemptFailure::Limited(seconds)) => {
+                    let left = self.retry_budget.left.load(Ordering::Relaxed) / 1000;
                     let error = Error::Limited { server: self.server.clone(), seconds, left };
                     (error, Duration::from_secs(seconds).max(backoff(tries)))
                 }
-                Err(Failure::Transient(error)) => {
+                Err(AttemptFailure::Transient(error)) => {
                     if error.is_lost() && purpose.retry == Retry::Unsafe {
                         return Err(error);
                     }
                     (error, backoff(tries))
                 }
             };
-            if tries >= MAX_ATTEMPTS || self.patience.deduct_wait(wait).is_err() {
+            if tries >= MAX_ATTEMPTS || self.retry_budget.deduct_wait(wait).is_err() {
                 return Err(error);
             }
             tokio::time::sleep(wait).await;
@@ -215,7 +215,7 @@ impl Http {
         }
     }
 
-    async fn send_once(&self, sent: &Sent, purpose: Purpose) -> Result<Response, Failure> {
+    async fn send_once(&self, sent: &Sent, purpose: Purpose) -> Result<Response, AttemptFailure> {
         let method = Method::from_bytes(sent.method.as_bytes()).unwrap_or(Method::GET);
         let mut request = self.client.request(method, &sent.url);
         if let Some(body) = &sent.body {
@@ -227,14 +227,15 @@ impl Http {
         let bytes = input::body(reqwest::Body::from(response), limit::FORGE_REPLY).await;
         let bytes = bytes.map_err(|cut| match cut {
             Cut::Exceeded(exceeded) => {
-                Failure::Permanent(self.unexpected_response_error(&exceeded.to_string()))
+                AttemptFailure::Permanent(self.unexpected_response_error(&exceeded.to_string()))
             }
             Cut::Broken(error) => self.transport_failure(&error),
         })?;
         let body = serde_json::from_str::<Value>(&String::from_utf8_lossy(&bytes));
         if status.is_success() {
-            let body =
-                body.map_err(|error| Failure::Permanent(self.unexpected_response_error(&error.to_string())))?;
+            let body = body.map_err(|error| {
+                AttemptFailure::Permanent(self.unexpected_response_error(&error.to_string()))
+            })?;
             return Ok(Response { headers, body });
         }
         let message = error_message(status, body.ok().as_ref());
@@ -242,7 +243,7 @@ impl Http {
     }
 
     /// Converts a transport error into a retryable failure. The URL is omitted because it adds nothing.
-    fn transport_failure(&self, error: &reqwest::Error) -> Failure {
+    fn transport_failure(&self, error: &reqwest::Error) -> AttemptFailure {
         let server = self.server.clone();
         let reason = innermost_cause(error);
         let error = if error.is_connect() {
@@ -250,7 +251,7 @@ impl Http {
         } else {
             Error::Lost { server, reason }
         };
-        Failure::Transient(error)
+        AttemptFailure::Transient(error)
     }
 
     fn status_failure(
@@ -260,12 +261,12 @@ impl Http {
         message: String,
         sent: &Sent,
         Purpose { what, right, .. }: Purpose,
-    ) -> Failure {
+    ) -> AttemptFailure {
         let server = self.server.clone();
         if let Some(seconds) = self.rate_limit_seconds(status, headers, &message) {
-            return Failure::Limited(seconds);
+            return AttemptFailure::Limited(seconds);
         }
-        Failure::Permanent(match status.as_u16() {
+        AttemptFailure::Permanent(match status.as_u16() {
             401 => Error::Unauthorized { server, message },
             403 => Error::Forbidden { what, message, right },
             404 => Error::NotFound { what, url: without_login(without_query(&sent.url)) },
@@ -273,7 +274,7 @@ impl Http {
                 Error::TooLong(message)
             }
             300..=399 => Error::Refused { what, message: format!("{server} redirects elsewhere ({status})") },
-            500..=599 => return Failure::Transient(Error::Server { server, message }),
+            500..=599 => return AttemptFailure::Transient(Error::Server { server, message }),
             _ => Error::Refused { what, message },
         })
     }
@@ -295,7 +296,7 @@ impl Http {
         let seconds = match (retry_after, reset) {
             (Some(seconds), _) => seconds,
             (None, Some(reset)) if is_used_up => {
-                u64::try_from(reset - (self.patience.now)()).unwrap_or(0) + 1
+                u64::try_from(reset - (self.retry_budget.now)()).unwrap_or(0) + 1
             }
             _ => DEFAULT_RATE_LIMIT_SECONDS,
         };
@@ -351,7 +352,7 @@ pub(super) fn encode_path_segment(text: &str) -> String {
 }
 
 /// Why one attempt at a request failed.
-enum Failure {
+enum AttemptFailure {
     /// Retrying does not help.
     Permanent(Error),
     /// Retrying may help.

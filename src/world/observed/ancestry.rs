@@ -29,7 +29,7 @@ pub struct Ancestry {
 
 /// A period in which the streamer missed revisions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Gap {
+pub struct LogGap {
     /// The etcd cluster whose revisions were missed.
     pub cluster_id: Id,
     /// When the timeline before the gap ended. `None` if that timeline has been pruned.
@@ -38,23 +38,27 @@ pub struct Gap {
     pub to: Timestamp,
 }
 
-impl Gap {
+impl LogGap {
     /// The path at which a streamer serves the gaps of its change log.
     pub const PATH: &str = "/gaps";
 }
 
 impl Ancestry {
     /// Returns the gaps between the timelines, oldest first.
-    pub(crate) fn gaps(&self) -> Vec<Gap> {
+    pub(crate) fn gaps(&self) -> Vec<LogGap> {
         let gap_before = |timeline: &KnownTimeline| {
             let Some(Origin::Gap(earlier)) = &timeline.origin else { return None };
             let (revision, to) = timeline.start;
             let end = self.timelines.iter().find(|other| other.name == *earlier).map(|earlier| earlier.end);
             // A second streamer may have continued the earlier timeline.
             let is_closed = end.is_some_and(|(last, _)| last >= revision);
-            (!is_closed).then(|| Gap { cluster_id: timeline.cluster_id, from: end.map(|(_, time)| time), to })
+            (!is_closed).then(|| LogGap {
+                cluster_id: timeline.cluster_id,
+                from: end.map(|(_, time)| time),
+                to,
+            })
         };
-        let mut gaps: Vec<Gap> = self.timelines.iter().filter_map(gap_before).collect();
+        let mut gaps: Vec<LogGap> = self.timelines.iter().filter_map(gap_before).collect();
         gaps.sort_by_key(|gap| gap.to);
         gaps
     }

@@ -8,7 +8,7 @@ use std::mem;
 
 use super::{
     Pvc, Served,
-    journal::{DormantCluster, Journal, Made},
+    journal::{AuthRecord, DormantCluster, Journal},
 };
 use crate::value::{access::SecretVersion, data_directory, member::Id, object::Object, source::Phase};
 
@@ -78,7 +78,7 @@ impl Journal {
     }
 
     /// Returns what is still known about the managed users and roles after a snapshot replaces the data.
-    pub(crate) fn auth_after_restore(&self) -> Made {
+    pub(crate) fn auth_after_restore(&self) -> AuthRecord {
         with_unknown_passwords(self.auth.clone())
     }
 
@@ -179,7 +179,7 @@ impl Journal {
 
 /// Marks a user's password as unknown if the user has ever had a password. In a snapshot, such a user could have any
 /// password, or none.
-fn with_unknown_passwords(mut auth: Made) -> Made {
+fn with_unknown_passwords(mut auth: AuthRecord) -> AuthRecord {
     let users = auth.users.iter_mut();
     let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));
     in_doubt.for_each(|(_, secret)| *secret = Some(SecretVersion::UNKNOWN));

@@ -75,7 +75,7 @@ pub const FIRST_FORMAT: &str = "1.0";
 #[serde(deny_unknown_fields)]
 pub struct Journal {
     /// The current or last run.
-    pub run: Option<Run>,
+    pub run: Option<RunRecord>,
     /// Earlier runs, newest first. Plans never depend on them.
     #[serde(default)]
     pub history: Vec<PastRun>,
@@ -100,8 +100,8 @@ pub struct Journal {
     /// Every object that a run has applied, including objects that the stack file no longer asks for.
     pub inventory: Inventory,
     /// The etcd users and roles that runs have created.
-    #[serde(default, skip_serializing_if = "Made::is_empty")]
-    pub auth: Made,
+    #[serde(default, skip_serializing_if = "AuthRecord::is_empty")]
+    pub auth: AuthRecord,
     /// The etcd users and roles that runs have deleted or kept. They are stored beside the journal, so that earlier
     /// releases can still read the journal.
     #[serde(skip)]
@@ -152,8 +152,8 @@ pub struct DormantCluster {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// The users and roles that runs have created in the cluster.
-    #[serde(default, skip_serializing_if = "Made::is_empty")]
-    pub auth: Made,
+    #[serde(default, skip_serializing_if = "AuthRecord::is_empty")]
+    pub auth: AuthRecord,
 }
 
 impl Journal {
@@ -161,22 +161,22 @@ impl Journal {
     /// stack for as long as possible.
     pub fn format(&self) -> &'static str {
         let reads_volumes_or_reissues =
-            |run: &Run| !run.resolved_intent.read.is_empty() || !run.resolved_intent.reissue.is_empty();
+            |run: &RunRecord| !run.resolved_intent.read.is_empty() || !run.resolved_intent.reissue.is_empty();
         let restores_point_or_keys =
-            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restored| &restored.source) {
-                Some(Source::Snapshot { path, .. }) => point::split_url_and_revision(path).is_some(),
+            |run: &RunRecord| match run.resolved_intent.restore.as_ref().map(|restored| &restored.source) {
+                Some(RestoreSource::Snapshot { path, .. }) => point::split_url_and_revision(path).is_some(),
                 _ => run.resolved_intent.key_restore.is_some(),
             };
         let moves_or_uses_pvc =
-            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
-                Some(Source::Cluster(_)) => true,
-                Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
+            |run: &RunRecord| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
+                Some(RestoreSource::Cluster(_)) => true,
+                Some(RestoreSource::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
             };
         // An older release would report a compressed snapshot as damaged, possibly while the members are stopped.
         let uses_compressed_snapshot =
-            |run: &Run| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
-                Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
+            |run: &RunRecord| match run.resolved_intent.restore.as_ref().map(|restore| &restore.source) {
+                Some(RestoreSource::Snapshot { path, .. }) if is_compressed(path) => true,
                 _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
             };
         // An older release would delete the revocation list, and let the revoked clients back in.
@@ -209,13 +209,13 @@ impl Journal {
         let deleted = self.run.iter().flat_map(|run| run.resolved_intent.delete.keys());
         !self.guard.is_empty()
             || self.inventory.keys().chain(deleted).any(|key| key.kind.is_guard_kind())
-            || self.run.as_ref().is_some_and(Run::is_repair)
+            || self.run.as_ref().is_some_and(RunRecord::is_repair)
             || self.history.iter().any(|run| !run.repairs.is_empty())
     }
 
     /// If the latest run is a repair by the guard, returns the last run that a user started.
     pub fn before_repairs(&self) -> Option<&PastRun> {
-        if !self.run.as_ref().is_some_and(Run::is_repair) {
+        if !self.run.as_ref().is_some_and(RunRecord::is_repair) {
             return None;
         }
         self.history.iter().find(|run| run.repairs.is_empty())
@@ -250,7 +250,7 @@ impl Journal {
     }
 
     /// The run that has started but not finished its plan.
-    pub fn unfinished(&self) -> Option<&Run> {
+    pub fn unfinished(&self) -> Option<&RunRecord> {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
     }
 }
@@ -258,7 +258,7 @@ impl Journal {
 /// The etcd users and roles that runs have created, and whether they enabled auth.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Made {
+pub struct AuthRecord {
     /// Whether a run set out to enable auth, and no run has disabled it since.
     pub enabled: bool,
     /// The role names.
@@ -272,10 +272,10 @@ pub struct Made {
     pub had_password: BTreeSet<String>,
 }
 
-impl Made {
+impl AuthRecord {
     /// Whether there is nothing to record.
     pub fn is_empty(&self) -> bool {
-        *self == Made::default()
+        *self == AuthRecord::default()
     }
 
     /// Whether runs currently manage no users, roles or auth setting. Unlike `is_empty`, this ignores
@@ -288,7 +288,7 @@ impl Made {
 /// One run of `apply`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Run {
+pub struct RunRecord {
     /// The digest that was approved.
     pub digest: String,
     /// The content hash of each approved action, in order.
@@ -339,7 +339,7 @@ pub struct Run {
     pub settings_before: Option<SafeguardSettings>,
 }
 
-impl Run {
+impl RunRecord {
     /// Marks the run as finished. A finished rebuild is forgotten, so that an older guard can read the journal again.
     pub fn finish(&mut self, now: Timestamp) {
         self.finished_at = Some(now);
@@ -349,7 +349,7 @@ impl Run {
 
     /// Returns an empty run with this start time.
     pub fn started(started_at: Timestamp) -> Self {
-        Run {
+        RunRecord {
             digest: String::new(),
             actions: Vec::new(),
             removed: BTreeSet::new(),
@@ -436,7 +436,7 @@ pub struct ResolvedIntent {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore: Option<Restored>,
     /// The data directory that `--restore previous` leaves, if clients may have seen its revisions. The run then
-    /// continues with a [`Source::Rebuild`]. `None` if no rebuild was planned.
+    /// continues with a [`RestoreSource::Rebuild`]. `None` if no rebuild was planned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undone: Option<String>,
     /// The keys to restore into the running cluster.
@@ -473,7 +473,7 @@ impl ResolvedIntent {
         self.maintained.as_ref().is_some_and(|done| done.contains(member))
     }
 
-    /// Whether this is the first phase of a `--restore previous`, and a [`Source::Rebuild`] has to follow.
+    /// Whether this is the first phase of a `--restore previous`, and a [`RestoreSource::Rebuild`] has to follow.
     pub fn owes_rebuild(&self) -> bool {
         self.undone.is_some() && self.restore.is_some() && !self.is_rebuild()
     }
@@ -485,7 +485,7 @@ impl ResolvedIntent {
 
     /// Returns the ID of the source cluster, if this is a move.
     pub(crate) fn move_source_id(&self) -> Option<Id> {
-        if let Source::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }
+        if let RestoreSource::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }
     }
 
     /// Whether the user is choosing which data the stack continues with: through a full restore, a recovery, or
@@ -501,7 +501,7 @@ impl ResolvedIntent {
     pub fn restored_backup(&self) -> Option<&str> {
         let keys = self.key_restore.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
         match (self.restore.as_ref().map(|restored| &restored.source), keys) {
-            (Some(Source::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => {
+            (Some(RestoreSource::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => {
                 Some(path)
             }
             _ => None,
@@ -511,7 +511,8 @@ impl ResolvedIntent {
     /// Whether `self` and `other` request the same operations, ignoring the snapshot's path.
     pub fn is_same(&self, other: &ResolvedIntent) -> bool {
         let without_paths = |mut resolved_intent: ResolvedIntent| {
-            if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore
+            if let Some(Restored { source: RestoreSource::Snapshot { path, .. }, .. }) =
+                &mut resolved_intent.restore
             {
                 path.clear();
             }
@@ -527,7 +528,7 @@ impl ResolvedIntent {
 #[serde(deny_unknown_fields)]
 pub struct Restored {
     /// Where the new data comes from.
-    pub source: Source,
+    pub source: RestoreSource,
     /// The data directory that the members used before the restore, or `None` if there was no cluster. The data counts
     /// as replaced once the members use a different directory.
     pub instead_of: Option<String>,
@@ -540,24 +541,24 @@ pub struct Restored {
 impl Restored {
     /// Whether the data comes from the surviving members (`--recover`).
     pub fn is_recovery(&self) -> bool {
-        self.source == Source::Survivors
+        self.source == RestoreSource::Survivors
     }
 
     /// Whether this is the second phase of a `--restore previous`.
     pub fn is_rebuild(&self) -> bool {
-        self.source == Source::Rebuild
+        self.source == RestoreSource::Rebuild
     }
 
     /// Whether this is either phase of a `--restore previous`.
     pub fn is_undo(&self) -> bool {
-        matches!(self.source, Source::DataDir(_) | Source::Rebuild)
+        matches!(self.source, RestoreSource::DataDir(_) | RestoreSource::Rebuild)
     }
 }
 
 /// Where restored data comes from.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Source {
+pub enum RestoreSource {
     /// A snapshot.
     Snapshot {
         /// The SHA-256 of the snapshot's database.
@@ -642,7 +643,7 @@ pub struct PastRun {
     pub finished_at: Option<Timestamp>,
     /// The plan's change counts, as text.
     pub summary: String,
-    /// See [`Run::audit`].
+    /// See [`RunRecord::audit`].
     #[serde(skip)]
     pub audit: Option<Audit>,
     /// The number of total and completed steps.

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::journal::{Journal, Source};
+use super::journal::{Journal, RestoreSource};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -41,7 +41,7 @@ impl Served {
         };
         let restore = journal.unfinished_restore();
         if let Some(rollback) =
-            restore.filter(|restore| matches!(&restore.source, Source::DataDir(to) if to == data_dir))
+            restore.filter(|restore| matches!(&restore.source, RestoreSource::DataDir(to) if to == data_dir))
         {
             may_have_started(rollback.instead_of.as_deref())
         } else if journal.cluster_id.is_some() {

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Pvc,
-    journal::{DormantCluster, Journal, Made, Source},
+    journal::{AuthRecord, DormantCluster, Journal, RestoreSource},
     served::Served,
 };
 use crate::value::{data_directory, source::Demands};
@@ -147,7 +147,7 @@ fn has_cluster_restored_from(journal: &Journal, sha256: &str) -> bool {
 /// If an unfinished run is restoring a snapshot, returns the snapshot's SHA-256 and file name.
 fn snapshot_being_restored(journal: &Journal) -> Option<(String, String)> {
     let restore = journal.unfinished_restore()?;
-    let Source::Snapshot { sha256, path, .. } = &restore.source else { return None };
+    let RestoreSource::Snapshot { sha256, path, .. } = &restore.source else { return None };
     let file_name = path.rsplit('/').next()?;
     Some((sha256.clone(), file_name.to_owned()))
 }
@@ -159,7 +159,7 @@ fn journal_subset_to_store(journal: &Journal) -> Journal {
         // `--restore previous` goes back to. For the rest, the ID is all we keep.
         let can_be_started = cluster.is_new || journal.before.as_ref() == Some(data_dir);
         let trimmed = if can_be_started {
-            DormantCluster { auth: Made::default(), ..cluster.clone() }
+            DormantCluster { auth: AuthRecord::default(), ..cluster.clone() }
         } else {
             DormantCluster { cluster_id: cluster.cluster_id, ..DormantCluster::default() }
         };

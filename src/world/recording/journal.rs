@@ -15,7 +15,8 @@ use crate::{
         DormantCluster, Inventory, Journal, ResolvedIntent,
         guard::GuardRecord,
         journal::{
-            AccountRecord, BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source,
+            AccountRecord, AuthRecord, BootstrapRecord, Ending, RecordedMember, RestoreSource, Restored,
+            RunRecord, Snapshot,
         },
     },
 };
@@ -27,7 +28,7 @@ pub struct Past {
     /// The last run, if it finished its plan.
     finished: Option<Finished>,
     /// The last run, if it did not finish its plan.
-    unfinished: Option<Run>,
+    unfinished: Option<RunRecord>,
     #[serde(rename = "founding")]
     bootstrap: Option<BootstrapRecord>,
     cluster_id: Option<Id>,
@@ -38,8 +39,8 @@ pub struct Past {
     place: Option<DataPlace>,
     members: BTreeMap<String, RecordedMember>,
     inventory: Inventory,
-    #[serde(default, skip_serializing_if = "Made::is_empty")]
-    auth: Made,
+    #[serde(default, skip_serializing_if = "AuthRecord::is_empty")]
+    auth: AuthRecord,
     #[serde(default, skip_serializing_if = "AccountRecord::is_empty")]
     accounts: AccountRecord,
     #[serde(rename = "folder", default, skip_serializing_if = "Option::is_none")]
@@ -94,7 +95,7 @@ impl Past {
             expect_required_since,
         } = journal.clone();
         let (finished, unfinished) = match run {
-            Some(Run { finished_at: Some(at), resolved_intent, snapshot, .. }) => {
+            Some(RunRecord { finished_at: Some(at), resolved_intent, snapshot, .. }) => {
                 let end = resolved_intent.end;
                 let keeps_snapshot = has_snapshot && end == Some(Ending::Destroy);
                 let snapshot = if keeps_snapshot { snapshot.map(strip_snapshot_directory) } else { None };
@@ -106,7 +107,14 @@ impl Past {
                 let stack = String::new();
                 (
                     None,
-                    Some(Run { snapshot, stack, settings_before: None, audit: None, resolved_intent, ..run }),
+                    Some(RunRecord {
+                        snapshot,
+                        stack,
+                        settings_before: None,
+                        audit: None,
+                        resolved_intent,
+                        ..run
+                    }),
                 )
             }
             None => (None, None),
@@ -187,7 +195,8 @@ fn file_name(path: &str) -> String {
 }
 
 fn strip_source_directories(mut resolved_intent: ResolvedIntent) -> ResolvedIntent {
-    if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore {
+    if let Some(Restored { source: RestoreSource::Snapshot { path, .. }, .. }) = &mut resolved_intent.restore
+    {
         *path = file_name(path);
     }
     if let Some(KeyRestore { origin: Origin::Snapshot { path, .. }, .. }) = &mut resolved_intent.key_restore {
@@ -196,7 +205,7 @@ fn strip_source_directories(mut resolved_intent: ResolvedIntent) -> ResolvedInte
     resolved_intent
 }
 
-fn rebuild_finished_run(Finished { at, end, snapshot }: Finished) -> Run {
+fn rebuild_finished_run(Finished { at, end, snapshot }: Finished) -> RunRecord {
     let resolved_intent = ResolvedIntent { end, ..ResolvedIntent::default() };
-    Run { finished_at: Some(at), resolved_intent, snapshot, ..Run::started(at) }
+    RunRecord { finished_at: Some(at), resolved_intent, snapshot, ..RunRecord::started(at) }
 }

@@ -25,7 +25,7 @@ use crate::{
         rules::{
             causes::{self, Cause},
             finalizers::Hold,
-            peer_connections::{self, Gap},
+            peer_connections::{self, PeerFailure},
             placement::volume_on_deleted_node,
             pvcs::expansion::may_allow_expansion,
             pvcs::{PvcProblem, pvc_problem},
@@ -59,7 +59,7 @@ pub struct Diagnosis<'a> {
     /// Set if the member's volume holds, or may hold, the data of another member or cluster.
     identity_mismatch: Option<IdentityMismatch>,
     /// A confirmed connection failure between the member and another voter.
-    peer_failure: Option<Gap>,
+    peer_failure: Option<PeerFailure>,
     /// The Events and logs about the member, if it is not serving.
     evidence: Option<Evidence>,
     /// The cause of failure found in `evidence`.
@@ -471,7 +471,7 @@ impl MemberFacts<'_> {
     /// Describes a cause of failure that the pod's status does not show. In order of preference: a finalizer or a
     /// rejected pod, a broken peer connection, or a cause found in Events and logs.
     pub(crate) fn describe_cause_beyond_pod_status(&self) -> Option<String> {
-        let peer_failure = || self.diagnosis.peer_failure.as_ref().map(Gap::to_string);
+        let peer_failure = || self.diagnosis.peer_failure.as_ref().map(PeerFailure::to_string);
         self.describe_finalizer_or_rejection()
             .or_else(peer_failure)
             .or_else(|| self.cause_from_evidence().map(Cause::describe))

@@ -1,4 +1,4 @@
-//! Decides which backup of a stack is the most complete. Every command that recommends a backup uses `Judge`, so
+//! Decides which backup of a stack is the most complete. Every command that recommends a backup uses `BackupAssessment`, so
 //! that their advice is consistent.
 //!
 //! A backup is chosen automatically if it contains all other backups that the user has not abandoned, and every
@@ -11,7 +11,7 @@
 //! - A *restore point* is a snapshot plus the change log up to a later revision, written `SNAPSHOT@REVISION`.
 //! - A `Choice` is stored beside the backups, and records which data the user decided to continue with. Its `left`
 //!   field lists the copies that this decision *abandoned*. They are kept, but no longer recommended.
-//! - The *candidates*, in `Judge::choices`, are the backups that we currently offer to restore.
+//! - The *candidates*, in `BackupAssessment::choices`, are the backups that we currently offer to restore.
 //! - A `KnownSnapshot` is any backup that can be restored, including the end of a change log.
 //!
 //! For example, cluster A has snapshots at revisions 100 and 200:
@@ -53,7 +53,7 @@ const MOVE_SNAPSHOT_WARNING: &str = ". That snapshot was taken during a move. It
 
 /// An assessment of a stack's backups: which are abandoned, which are candidates for a restore, and whether one can
 /// be chosen automatically.
-pub struct Judge<'a> {
+pub struct BackupAssessment<'a> {
     /// All snapshots and timelines, and the history that they share.
     pub lineage: Lineage<'a>,
     /// For each copy in `lineage`, whether the user has abandoned all of its writes. Copies left by a restore
@@ -72,10 +72,10 @@ pub struct Judge<'a> {
     restored_cluster: Option<Id>,
 }
 
-impl<'a> Judge<'a> {
+impl<'a> BackupAssessment<'a> {
     /// Assesses the backups without using the stack's journal.
     pub fn of(backups: &'a Snapshots) -> Self {
-        Judge::with_journal_facts(backups, None, None)
+        BackupAssessment::with_journal_facts(backups, None, None)
     }
 
     /// Assesses the backups, using two facts from the stack's journal.
@@ -103,7 +103,7 @@ impl<'a> Judge<'a> {
         let abandoned = choice
             .as_ref()
             .map_or(vec![false; copies.len()], |choice| abandoned_flag_per_copy(&lineage, choice));
-        let mut judge = Judge {
+        let mut assessment = BackupAssessment {
             lineage,
             abandoned,
             choices: Vec::new(),
@@ -111,20 +111,20 @@ impl<'a> Judge<'a> {
             source: None,
             restored_cluster: None,
         };
-        judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
+        assessment.choices = assessment.heads(|index, _| !assessment.abandoned[index]);
         // Only ignore a restore rehearsal if another candidate has the restored data. Otherwise treat the rehearsal as
         // a real restore.
         let rehearsal =
-            rehearsal.filter(|rehearsal| rehearsal::restored_data_is_still_offered(&judge, rehearsal));
+            rehearsal.filter(|rehearsal| rehearsal::restored_data_is_still_offered(&assessment, rehearsal));
         if let Some(rehearsal) = &rehearsal {
-            for index in rehearsal::ignorable_backups(&judge, rehearsal, cluster) {
-                judge.abandoned[index] = true;
+            for index in rehearsal::ignorable_backups(&assessment, rehearsal, cluster) {
+                assessment.abandoned[index] = true;
             }
-            judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
+            assessment.choices = assessment.heads(|index, _| !assessment.abandoned[index]);
         } else if let Some(choice) = &choice {
-            judge.offer_last_restored_backup(choice);
+            assessment.offer_last_restored_backup(choice);
         }
-        judge
+        assessment
     }
 
     /// Adds the last restored backup to the candidates, to avoid recommending backups that the user rejected. Does

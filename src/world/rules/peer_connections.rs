@@ -9,7 +9,7 @@
 //!      0 ✗ 2
 //! ```
 //!
-//! A `Gap` is a connection failure that one voter reports. A single report is [not
+//! A `PeerFailure` is a connection failure that one voter reports. A single report is [not
 //! reliable](crate::value::metrics::MemberMetrics::connected), so we look for a second piece of evidence. A confirmed
 //! failure is called a *cut*. In the diagram, the failure is confirmed once both 0 and 2 report it.
 //!
@@ -30,7 +30,7 @@ use crate::{
 
 /// A reported connection failure between two voters.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gap {
+pub struct PeerFailure {
     /// The names of the two voters. The first one reported the failure.
     pub ends: [String; 2],
     /// Whether the failure is confirmed. Any of these confirms it: both voters report the failure, the failure has left
@@ -42,14 +42,14 @@ pub struct Gap {
     pub error: Option<String>,
 }
 
-impl Gap {
+impl PeerFailure {
     /// Whether the named member is one of the two voters.
     pub fn involves_member(&self, name: &str) -> bool {
         self.ends.iter().any(|end| end == name)
     }
 }
 
-impl fmt::Display for Gap {
+impl fmt::Display for PeerFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [first, second] = &self.ends;
         if self.is_one_way {
@@ -68,7 +68,7 @@ impl fmt::Display for Gap {
 
 /// Returns the connection failures reported between responding voters. Reports about a follower and its leader are
 /// ignored, because those two are evidently connected. The exception is when either voter cannot dial any peer.
-pub fn reported_failures(etcd_state: &EtcdState) -> Vec<Gap> {
+pub fn reported_failures(etcd_state: &EtcdState) -> Vec<PeerFailure> {
     let voters: Vec<(&String, &Status)> = responding_voters(etcd_state).collect();
     let pairs = voters
         .iter()
@@ -78,15 +78,15 @@ pub fn reported_failures(etcd_state: &EtcdState) -> Vec<Gap> {
 }
 
 /// Returns the confirmed connection failures between voters.
-pub fn confirmed_failures(etcd_state: &EtcdState) -> Vec<Gap> {
-    reported_failures(etcd_state).into_iter().filter(|gap| gap.is_confirmed).collect()
+pub fn confirmed_failures(etcd_state: &EtcdState) -> Vec<PeerFailure> {
+    reported_failures(etcd_state).into_iter().filter(|failure| failure.is_confirmed).collect()
 }
 
 /// Returns the members whose logs could confirm or explain a reported connection failure.
 pub fn members_with_relevant_logs(etcd_state: &EtcdState) -> Vec<String> {
     let mut names: Vec<String> = reported_failures(etcd_state)
         .into_iter()
-        .map(|Gap { ends: [first, second], is_one_way, .. }| if is_one_way { first } else { second })
+        .map(|PeerFailure { ends: [first, second], is_one_way, .. }| if is_one_way { first } else { second })
         .collect();
     names.sort();
     names.dedup();
@@ -199,7 +199,7 @@ pub fn responding_voters(etcd_state: &EtcdState) -> impl Iterator<Item = (&Strin
 
 /// Returns the connection failure between two voters. The reporting voter comes first in `ends`. Returns `None` if
 /// neither voter reports a failure. Also returns `None` for a leader and its follower, if both can dial.
-fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
+fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status); 2]) -> Option<PeerFailure> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let metrics = |name: &String| etcd_state.metrics.get(name)?.as_ref().ok();
     // A member that cannot dial still has a leader, because the others dial it. This is still a fault, because two
@@ -224,7 +224,7 @@ fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status);
     let error = |from: (&String, &Status), to: (&String, &Status)| {
         metrics(from.0)?.unreached.get(&to.1.member_id).cloned()
     };
-    reports_disconnected(first, second).then(|| Gap {
+    reports_disconnected(first, second).then(|| PeerFailure {
         ends: [first.0.clone(), second.0.clone()],
         is_one_way: cannot_dial(first),
         is_confirmed: cannot_dial(first)
@@ -237,7 +237,7 @@ fn failure_between(etcd_state: &EtcdState, [first, second]: [(&String, &Status);
 
 /// Returns how many of the `healthy` voters the cluster can lose in the worst case. The cluster survives if a remaining
 /// voter can reach a quorum, and so become leader. `voters` includes the unhealthy voters.
-pub fn can_lose(healthy: &[&str], voters: usize, peer_failures: &[Gap]) -> usize {
+pub fn can_lose(healthy: &[&str], voters: usize, peer_failures: &[PeerFailure]) -> usize {
     let reaches = |voter: &str, peer: &str| {
         voter == peer
             || !peer_failures

@@ -17,7 +17,7 @@ use super::{
     certificates::{self, Flaw, TrustMismatch},
     finalizers::Hold,
     health,
-    peer_connections::{self, Gap},
+    peer_connections::{self, PeerFailure},
 };
 use crate::{
     value::{command::Command, object::ObjectKey},
@@ -26,7 +26,7 @@ use crate::{
 
 /// Describes how a step stops a member, including what later steps do to that member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stop {
+pub struct MemberStop {
     pub ordinal: usize,
     pub name: String,
     pub deletes_pod: bool,
@@ -57,7 +57,7 @@ pub struct Evidence<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
     /// Two of the remaining members cannot reach each other.
-    PeerFailure(Gap),
+    PeerFailure(PeerFailure),
     /// The API server would reject the replacement pod with this message.
     Refused(String),
     /// A third-party finalizer would block the deletion of the pod or PVC.
@@ -69,7 +69,7 @@ pub enum Obstacle {
 }
 
 /// Returns every obstacle to stopping a member, whether or not it currently [serves](Evidence::serves) clients.
-pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
+pub fn obstacles(stop: &MemberStop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     let mut obstacles = Vec::new();
     if stop.others_serve
         && let Some(etcd_state) = evidence.etcd_state
@@ -99,7 +99,7 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     obstacles
 }
 
-impl Stop {
+impl MemberStop {
     /// Whether obstacles block this stop. Returns `false` if the whole cluster is hibernating or shutting down
     /// permanently.
     pub fn is_blocked_by_obstacles(&self) -> bool {
@@ -145,7 +145,7 @@ impl Obstacle {
     /// What to do about the obstacle.
     pub fn help(&self) -> &'static str {
         match self {
-            Obstacle::PeerFailure(Gap { is_one_way: true, .. }) => {
+            Obstacle::PeerFailure(PeerFailure { is_one_way: true, .. }) => {
                 "revert the last change to the pod that cannot connect, or check whether DNS, \
                  NetworkPolicies or a proxy block its outgoing connections"
             }

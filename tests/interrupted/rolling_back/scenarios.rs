@@ -1,7 +1,7 @@
 //! Tests single edits, and what their rollback restores and says.
 
 use etcdctl_stack::{
-    engine::{execute::Stop, observe::Planned},
+    engine::{execute::StopSignal, observe::Planned},
     plan::{Intent, PlanInputs, Rollback, plan},
     report::{Outcome, Report},
     world::observed::Lookup,
@@ -85,7 +85,7 @@ fn plan_announces_a_rollback_only_where_one_is_safe() {
 fn resumed_run_is_not_rolled_back() {
     let mut user = User::with_cluster(3, Executor::RollsBack);
     user.edit(OLD_VERSION, TOO_MUCH_CPU);
-    let stop = Stop::default();
+    let stop = StopSignal::default();
     stop.ask();
     assert_eq!(user.apply_with(&stop).map(|report| report.outcome), Some(Outcome::Interrupted));
 

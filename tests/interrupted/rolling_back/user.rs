@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 use etcdctl_stack::{
     desired::{Desired, desired, guard::approved},
     engine::{
-        execute::{Options, Stop, execute},
+        execute::{Options, StopSignal, execute},
         observe::Planned,
         rollback,
     },
@@ -96,10 +96,10 @@ impl User {
 
     /// Applies the stack file. Returns `None` if the plan is blocked or the run is killed.
     pub fn apply(&mut self) -> Option<Report> {
-        self.apply_with(&Stop::default())
+        self.apply_with(&StopSignal::default())
     }
 
-    pub fn apply_with(&mut self, stop: &Stop) -> Option<Report> {
+    pub fn apply_with(&mut self, stop: &StopSignal) -> Option<Report> {
         let planned = self.plan();
         if !planned.plan.is_applicable() {
             return None;
@@ -195,7 +195,7 @@ impl User {
 
     pub fn is_rollback_promised(&self) -> bool {
         let checks = self.plan().plan.listed_checks();
-        checks.iter().any(|check| check.name == "rollback" && check.outcome == plan::Outcome::Pass)
+        checks.iter().any(|check| check.name == "rollback" && check.outcome == plan::CheckOutcome::Pass)
     }
 
     pub fn template(&self) -> Value {

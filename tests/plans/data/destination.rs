@@ -9,7 +9,7 @@ use etcdctl_stack::{
     value::route::{Fallback, Route, SnapshotDirOrigin},
     world::observed::{
         Members,
-        journal::{Run, Snapshot},
+        journal::{RunRecord, Snapshot},
     },
 };
 
@@ -147,7 +147,7 @@ fn later_destroy_does_not_rely_on_a_final_snapshot_on_the_ci_runner() {
         let keeping = destroyed(World::bootstrapped(), &[]).plan();
         let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
         world.journal().run =
-            Some(Run { finished_at, ..begun(Ending::Destroy, &keeping, snapshot_on_runner()) });
+            Some(RunRecord { finished_at, ..begun(Ending::Destroy, &keeping, snapshot_on_runner()) });
         world.live.has_snapshot = true;
         stop(&mut world);
         let reason = "the snapshot `/snapshots/a.db` is deleted together with this CI runner";
@@ -166,7 +166,8 @@ fn resumed_restore_is_not_blocked_once_its_members_have_stopped() {
     world.intent.restore = snapshot();
     let first = world.plan();
     let actions = action_hashes(&first.steps);
-    world.journal().run = Some(Run { actions, ..run(first.resolved_intent.clone(), snapshot_on_runner()) });
+    world.journal().run =
+        Some(RunRecord { actions, ..run(first.resolved_intent.clone(), snapshot_on_runner()) });
     world.intent.restore = None;
     world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     value::object::{Kind, Named, ObjectKey},
     world::observed::{
         Inventory, Journal, Lookup, Members, Neighbours, Pvc,
-        journal::{BootstrapRecord, Ending, ResolvedIntent, Run, Snapshot, StepCount},
+        journal::{BootstrapRecord, Ending, ResolvedIntent, RunRecord, Snapshot, StepCount},
     },
 };
 use serde_json::json;
@@ -38,8 +38,8 @@ fn named(all: &[String]) -> Vec<&str> {
 }
 
 /// A run that started to destroy or release the stack, and was interrupted.
-pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
-    Run {
+pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> RunRecord {
+    RunRecord {
         digest: "d".into(),
         actions: action_hashes(&plan.steps),
         who: "ann@laptop".into(),
@@ -47,7 +47,7 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
         resolved_intent: ResolvedIntent { end: Some(end), ..ResolvedIntent::default() },
         steps: StepCount { all: 5, done: 2 },
         snapshot,
-        ..Run::started(NOW)
+        ..RunRecord::started(NOW)
     }
 }
 
@@ -503,7 +503,8 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
     for change in &goes.changes {
         world.delete(&change.key);
     }
-    world.journal().run = Some(Run { finished_at: Some(NOW), ..begun(Ending::Destroy, &goes, saved()) });
+    world.journal().run =
+        Some(RunRecord { finished_at: Some(NOW), ..begun(Ending::Destroy, &goes, saved()) });
     stop(&mut world);
     let plan = world.plan();
     let issues = plan.steps.iter().flat_map(|step| &step.actions);

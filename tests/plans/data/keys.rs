@@ -2,7 +2,7 @@
 //! what blocks the plan, and whether the stored formats can still be read.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Intent, Plan, Restore},
     value::{
         key::Key,
@@ -116,7 +116,7 @@ fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
     assert_eq!(journal.run.unwrap().resolved_intent.key_restore.unwrap().planned_at, 10);
     let text = include_str!("../../fixtures/saved/1.6.json");
     assert_eq!(
-        json!(Saved::read(text).unwrap())["content"],
+        json!(PlanFile::read(text).unwrap())["content"],
         serde_json::from_str::<Value>(text).unwrap()["content"]
     );
     let text = include_str!("../../fixtures/recordings/1.6.json");

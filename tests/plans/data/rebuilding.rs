@@ -5,7 +5,7 @@ use etcdctl_stack::{
     value::member::{Alarm, Id},
     world::observed::{
         Members, ResolvedIntent,
-        journal::{Restored, Source},
+        journal::{RestoreSource, Restored},
     },
 };
 
@@ -23,7 +23,7 @@ use crate::{
 const RESTART_WATCHERS: &str = "every client that watches keys";
 
 /// An unfinished undo, with the members on `data-1`. The undo has left the directory `data`.
-fn unfinished(source: Source, instead_of: &str) -> World {
+fn unfinished(source: RestoreSource, instead_of: &str) -> World {
     let mut world = restored();
     let restore = Some(Restored { source, instead_of: Some(instead_of.into()), old_version: None });
     world.journal().run =
@@ -32,12 +32,12 @@ fn unfinished(source: Source, instead_of: &str) -> World {
 }
 
 fn switched_back() -> World {
-    unfinished(Source::DataDir("data-1".into()), "data")
+    unfinished(RestoreSource::DataDir("data-1".into()), "data")
 }
 
 /// The rebuild has stopped the members.
 fn stopped() -> World {
-    let mut world = unfinished(Source::Rebuild, "data-1");
+    let mut world = unfinished(RestoreSource::Rebuild, "data-1");
     world.stateful_set()["spec"]["replicas"] = 0.into();
     world.pods().clear();
     world.members = Members::NotRunning;
@@ -108,7 +108,7 @@ fn rebuild_skips_a_member_that_has_lost_its_volume() {
 #[test]
 fn rebuild_that_could_lose_writes_or_cannot_succeed_is_blocked_and_says_that_watchers_must_restart() {
     let blocked = |change: &dyn Fn(&mut World), reason: &str| {
-        let mut world = unfinished(Source::Rebuild, "data-1");
+        let mut world = unfinished(RestoreSource::Rebuild, "data-1");
         change(&mut world);
         let plan = world.plan();
         assert!(reasons(&plan).iter().any(|(_, found)| found.contains(reason)), "{:?}", plan.blocked);
@@ -148,7 +148,12 @@ fn abandoning_the_rebuild_needs_no_allowance_and_says_that_watchers_must_restart
 fn status_says_that_watchers_must_restart_until_the_revision_is_raised() {
     assert!(switched_back().report().attention.texts().concat().contains(RESTART_WATCHERS));
     assert!(
-        !unfinished(Source::Rebuild, "data").report().attention.texts().concat().contains(RESTART_WATCHERS)
+        !unfinished(RestoreSource::Rebuild, "data")
+            .report()
+            .attention
+            .texts()
+            .concat()
+            .contains(RESTART_WATCHERS)
     );
 }
 
@@ -162,7 +167,7 @@ fn restoring_a_snapshot_replaces_the_rebuild() {
 
 #[test]
 fn returning_from_a_rebuilt_cluster_that_does_not_start_does_not_rebuild_again() {
-    let mut world = unfinished(Source::Rebuild, "data");
+    let mut world = unfinished(RestoreSource::Rebuild, "data");
     world.intent.restore = Some(Restore::Previous);
     world.intent.abandon = true;
     let plan = world.unblocked_plan();

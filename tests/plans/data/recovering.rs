@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         Members, ResolvedIntent,
-        journal::{Restored, Run, Snapshot, Source},
+        journal::{RestoreSource, Restored, RunRecord, Snapshot},
     },
 };
 
@@ -95,7 +95,8 @@ fn saved_by_a_restore(world: &mut World) -> Plan {
     world.intent.restore = snapshot();
     let plan = world.plan();
     let saved = Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW };
-    let begun = Run { actions: action_hashes(&plan.steps), ..run(plan.resolved_intent.clone(), Some(saved)) };
+    let begun =
+        RunRecord { actions: action_hashes(&plan.steps), ..run(plan.resolved_intent.clone(), Some(saved)) };
     (world.journal().run, world.live.has_snapshot) = (Some(begun), true);
     plan
 }
@@ -139,7 +140,7 @@ fn restore_needs_a_new_approval_if_the_planned_snapshot_of_the_survivor_cannot_b
     let (plan, begun) = (world.plan(), world.journal().run.clone().expect("it began"));
     // The approval holds if the snapshot was saved, but not if it is still owed.
     assert!(is_left_of(&begun, &plan, false));
-    let owing = Run { snapshot: None, ..begun };
+    let owing = RunRecord { snapshot: None, ..begun };
     assert!(!is_left_of(&owing, &plan, false));
     assert!(is_left_of(&owing, &first, false) && !is_left_of(&owing, &first, true));
 }
@@ -204,7 +205,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
     for abandon in [true, false] {
         let mut world = restored();
         let first =
-            Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+            Restored { source: RestoreSource::Survivors, instead_of: Some("data".into()), old_version: None };
         let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
         world.journal().run =
             Some(run(ResolvedIntent { restore: Some(first), ..ResolvedIntent::default() }, Some(saved)));
@@ -220,7 +221,8 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
 #[test]
 fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data() {
     let mut world = World::bootstrapped();
-    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+    let begun =
+        Restored { source: RestoreSource::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
     world.journal().run =
         Some(run(ResolvedIntent { restore: Some(begun), ..ResolvedIntent::default() }, Some(saved)));

@@ -2,14 +2,14 @@
 //! the change log, or a journal whose CAs are lost.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Remedy, Restore, remedy},
     report::status::State,
     value::{certificate::Side, member::Id},
     world::{
         observed::{
             Journal, KnownSnapshot, Lookup, Members, PodProblem, Pvc, ResolvedIntent,
-            journal::{BootstrapRecord, Restored, Snapshot, Source},
+            journal::{BootstrapRecord, RestoreSource, Restored, Snapshot},
         },
         recording::Recording,
     },
@@ -40,7 +40,8 @@ fn has_snapshot(world: &mut World, cluster_id: Id, revision: i64) {
 
 /// A recovery has found these revisions on the volumes, and has stopped there.
 fn has_read(world: &mut World, revisions: [Option<i64>; 3]) {
-    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+    let begun =
+        Restored { source: RestoreSource::Survivors, instead_of: Some("data".into()), old_version: None };
     let read = (0..3).map(|ordinal| format!("orders-{ordinal}")).zip(revisions).collect();
     world.journal().run =
         Some(run(ResolvedIntent { restore: Some(begun), read, ..ResolvedIntent::default() }, None));
@@ -164,7 +165,10 @@ fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
         assert_eq!(resolved_intent.reissue, [Side::Peer].into());
     }
     assert!(
-        Saved::read(include_str!("../../fixtures/saved/1.2.json")).unwrap().text().contains("read_volumes")
+        PlanFile::read(include_str!("../../fixtures/saved/1.2.json"))
+            .unwrap()
+            .text()
+            .contains("read_volumes")
     );
     // Older tools can share the stack at all other times.
     assert_eq!(World::bootstrapped().journal().format(), "1.0");

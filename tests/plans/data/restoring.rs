@@ -7,7 +7,7 @@ use etcdctl_stack::{
     value::member::{Id, Role},
     world::observed::{
         DormantCluster, DryRun, Lookup, Members, ResolvedIntent,
-        journal::{BootstrapRecord, Restored, Source},
+        journal::{BootstrapRecord, RestoreSource, Restored},
     },
 };
 
@@ -183,7 +183,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
 fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
     let mut world = restored();
     let returning = Restored {
-        source: Source::DataDir("data-1".into()),
+        source: RestoreSource::DataDir("data-1".into()),
         instead_of: Some("data".into()),
         old_version: None,
     };
@@ -317,7 +317,7 @@ fn restored_members_keep_their_data_directory_when_the_journal_is_lost() {
 fn undoing_a_restore_is_blocked_until_a_second_restore_has_switched_data_directories() {
     let mut world = restored();
     let source =
-        Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
+        RestoreSource::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
     let second = Restored { source, instead_of: Some("data-1".into()), old_version: None };
     world.journal().run =
         Some(run(ResolvedIntent { restore: Some(second), ..ResolvedIntent::default() }, None));
@@ -387,7 +387,7 @@ fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
 fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
     let mut world = restored();
     let begun = Restored {
-        source: Source::DataDir("data".into()),
+        source: RestoreSource::DataDir("data".into()),
         instead_of: Some("data-1".into()),
         old_version: None,
     };

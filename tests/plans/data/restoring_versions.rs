@@ -5,7 +5,7 @@ use etcdctl_stack::{
     value::member::Contents,
     world::observed::{
         DormantCluster, Members, ResolvedIntent,
-        journal::{Restored, Source},
+        journal::{RestoreSource, Restored},
     },
 };
 
@@ -225,8 +225,11 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let abandoned = |old: &str, wanted: &str| {
         let mut world = adopted("3.5.35", wanted);
         unfinished_from(&mut world, "3.4.35");
-        let source =
-            Source::Snapshot { sha256: "5a".into(), path: "a.db".into(), contents: Default::default() };
+        let source = RestoreSource::Snapshot {
+            sha256: "5a".into(),
+            path: "a.db".into(),
+            contents: Default::default(),
+        };
         let restore =
             Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run =

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, PlanFile, StoredPlan},
         render::{self, About, Limit, Links, PlanWithStatus, Style},
     },
     plan::{
@@ -10,7 +10,7 @@ use etcdctl_stack::{
         adjust_to_live, needed, settings_before, unknown,
     },
     value::{member::Id, object::Object},
-    world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::Run},
+    world::observed::{DormantCluster, KnownSnapshot, Lookup, ResolvedIntent, Snapshots, journal::RunRecord},
 };
 use serde_json::{Value, json};
 
@@ -46,11 +46,11 @@ pub fn after_applying(file: &str) -> World {
 }
 
 /// Records the start of a run with this file, as the executor does.
-pub fn begin_run<'a>(world: &'a mut World, file: &str, resolved_intent: ResolvedIntent) -> &'a mut Run {
+pub fn begin_run<'a>(world: &'a mut World, file: &str, resolved_intent: ResolvedIntent) -> &'a mut RunRecord {
     let stack = stack_file(file);
     let last = &mut world.journal().run;
     let settings_before = last.as_ref().and_then(|last| settings_before(last, &stack));
-    last.insert(Run { stack, settings_before, ..run(resolved_intent, None) })
+    last.insert(RunRecord { stack, settings_before, ..run(resolved_intent, None) })
 }
 
 /// Returns a listing of the bucket with one snapshot for each of these ages, in days.
@@ -285,15 +285,15 @@ fn every_format_says_which_backups_are_deleted_and_when() {
              snapshots and the last one of each of 7 days"
         )
     );
-    let made = Made {
+    let stored = StoredPlan {
         stack: String::new(),
         intent: Intent::default(),
         plan: plan.clone(),
         unfinished: None,
         last_run: None,
     };
-    let content = Content::Plan(Box::new(made));
-    let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
+    let content = Content::Plan(Box::new(stored));
+    let saved = PlanFile { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
     let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
     let json = render::json(&plan, about);
     assert_eq!(json["summary"]["deletes_backups"], true);
@@ -357,7 +357,7 @@ fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
     let mut world = World::bootstrapped();
     let before_journal = plan_to(World::bootstrapped(), &file(""));
     world.live.install_id = Some("a-1".into());
-    world.journal().run = Some(Run { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
+    world.journal().run = Some(RunRecord { finished_at: Some(NOW), ..run(ResolvedIntent::default(), None) });
     let with_journal = plan_to(world, &file(""));
 
     let variable = |plan: &Plan| plan.changes[0].wanted.pointer(&format!("{STORE}/env/0")).cloned();

@@ -6,7 +6,7 @@ use etcdctl_stack::{
         certificate::Side,
         member::{Alarm, Id, Role},
     },
-    world::observed::{Lookup, Members, ResolvedIntent, journal::Run},
+    world::observed::{Lookup, Members, ResolvedIntent, journal::RunRecord},
 };
 use serde_json::json;
 
@@ -172,7 +172,7 @@ fn new_stack(lines: &str) -> World {
 /// A stack file that has gained these lines. The previous file and template are known, so a rollback is possible.
 fn edited(lines: &str) -> World {
     let previous =
-        Run { finished_at: Some(NOW), stack: stack_file(""), ..run(ResolvedIntent::default(), None) };
+        RunRecord { finished_at: Some(NOW), stack: stack_file(""), ..run(ResolvedIntent::default(), None) };
     with(World::wanting(lines), |world| {
         world.journal().run = Some(previous);
         world.takes_template_up("orders-before");

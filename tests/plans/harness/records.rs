@@ -2,19 +2,19 @@
 
 use etcdctl_stack::{
     plan::Restore,
-    world::observed::journal::{ResolvedIntent, Run, Snapshot},
+    world::observed::journal::{ResolvedIntent, RunRecord, Snapshot},
 };
 
 use crate::harness::worlds::{NOW, days};
 
-pub fn run(resolved_intent: ResolvedIntent, snapshot: Option<Snapshot>) -> Run {
-    Run {
+pub fn run(resolved_intent: ResolvedIntent, snapshot: Option<Snapshot>) -> RunRecord {
+    RunRecord {
         digest: "d".into(),
         who: "somebody".into(),
         tool_version: "0".into(),
         resolved_intent,
         snapshot,
-        ..Run::started(NOW)
+        ..RunRecord::started(NOW)
     }
 }
 

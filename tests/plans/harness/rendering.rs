@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use etcdctl_stack::{
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, PlanFile, StoredPlan},
         render::{self, About, Detail, Hint, Limit, Links, PlanWithStatus, Style, View},
     },
     plan::{self, Allowances, Intent, Plan, PlanInputs},
@@ -71,10 +71,15 @@ fn each_field_has_its_keys(plan: &Value) {
 
 /// The plan as a comment on a pull request.
 fn comment(plan: Plan) -> String {
-    let made =
-        Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
-    let content = Content::Plan(Box::new(made));
-    let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
+    let stored = StoredPlan {
+        stack: String::new(),
+        intent: Intent::default(),
+        plan,
+        unfinished: None,
+        last_run: None,
+    };
+    let content = Content::Plan(Box::new(stored));
+    let saved = PlanFile { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
     render::markdown(&[PlanWithStatus { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text
 }
 

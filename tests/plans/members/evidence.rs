@@ -9,7 +9,7 @@ use etcdctl_stack::{
         member_log::{Line, lines, telling},
     },
     world::observed::{
-        Event, Evidence, FailedProbe, LastExit, Lookup, Members, PodProblem, ProbeKind, journal::Run,
+        Event, Evidence, FailedProbe, LastExit, Lookup, Members, PodProblem, ProbeKind, journal::RunRecord,
     },
 };
 use jiff::SignedDuration;
@@ -267,7 +267,7 @@ fn status_suggests_waiting_instead_of_recover_shortly_after_a_run_finishes() {
     let repaired = |seconds: i64| {
         let mut world = all_unresponsive(600, &[]);
         let finished_at = Some(NOW - SignedDuration::from_secs(seconds));
-        world.journal().run = Some(Run { finished_at, ..run(Default::default(), None) });
+        world.journal().run = Some(RunRecord { finished_at, ..run(Default::default(), None) });
         world
     };
     says(

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     value::member::{Alarm, Id, Member},
     world::observed::{
         Lookup,
-        journal::{Replaced, ResolvedIntent, Run, Snapshot},
+        journal::{Replaced, ResolvedIntent, RunRecord, Snapshot},
     },
 };
 use serde_json::json;
@@ -116,7 +116,8 @@ fn interrupted_member_removal_resumes_whether_or_not_the_pod_is_gone() {
 /// A run of this plan that saved a snapshot but did not finish.
 fn saved_a_snapshot(world: &mut World, plan: &Plan) {
     let snapshot = Snapshot { path: "/s.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
-    let run = Run { actions: action_hashes(&plan.steps), ..run(ResolvedIntent::default(), Some(snapshot)) };
+    let run =
+        RunRecord { actions: action_hashes(&plan.steps), ..run(ResolvedIntent::default(), Some(snapshot)) };
     world.journal().run = Some(run);
     world.live.has_snapshot = true;
 }
@@ -376,7 +377,7 @@ fn approval_to_remove_a_member_no_longer_applies_if_its_member_id_changes() {
     let mut world = World::of(5, THREE);
     world.etcd_state().statuses.insert("orders-4".into(), Err("connection refused".into()));
     let plan = world.plan();
-    let approved = Run {
+    let approved = RunRecord {
         actions: action_hashes(&plan.steps),
         removed: removed(&plan.steps).collect(),
         ..run(ResolvedIntent::default(), None)

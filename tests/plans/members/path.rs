@@ -9,7 +9,7 @@ use etcdctl_stack::{
         command::Target,
         member::Id,
     },
-    world::observed::{Conflict, DryRun, Lookup, Members, Pod, Rejection, journal::Run},
+    world::observed::{Conflict, DryRun, Lookup, Members, Pod, Rejection, journal::RunRecord},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -61,7 +61,8 @@ fn sets_in_service(world: &mut World, fields: Value) {
 /// The journal records a finished run of a stack file with these lines.
 fn was_applied_with(world: &mut World, rest: &str) {
     let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}");
-    world.journal().run = Some(Run { stack, finished_at: Some(days(-100)), ..run(Default::default(), None) });
+    world.journal().run =
+        Some(RunRecord { stack, finished_at: Some(days(-100)), ..run(Default::default(), None) });
 }
 
 /// Every member has restarted five minutes ago, and none is Ready or answers.

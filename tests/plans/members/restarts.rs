@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::Remedy,
     value::member::Alarm,
-    world::observed::{FailedProbe, LastExit, ProbeKind, journal::Run},
+    world::observed::{FailedProbe, LastExit, ProbeKind, journal::RunRecord},
 };
 use jiff::{SignedDuration, Timestamp};
 
@@ -88,7 +88,7 @@ fn restart_that_is_not_part_of_a_cycle_is_only_a_note() {
 #[test]
 fn old_exits_and_exits_during_a_run_are_not_reported() {
     let mut during_run = exited(20, third_kill());
-    during_run.journal().run = Some(Run { finished_at: ago(5), ..run(Default::default(), None) });
+    during_run.journal().run = Some(RunRecord { finished_at: ago(5), ..run(Default::default(), None) });
     for world in [during_run, exited(3600, third_kill())] {
         let status = world.report();
         assert!(![status.notes, status.attention].concat().texts().concat().contains("orders-1"));
@@ -186,7 +186,7 @@ fn earlier_probe_failure_is_not_blamed_for_a_panic() {
 fn one_liveness_kill_after_two_exits_while_joining_is_only_a_note() {
     for (count, needs_attention) in [(3, false), (5, true)] {
         let mut world = exited(20, LastExit { count, ..third_kill_by(ProbeKind::Liveness) });
-        world.journal().run = Some(Run { finished_at: ago(40), ..run(Default::default(), None) });
+        world.journal().run = Some(RunRecord { finished_at: ago(40), ..run(Default::default(), None) });
         let status = world.report();
         assert_eq!(status.needs_attention(), needs_attention, "{status:?}");
         assert!([status.notes, status.attention].concat().texts().concat().contains("liveness probe failed"));

@@ -2,7 +2,7 @@
 //! volume.
 
 use etcdctl_stack::{
-    plan::Outcome,
+    plan::CheckOutcome,
     world::observed::{Lookup, Volume},
 };
 use serde_json::{Value, json};
@@ -188,7 +188,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
     assert_eq!(
         (check.outcome, check.detail.leaked_text()),
         (
-            Outcome::Unchecked,
+            CheckOutcome::Unchecked,
             "the only free volume for orders-1 is the volume it uses now, so the data on that volume has to be deleted first"
         )
     );
@@ -208,7 +208,7 @@ fn class_without_a_free_volume_is_named_instead_of_the_nodes() {
                 to another class";
     assert_eq!(plan.blocked[0].help_message().text(), help);
     let checks = plan.checks.iter().filter(|check| check.name == "volumes");
-    assert_eq!(checks.map(|check| check.outcome).collect::<Vec<_>>(), [Outcome::Fail]);
+    assert_eq!(checks.map(|check| check.outcome).collect::<Vec<_>>(), [CheckOutcome::Fail]);
 }
 
 #[test]

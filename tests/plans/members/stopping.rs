@@ -2,8 +2,8 @@
 //! members could keep a quorum without it.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
-    plan::{Outcome, Plan, Remedy},
+    output::plan_file::PlanFile,
+    plan::{CheckOutcome, Plan, Remedy},
     report::status::{self, ClusterStatus, State},
     value::{
         certificate::{Refused, Side},
@@ -37,7 +37,7 @@ fn status(world: &World) -> ClusterStatus {
     status::of(&planned(world), &world.desired, &world.observed(), NOW)
 }
 
-fn checked(plan: &Plan, name: &str) -> (Outcome, String) {
+fn checked(plan: &Plan, name: &str) -> (CheckOutcome, String) {
     let check = plan.checks.iter().find(|check| check.name == name).expect("a check");
     (check.outcome, check.detail.text())
 }
@@ -99,7 +99,7 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
 fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
     let mut world = replacing(reporting(World::bootstrapped(), &[(1, 2)]), "orders-0");
     let doubt = "orders-1 reports no connection to orders-2, but orders-2 does not confirm the failure";
-    assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
+    assert_eq!(checked(&planned(&world), "links"), (CheckOutcome::Unchecked, doubt.to_owned()));
     assert_eq!(
         (status(&world).state, status(&world).notes.texts()),
         (State::Healthy, vec![doubt.to_owned()])
@@ -112,9 +112,9 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
 #[test]
 fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_metrics() {
     let mut world = replacing(reporting(World::bootstrapped(), &[(0, 1), (1, 0)]), "orders-2");
-    assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
+    assert_eq!(checked(&planned(&world), "links").0, CheckOutcome::Pass);
     world.etcd_state().metrics.insert("orders-1".into(), Err("404".into()));
-    let unread = (Outcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
+    let unread = (CheckOutcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
     assert_eq!((checked(&planned(&world), "links"), codes(&planned(&world))), (unread, Vec::new()));
 }
 
@@ -144,7 +144,7 @@ fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_templa
         ["plan::pod_refused"]
     );
     let forbidden = with(DryRun::Failed("not allowed".into()));
-    assert_eq!(checked(&forbidden, "new pods"), (Outcome::Unchecked, "not allowed".to_owned()));
+    assert_eq!(checked(&forbidden, "new pods"), (CheckOutcome::Unchecked, "not allowed".to_owned()));
     assert!(forbidden.is_applicable() && forbidden.digest == with(DryRun::Exists).digest);
 }
 
@@ -241,8 +241,8 @@ fn oldest_file_formats_that_record_finalizers_and_endangered_pvcs_can_still_be_r
     assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
     assert_eq!(live.pvcs.found().unwrap()[0].finalizers, [HOLD]);
     let text = include_str!("../../fixtures/saved/1.5.json");
-    let saved = Saved::read(text).unwrap();
-    assert_eq!(saved.made().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
+    let saved = PlanFile::read(text).unwrap();
+    assert_eq!(saved.stored_plan().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
     let [stored, again] = [text, &saved.text()].map(|text| serde_json::from_str::<Value>(text).unwrap());
     assert_eq!(stored["content"], again["content"]);
 }
@@ -365,11 +365,11 @@ fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
 #[test]
 fn peer_connections_are_not_checked_if_the_logs_cannot_show_a_partition() {
     for (setting, outcome) in [
-        ("log_level = 'error'", Outcome::Unchecked),
-        ("extra_args = { log-format = 'console' }", Outcome::Unchecked),
-        ("extra_env = { ETCD_LOG_OUTPUTS = '/tmp/etcd.log' }", Outcome::Unchecked),
-        ("extra_args = { log-outputs = 'stderr,/tmp/etcd.log' }", Outcome::Pass),
-        ("log_level = 'warn'", Outcome::Pass),
+        ("log_level = 'error'", CheckOutcome::Unchecked),
+        ("extra_args = { log-format = 'console' }", CheckOutcome::Unchecked),
+        ("extra_env = { ETCD_LOG_OUTPUTS = '/tmp/etcd.log' }", CheckOutcome::Unchecked),
+        ("extra_args = { log-outputs = 'stderr,/tmp/etcd.log' }", CheckOutcome::Pass),
+        ("log_level = 'warn'", CheckOutcome::Pass),
     ] {
         let world = replacing(reporting(World::applied(&format!("[etcd]\n{setting}\n")), &[]), "orders-2");
         assert_eq!(checked(&planned(&world), "links").0, outcome, "{setting}");

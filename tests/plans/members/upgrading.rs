@@ -5,7 +5,7 @@ use etcdctl_stack::{
     plan::{Ending, Precondition, action_hashes, adjust_to_live},
     world::observed::{
         Members,
-        journal::{Run, Snapshot},
+        journal::{RunRecord, Snapshot},
     },
 };
 
@@ -101,7 +101,7 @@ fn resumed_upgrade_replaces_a_lost_snapshot_until_the_last_member_is_upgraded() 
         let mut world = world("3.5.35", "3.6.16");
         let actions = action_hashes(&world.plan().steps);
         let saved = records::saved().map(|saved| Snapshot { saved_at: NOW, ..saved });
-        world.journal().run = Some(Run { actions, ..records::run(Default::default(), saved) });
+        world.journal().run = Some(RunRecord { actions, ..records::run(Default::default(), saved) });
         let template = world.desired.stateful_set.body["spec"]["template"].clone();
         world.stateful_set()["spec"]["template"] = template;
         world.keeps_template("orders-7d");

@@ -1,7 +1,7 @@
 //! Checks that a plan's pods and PVCs fit the namespace's ResourceQuotas and LimitRanges.
 
 use etcdctl_stack::{
-    plan::{Outcome, Plan},
+    plan::{CheckOutcome, Plan},
     value::object::Object,
     world::observed::{DryRun, Lookup, Quota, Scope},
 };
@@ -29,7 +29,7 @@ pub fn with(mut world: World, amounts: &[(&str, &str, &str)]) -> World {
     world
 }
 
-fn outcome(plan: &Plan) -> Option<(Outcome, &str)> {
+fn outcome(plan: &Plan) -> Option<(CheckOutcome, &str)> {
     plan.checks
         .iter()
         .find(|check| check.name == "quota")
@@ -60,7 +60,7 @@ fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
         let world = with(World::with_namespace(), &[amounts]);
         let plan = world.plan();
         assert_eq!(reasons(&plan), [("plan::quota", reason)]);
-        assert_eq!(outcome(&plan), Some((Outcome::Fail, "quota `team`")));
+        assert_eq!(outcome(&plan), Some((CheckOutcome::Fail, "quota `team`")));
     }
     let enough = [
         ("requests.cpu", "2", "1250m"),
@@ -71,7 +71,7 @@ fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
     ];
     let plan = with(World::with_namespace(), &enough).plan();
     assert!(plan.is_applicable(), "{:?}", reasons(&plan));
-    assert_eq!(outcome(&plan), Some((Outcome::Pass, "quota `team`")));
+    assert_eq!(outcome(&plan), Some((CheckOutcome::Pass, "quota `team`")));
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn quota_check_is_skipped_when_quotas_cannot_be_listed() {
     world.live.quotas = Lookup::Failed("not allowed to list quotas".into());
     let plan = world.plan();
     assert!(plan.is_applicable());
-    assert_eq!(outcome(&plan), Some((Outcome::Unchecked, "not allowed to list quotas")));
+    assert_eq!(outcome(&plan), Some((CheckOutcome::Unchecked, "not allowed to list quotas")));
 }
 
 #[test]

@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         Conflict, DryRun, Lookup, ResolvedIntent,
-        journal::{Adopted, Run},
+        journal::{Adopted, RunRecord},
     },
 };
 use serde_json::{Value, json};
@@ -101,13 +101,13 @@ fn adoption_takes_ownership_of_an_object_before_applying_it() {
 
 /// The journal after a run that was killed.
 fn remembered(world: &mut World, plan: &Plan) {
-    world.journal().run = Some(Run {
+    world.journal().run = Some(RunRecord {
         digest: "a".into(),
         actions: action_hashes(&plan.steps),
         who: "you".into(),
         tool_version: "1".into(),
         resolved_intent: plan.resolved_intent.clone(),
-        ..Run::started(NOW)
+        ..RunRecord::started(NOW)
     });
     world.intent.adopt.clear();
 }

@@ -94,9 +94,9 @@ fn listed_users_are_managed_again_and_the_others_are_kept() {
     there(&mut world).users.insert("extra".into(), Default::default());
     let plan = world.unchecked_plan();
     assert_eq!(reasons(&plan), []);
-    let made = plan.adopted_accounts.clone().unwrap();
-    assert!(made.enabled && made.roles.contains("orders"));
-    assert_eq!(Vec::from_iter(made.users.keys()), ["app", "root"]);
+    let stored = plan.adopted_accounts.clone().unwrap();
+    assert!(stored.enabled && stored.roles.contains("orders"));
+    assert_eq!(Vec::from_iter(stored.users.keys()), ["app", "root"]);
     assert!(plan.kept_accounts.as_ref().unwrap().contains(&Account::User("extra".into())));
     // Only the user whose password is unknown is recreated.
     assert!(changes(&plan).iter().all(|change| change.contains("legacy")), "{:?}", changes(&plan));

@@ -2,7 +2,7 @@
 //! until the user takes the field or tolerates it in the stack file.
 
 use etcdctl_stack::{
-    plan::{Action, Plan, Source, adjust_to_live},
+    plan::{Action, ChangeSource, Plan, adjust_to_live},
     value::object::Object,
     world::observed::{Conflict, DryRun},
 };
@@ -191,6 +191,6 @@ fn taking_the_container_args_removes_a_flag_added_by_another_manager() {
     world.dry_runs.insert(key, DryRun::Conflict { conflicts, forced });
     world.intent.take.insert(format!("StatefulSet/orders:{field}@helm").parse().expect("a field"));
     let plan = world.unblocked_plan();
-    assert_eq!(plan.changes[0].fields[0].source, Source::Other);
+    assert_eq!(plan.changes[0].fields[0].source, ChangeSource::Other);
     assert_eq!(taken(&plan).len(), 1, "{:?}", plan.steps);
 }

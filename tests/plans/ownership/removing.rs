@@ -1,6 +1,6 @@
 //! Removing foreign fields with `--take` or `[[ownership.take]]`.
 
-use etcdctl_stack::plan::{Action, Plan, Source};
+use etcdctl_stack::plan::{Action, ChangeSource, Plan};
 use serde_json::json;
 
 use crate::harness::{
@@ -49,7 +49,7 @@ fn taking_a_foreign_env_var_removes_it_before_members_restart() {
     let key = "StatefulSet/etcd-orders/orders";
     assert_eq!(removed(&plan), [format!("{key} (uid of {key}) {ENV} {{\"kubectl-edit\"}}")]);
     let field = &plan.changes[0].fields[0];
-    assert_eq!((field.path.as_str(), field.source, &field.after), (ENV, Source::Other, &None));
+    assert_eq!((field.path.as_str(), field.source, &field.after), (ENV, ChangeSource::Other, &None));
     assert_eq!(field.before, Some(json!("(not shown)")));
     assert!(plan.foreign.is_empty(), "{:?}", plan.foreign);
 }

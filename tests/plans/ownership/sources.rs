@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    plan::{Change, Confidence, Source, fields_set_by_others},
+    plan::{Change, ChangeSource, Confidence, fields_set_by_others},
     value::object::{Kind, Object, ObjectKey},
     world::observed::DryRun,
 };
@@ -32,13 +32,13 @@ fn set_dry_run(world: &mut World, key: &ObjectKey, owners: Value, change: impl F
 }
 
 /// What differs of the one object that does, with whose doing it is.
-fn sources(world: &World) -> Vec<(String, Source)> {
+fn sources(world: &World) -> Vec<(String, ChangeSource)> {
     let plan = world.plan();
     let fields = plan.changes.iter().flat_map(|change: &Change| &change.fields);
     fields.map(|field| (field.path.clone(), field.source)).collect()
 }
 
-fn owned_sources(sources: &[(&str, Source)]) -> Vec<(String, Source)> {
+fn owned_sources(sources: &[(&str, ChangeSource)]) -> Vec<(String, ChangeSource)> {
     sources.iter().map(|(path, source)| ((*path).to_owned(), *source)).collect()
 }
 
@@ -58,14 +58,14 @@ fn each_changed_field_is_attributed_to_its_source() {
         body["spec"]["ports"][0]["nodePort"] = json!(30123);
     });
     let expected = owned_sources(&[
-        ("metadata.annotations.note", Source::Stack),
-        ("metadata.labels.colour", Source::Other),
-        ("metadata.labels.team", Source::Admission),
-        ("spec.externalTrafficPolicy", Source::Default),
+        ("metadata.annotations.note", ChangeSource::Stack),
+        ("metadata.labels.colour", ChangeSource::Other),
+        ("metadata.labels.team", ChangeSource::Admission),
+        ("spec.externalTrafficPolicy", ChangeSource::Default),
         // The table has another value.
-        ("spec.internalTrafficPolicy", Source::Admission),
-        ("spec.ports[client].nodePort", Source::Default),
-        ("spec.type", Source::Stack),
+        ("spec.internalTrafficPolicy", ChangeSource::Admission),
+        ("spec.ports[client].nodePort", ChangeSource::Default),
+        ("spec.type", ChangeSource::Stack),
     ]);
     assert_eq!(sources(&world), expected);
 }
@@ -77,10 +77,10 @@ fn stack_field_rewritten_by_a_webhook_is_attributed_to_admission() {
     world.body(&key)["metadata"]["annotations"]["note"] = json!("old");
     let owners = json!([ours(json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }))]);
     set_dry_run(&mut world, &key, owners.clone(), |_| {});
-    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", Source::Stack)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", ChangeSource::Stack)]));
     assert_eq!(fields_set_by_others(&world.plan()), BTreeMap::new());
     set_dry_run(&mut world, &key, owners, |body| body["metadata"]["annotations"]["note"] = json!("theirs"));
-    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", Source::Admission)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.annotations.note", ChangeSource::Admission)]));
     // An approval that did not show it is not resumed.
     let new: Vec<String> = fields_set_by_others(&world.plan()).into_values().collect();
     assert_eq!(new, ["Service/orders metadata.annotations.note, by admission"]);
@@ -102,9 +102,9 @@ fn removed_field_is_attributed_to_its_previous_owner() {
         body["spec"]["revisionHistoryLimit"] = json!(10);
     });
     let expected = owned_sources(&[
-        ("metadata.labels.mine", Source::Stack),
-        ("metadata.labels.nobodys", Source::Admission),
-        ("spec.revisionHistoryLimit", Source::Stack),
+        ("metadata.labels.mine", ChangeSource::Stack),
+        ("metadata.labels.nobodys", ChangeSource::Admission),
+        ("spec.revisionHistoryLimit", ChangeSource::Stack),
     ]);
     assert_eq!(sources(&world), expected);
 }
@@ -125,8 +125,8 @@ fn container_argument_is_attributed_to_the_manager_of_the_args_list() {
     });
     let found = sources(&world);
     let of = |path: &str| found.iter().find(|one| one.0.ends_with(path)).map(|one| one.1);
-    assert_eq!(of("containers[etcd].args[--quota-backend-bytes]"), Some(Source::Stack));
-    assert_eq!(of("containers[sidecar]"), Some(Source::Admission));
+    assert_eq!(of("containers[etcd].args[--quota-backend-bytes]"), Some(ChangeSource::Stack));
+    assert_eq!(of("containers[sidecar]"), Some(ChangeSource::Admission));
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn new_object_lists_only_the_fields_added_by_admission() {
         body["spec"]["sessionAffinity"] = json!("None");
     });
     assert_eq!(world.plan().changes[0].confidence, Confidence::Verified);
-    assert_eq!(sources(&world), owned_sources(&[("metadata.labels.team", Source::Admission)]));
+    assert_eq!(sources(&world), owned_sources(&[("metadata.labels.team", ChangeSource::Admission)]));
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn changes_without_managed_fields_are_attributed_to_the_stack() {
     let mut world = World::bootstrapped();
     world.desired = stack("labels = { team = \"db\" }\n");
     let found = sources(&world);
-    assert!(found.iter().all(|(_, source)| *source == Source::Stack), "{found:?}");
+    assert!(found.iter().all(|(_, source)| *source == ChangeSource::Stack), "{found:?}");
 }
 
 #[test]

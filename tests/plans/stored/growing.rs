@@ -2,7 +2,7 @@
 //! was refused.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Action, Wait},
     world::{observed::ExpansionCause, recording::Recording},
 };
@@ -23,9 +23,9 @@ fn recording_keeps_why_each_expansion_has_failed() {
 
 #[test]
 fn saved_plan_that_lowers_a_request_before_a_remount_is_read_without_loss() {
-    let saved = Saved::read(SAVED).unwrap();
+    let saved = PlanFile::read(SAVED).unwrap();
     assert_eq!(json!(saved)["content"], serde_json::from_str::<Value>(SAVED).unwrap()["content"]);
-    let first = &saved.made().unwrap().plan.steps[0];
+    let first = &saved.stored_plan().unwrap().plan.steps[0];
     assert!(matches!(first.actions[..], [Action::Grow { ordinal: 1, lowers_from: Some(_), .. }]));
     assert!(
         json!(first)

@@ -2,7 +2,7 @@
 //! permissions.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     value::repair::Repair,
     world::{
         observed::{Journal, guard::ClusterView},
@@ -22,7 +22,7 @@ fn oldest_file_formats_that_record_guard_state_can_still_be_read() {
 
     let live = Recording::read(include_str!("../../fixtures/recordings/1.4.json")).unwrap().observed().live;
     assert!(!live.journal.found().unwrap().guard.counted.is_empty());
-    let saved = Saved::read(include_str!("../../fixtures/saved/1.4.json")).unwrap().text();
+    let saved = PlanFile::read(include_str!("../../fixtures/saved/1.4.json")).unwrap().text();
     assert!(saved.contains("may.lost-volume") && saved.contains("lost its volume twice"));
 }
 

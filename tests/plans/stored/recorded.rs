@@ -3,7 +3,7 @@
 //! cluster.
 
 use etcdctl_stack::{
-    plan::{Action, Against, Change, Plan, PlanInputs, Source, Verb, plan, predict},
+    plan::{Action, Against, Change, ChangeSource, Plan, PlanInputs, Verb, plan, predict},
     value::{
         field::OURS,
         member::Status,
@@ -81,7 +81,7 @@ fn against(world: &World, recording: &Recording) -> Plan {
 /// What the stack changes of each object.
 fn changes(plan: &Plan) -> Vec<(&ObjectKey, Verb, Vec<Value>)> {
     let of_stack = |change: &Change| {
-        let fields = change.fields.iter().filter(|field| field.source == Source::Stack);
+        let fields = change.fields.iter().filter(|field| field.source == ChangeSource::Stack);
         fields.map(|field| json!([field.path, field.before, field.after])).collect()
     };
     plan.changes.iter().map(|change| (&change.key, change.verb, of_stack(change))).collect()

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     engine::stack_file::StackFile,
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Action, Against, Caller, Intent},
     world::{observed::Journal, recording::Recording},
 };
@@ -28,14 +28,14 @@ fn journal_needs_format_1_7_only_while_a_reviewed_plan_is_required() {
 #[test]
 fn recording_and_saved_plan_with_the_requirement_are_read_without_loss() {
     assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING.replace("\"1.9\"", "\"1.11\""));
-    assert_eq!(json!(Saved::read(SAVED).unwrap())["content"], parse(SAVED)["content"]);
+    assert_eq!(json!(PlanFile::read(SAVED).unwrap())["content"], parse(SAVED)["content"]);
 }
 
 #[test]
 fn only_the_plan_of_a_helm_release_turns_the_requirement_off() {
-    let saved = Saved::read(SAVED).unwrap();
+    let saved = PlanFile::read(SAVED).unwrap();
     let turns_it_off = |file: &str| {
-        let loaded = StackFile::of(file, &saved.made().unwrap().stack).unwrap();
+        let loaded = StackFile::of(file, &saved.stored_plan().unwrap().stack).unwrap();
         let observed = Recording::read(RECORDING).unwrap().observed();
         let against = Against { file: "shop-etcd.json".into(), applied_at: None };
         let plan =

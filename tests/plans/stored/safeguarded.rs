@@ -1,7 +1,7 @@
 //! The stored files of an undo that was killed in its second phase, and a saved plan that gives up a safeguard.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::needed,
     world::{observed::Journal, recording::Recording},
 };
@@ -33,7 +33,10 @@ fn recording_of_a_rebuild_and_saved_plan_with_a_safeguard_are_read_without_loss(
     let live = recording.observed().live;
     assert!(live.journal.found().and_then(Journal::unfinished).unwrap().resolved_intent.is_rebuild());
 
-    let saved = Saved::read(SAVED).unwrap();
+    let saved = PlanFile::read(SAVED).unwrap();
     assert_eq!(json!(saved)["content"], parse(SAVED)["content"]);
-    assert_eq!(needed(&saved.made().unwrap().plan).flags(), ["--allow-delete Safeguard/network-policy"]);
+    assert_eq!(
+        needed(&saved.stored_plan().unwrap().plan).flags(),
+        ["--allow-delete Safeguard/network-policy"]
+    );
 }

@@ -2,7 +2,7 @@
 //! rejection of damaged files.
 
 use etcdctl_stack::{
-    output::plan_file::{Content, Made, Saved, Unreadable},
+    output::plan_file::{Content, PlanFile, StoredPlan, Unreadable},
     plan::{Draft, Intent, WarningCode},
     value::canonical::sha256,
     world::observed::Lookup,
@@ -18,8 +18,8 @@ use crate::{
 /// A file that version 0.1.0 wrote. It must always remain readable.
 const FIRST: &str = include_str!("../../fixtures/saved/1.0.json");
 
-fn made(world: &World) -> Made {
-    Made {
+fn stored_plan(world: &World) -> StoredPlan {
+    StoredPlan {
         stack: "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n".into(),
         intent: world.intent.clone(),
         plan: world.plan(),
@@ -28,9 +28,9 @@ fn made(world: &World) -> Made {
     }
 }
 
-fn saved(world: &World) -> Saved {
-    let content = Content::Plan(Box::new(made(world)));
-    Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content }
+fn saved(world: &World) -> PlanFile {
+    let content = Content::Plan(Box::new(stored_plan(world)));
+    PlanFile { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content }
 }
 
 /// Plans with every kind of thing in them.
@@ -61,13 +61,13 @@ fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
     for world in worlds() {
         let mut one = saved(&world);
         let text = one.text();
-        let read = Saved::read(&text).expect("it is whole");
+        let read = PlanFile::read(&text).expect("it is whole");
         // The file holds only the messages of warnings.
-        if let Content::Plan(made) = &mut one.content {
-            let mut plan = Draft::clone(&made.plan);
+        if let Content::Plan(stored) = &mut one.content {
+            let mut plan = Draft::clone(&stored.plan);
             plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
-            assert_eq!(read.made().map(|read| &*read.plan), Some(&plan));
-            made.plan = finished(&plan);
+            assert_eq!(read.stored_plan().map(|read| &*read.plan), Some(&plan));
+            stored.plan = finished(&plan);
         }
         assert_eq!((&read, &read.text()), (&one, &text));
         let keys: Vec<String> = serde_json::from_str::<Value>(&text)
@@ -83,11 +83,11 @@ fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
 
 #[test]
 fn saved_plan_in_format_1_0_remains_readable() {
-    let saved = Saved::read(FIRST).expect("formats stay readable");
-    let made = saved.made().expect("a plan");
+    let saved = PlanFile::read(FIRST).expect("formats stay readable");
+    let stored = saved.stored_plan().expect("a plan");
     assert_eq!((saved.tool_version.as_str(), saved.file.as_str()), ("0.1.0", "orders.toml"));
-    assert_eq!((made.plan.voters.after, made.plan.steps.is_empty()), (5, false));
-    assert!(made.plan.digest.is_some());
+    assert_eq!((stored.plan.voters.after, stored.plan.steps.is_empty()), (5, false));
+    assert!(stored.plan.digest.is_some());
 }
 
 /// The text with one key changed, and its hash corrected.
@@ -102,7 +102,7 @@ fn edited(change: impl FnOnce(&mut Value)) -> String {
 #[test]
 fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     let good = saved(&World::bootstrapped()).text();
-    let error = |text: &str| Saved::read(text).expect_err("refused");
+    let error = |text: &str| PlanFile::read(text).expect_err("refused");
     let newer = edited(|value| value["format_version"] = json!("2.0"));
     let odd = edited(|value| value["format_version"] = json!("one"));
     let minor = edited(|value| {
@@ -115,7 +115,7 @@ fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     });
     assert_eq!(error(&newer), Unreadable::Newer("2.0".into()));
     assert_eq!(error(&odd), Unreadable::Newer("one".into()));
-    assert!(Saved::read(&minor).is_ok(), "a new minor adds keys");
+    assert!(PlanFile::read(&minor).is_ok(), "a new minor adds keys");
     assert_eq!(error(&unlike), Unreadable::Newer("1.99".into()));
     assert!(matches!(error(&good.replace("\"etcd-orders\"", "\"etcd-other\"")), Unreadable::Damaged(_)));
     // An editor can correct the hash, but the digest is what approves the plan.
@@ -195,12 +195,12 @@ proptest! {
         let text = saved(&World::bootstrapped()).text();
         let at = (text.len() as f64 * cut) as usize;
         let Some((before, after)) = text.split_at_checked(at) else { return Ok(()) };
-        prop_assert!(Saved::read(before).is_err());
+        prop_assert!(PlanFile::read(before).is_err());
         let Some(old) = after.chars().next() else { return Ok(()) };
         let edited = format!("{before}{letter}{}", &after[old.len_utf8()..]);
         // White space between tokens means nothing.
         let same = serde_json::from_str::<Value>(&edited).ok() == serde_json::from_str::<Value>(&text).ok();
-        prop_assert!(same || Saved::read(&edited).is_err());
+        prop_assert!(same || PlanFile::read(&edited).is_err());
     }
 }
 
@@ -211,7 +211,7 @@ fn saved_plan_and_recording_in_format_1_1_remain_readable() {
         let text = std::fs::read_to_string(format!("{}/tests/fixtures/{file}", env!("CARGO_MANIFEST_DIR")));
         text.expect("it is checked in")
     };
-    let plan = Saved::read(&read("saved/1.1.json")).unwrap();
+    let plan = PlanFile::read(&read("saved/1.1.json")).unwrap();
     assert!(plan.text().contains("protect_claim"));
     let recording = etcdctl_stack::world::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
     assert!(recording.observed().live.pvcs.found().unwrap().iter().all(|pvc| pvc.prunable));
@@ -221,14 +221,14 @@ fn saved_plan_and_recording_in_format_1_1_remain_readable() {
 fn saved_plan_in_format_1_7_is_read_without_loss() {
     let text = include_str!("../../fixtures/saved/1.7.json");
     let stored: serde_json::Value = serde_json::from_str(text).unwrap();
-    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
+    assert_eq!(json!(PlanFile::read(text).unwrap())["content"], stored["content"]);
 }
 
 #[test]
 fn saved_plan_in_format_1_9_is_read_without_loss() {
     let text = include_str!("../../fixtures/saved/1.9.json");
     let stored: serde_json::Value = serde_json::from_str(text).unwrap();
-    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
+    assert_eq!(json!(PlanFile::read(text).unwrap())["content"], stored["content"]);
     assert!(stored.to_string().contains(r#""fill":["install"]"#));
 }
 
@@ -237,7 +237,7 @@ fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
     use etcdctl_stack::world::{observed::Journal, recording::Recording};
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();
     let text = include_str!("../../fixtures/saved/1.8.json");
-    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored(text)["content"]);
+    assert_eq!(json!(PlanFile::read(text).unwrap())["content"], stored(text)["content"]);
     let text = include_str!("../../fixtures/journals/1.5.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), stored(text));

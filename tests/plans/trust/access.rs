@@ -13,7 +13,7 @@ use etcdctl_stack::{
     },
     world::observed::{
         DormantCluster, Lookup, Members, Password,
-        journal::{Made, Run},
+        journal::{AuthRecord, RunRecord},
     },
 };
 
@@ -71,11 +71,11 @@ pub fn after(rest: &str) -> World {
     there.users.values_mut().for_each(|user| user.password_secret = None);
     there.users.get_mut(ROOT).expect("just added").roles.insert(ROOT.into());
     let made = |name: &String| (name.clone(), (name == "legacy").then(|| password("1").secret));
-    world.journal().auth = Made {
+    world.journal().auth = AuthRecord {
         enabled: true,
         roles: there.roles.keys().cloned().collect(),
         users: there.users.keys().map(made).collect(),
-        ..Made::default()
+        ..AuthRecord::default()
     };
     world.etcd_state().auth = Lookup::Found(there);
     world
@@ -236,7 +236,7 @@ fn new_secret_version_changes_the_password_of_the_etcd_user() {
 #[test]
 fn naming_another_password_secret_is_blocked_until_that_secret_has_a_password() {
     let mut world = after(&ORDERS.replace("legacy-etcd", "mistyped"));
-    let finished = Run { stack: stack_file(ORDERS), finished_at: Some(NOW), ..Run::started(NOW) };
+    let finished = RunRecord { stack: stack_file(ORDERS), finished_at: Some(NOW), ..RunRecord::started(NOW) };
     world.journal().run = Some(finished);
     world.live.passwords.insert("mistyped".into(), Lookup::Absent);
     // A recording lacks the last stack file, so only a live plan can tell.
@@ -394,8 +394,11 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     // The same if it was enabled before the cluster was adopted.
     let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{ORDERS}");
     world.journal().auth.enabled = false;
-    world.journal().run =
-        Some(Run { stack, finished_at: Some(NOW), ..crate::harness::records::run(Default::default(), None) });
+    world.journal().run = Some(RunRecord {
+        stack,
+        finished_at: Some(NOW),
+        ..crate::harness::records::run(Default::default(), None)
+    });
     let plan = world.plan();
     first_warning_starts(&plan, "auth was disabled since the last apply");
     assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));

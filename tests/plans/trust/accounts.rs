@@ -8,7 +8,7 @@ use etcdctl_stack::{
     value::access::{ROOT, User},
     world::observed::{
         ResolvedIntent,
-        journal::{Account, Restored, Source},
+        journal::{Account, RestoreSource, Restored},
     },
 };
 
@@ -40,7 +40,8 @@ fn names_accounts(plan: &Plan) -> bool {
 fn restored() -> World {
     let mut world = after(ORDERS);
     add_user(&mut world, "billing", "orders");
-    let restore = Restored { source: Source::Survivors, instead_of: Some("old".into()), old_version: None };
+    let restore =
+        Restored { source: RestoreSource::Survivors, instead_of: Some("old".into()), old_version: None };
     let journal = world.journal();
     journal.run = Some(run(ResolvedIntent { restore: Some(restore), ..ResolvedIntent::default() }, None));
     journal.accounts.deleted = [user("billing")].into();

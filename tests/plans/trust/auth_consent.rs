@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{needed, settings_after_success, settings_before},
     value::access::{ROOT, User},
-    world::observed::{Lookup, journal::Run},
+    world::observed::{Lookup, journal::RunRecord},
 };
 
 use super::access::{ORDERS, after, before, changes, there};
@@ -25,13 +25,13 @@ fn flags(world: &World) -> Vec<String> {
     needed(&world.unchecked_plan()).flags()
 }
 
-fn succeeded(file: &str) -> Run {
-    Run { stack: stack_file(file), finished_at: Some(NOW), ..Run::started(NOW) }
+fn succeeded(file: &str) -> RunRecord {
+    RunRecord { stack: stack_file(file), finished_at: Some(NOW), ..RunRecord::started(NOW) }
 }
 
 /// A run of `file` that has failed, after a run of `earlier` that succeeded.
-fn failed(earlier: &str, file: &str) -> Run {
-    Run { settings_before: settings_before(&succeeded(earlier), &stack_file(file)), ..succeeded(file) }
+fn failed(earlier: &str, file: &str) -> RunRecord {
+    RunRecord { settings_before: settings_before(&succeeded(earlier), &stack_file(file)), ..succeeded(file) }
 }
 
 fn with_role(role: &str) -> User {
@@ -64,7 +64,7 @@ fn run_that_succeeds_without_disabling_auth_gives_no_consent_to_the_next() {
     let mut world = after(NO_AUTH);
     world.journal().run = Some(failed(ORDERS, NO_AUTH));
     let settings_before = settings_after_success(world.journal());
-    world.journal().run = Some(Run { settings_before, ..succeeded(NO_AUTH) });
+    world.journal().run = Some(RunRecord { settings_before, ..succeeded(NO_AUTH) });
     assert_eq!(flags(&world), DISABLING);
 
     world.journal().auth.enabled = false;

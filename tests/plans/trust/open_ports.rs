@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Ending, adjust_to_live, needed, settings_before},
-    world::observed::journal::Run,
+    world::observed::journal::RunRecord,
 };
 
 use crate::harness::{
@@ -58,11 +58,11 @@ fn destroy_needs_no_allowance_for_the_network_policy() {
 fn reverting_the_policy_of_a_failed_run_needs_no_allowance() {
     for (before_the_run, is_needed) in [("", false), (LIMITED, true)] {
         let file = |network: &str| stack_file(&format!("{NO_CLIENT_CERTIFICATES}{network}"));
-        let succeeded = Run { stack: file(before_the_run), ..Run::started(NOW) };
+        let succeeded = RunRecord { stack: file(before_the_run), ..RunRecord::started(NOW) };
         let settings_before = settings_before(&succeeded, &file(LIMITED));
         let mut world = changed(NO_CLIENT_CERTIFICATES, LIMITED, "");
         world.journal().run =
-            Some(Run { stack: file(LIMITED), settings_before, finished_at: Some(NOW), ..succeeded });
+            Some(RunRecord { stack: file(LIMITED), settings_before, finished_at: Some(NOW), ..succeeded });
         let flags = needed(&world.unchecked_plan()).flags();
         assert_eq!(flags.iter().any(|flag| flag == FLAG), is_needed, "{before_the_run}");
     }

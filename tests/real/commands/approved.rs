@@ -10,7 +10,7 @@ use std::{
 };
 
 use etcdctl_stack::{
-    output::plan_file::{Content, Saved},
+    output::plan_file::{Content, PlanFile},
     plan::{Draft, WarningCode},
     world::observed::Lookup,
 };
@@ -74,13 +74,13 @@ impl Place {
 }
 
 /// A saved plan with one thing in it changed, as whole as it was.
-fn edited(path: &str, change: impl FnOnce(&mut Saved, &mut Draft)) {
-    let mut saved = Saved::read(&fs::read_to_string(path).expect("saved")).expect("whole");
-    let mut made = saved.made().expect("a plan").clone();
-    let mut plan = Draft::clone(&made.plan);
+fn edited(path: &str, change: impl FnOnce(&mut PlanFile, &mut Draft)) {
+    let mut saved = PlanFile::read(&fs::read_to_string(path).expect("saved")).expect("whole");
+    let mut stored = saved.stored_plan().expect("a plan").clone();
+    let mut plan = Draft::clone(&stored.plan);
     change(&mut saved, &mut plan);
-    made.plan = finished(&plan);
-    saved.content = Content::Plan(Box::new(made));
+    stored.plan = finished(&plan);
+    saved.content = Content::Plan(Box::new(stored));
     fs::write(path, saved.text()).expect("a writable folder");
 }
 

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     clients::kubernetes::{Clock, Connect, Error},
     engine::{
         apply::{Refused, Settings, Supervisor},
-        execute::Stop,
+        execute::StopSignal,
         handle::{Handle, NotReady, PendingApply, Ready},
         stack_file::StackFile,
     },
@@ -38,7 +38,7 @@ impl Supervisor for StepLog<'_> {
         panic!("the stacks share a lock: {error}");
     }
 
-    async fn watch(&self, _: &Stop) -> Self::Abort {
+    async fn watch(&self, _: &StopSignal) -> Self::Abort {
         pending().await
     }
 

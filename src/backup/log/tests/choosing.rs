@@ -27,7 +27,7 @@ use crate::{
             Journal,
             ancestry::{Choice, Origin},
         },
-        rules::backup_choice::{JUMP, Judge, OwnClusters},
+        rules::backup_choice::{BackupAssessment, JUMP, OwnClusters},
     },
 };
 
@@ -82,7 +82,11 @@ fn chosen_cluster_id(all: &Catalog, point: Point) -> Result<u64, String> {
 }
 
 fn choices(all: &Catalog) -> Vec<(String, i64)> {
-    Judge::of(&all.known).choices.into_iter().map(|choice| (choice.path, choice.revision)).collect()
+    BackupAssessment::of(&all.known)
+        .choices
+        .into_iter()
+        .map(|choice| (choice.path, choice.revision))
+        .collect()
 }
 
 #[test]
@@ -132,7 +136,7 @@ fn writes_after_a_log_gap_without_a_snapshot_are_reported() {
     let notes = vec![Note::Began(Origin::Gap(timeline(1, 1, 5).name.to_string()))];
     let all = catalog(&[snapshot(1, 2)], &[Timeline { notes, ..timeline(1, 6, 7) }, timeline(1, 1, 5)]);
     assert_eq!(choices(&all), [("@end".into(), 500)]);
-    let gaps = Judge::of(&all.known).describe_unrestorable_timelines().concat();
+    let gaps = BackupAssessment::of(&all.known).describe_unrestorable_timelines().concat();
     assert!(gaps.contains("a gap at revision 600") && gaps.contains("up to revision 700"), "{gaps}");
 }
 
@@ -231,7 +235,7 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
 fn choice_after_restore(snapshots: &[StoredSnapshot], timelines: &[Timeline]) -> Option<Choice> {
     let choice =
         Choice { at: at(6), cluster_id: Id(2), revision: 600, source: Some("1-2".into()), left: [].into() };
-    Some(Judge::of(&catalog(snapshots, timelines).known).fill_in_abandoned_backups(choice))
+    Some(BackupAssessment::of(&catalog(snapshots, timelines).known).fill_in_abandoned_backups(choice))
 }
 
 #[test]
@@ -263,8 +267,8 @@ fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
         let drill = drill.map(|writes| StoredSnapshot { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
         let snapshots = drill.into_iter().chain([snapshot(1, 2)]).collect();
         let all = Catalog::new(snapshots, vec![timeline(1, 1, 9)], choice);
-        let judge = Judge::with_journal_facts(&all.known, stack.map(Id), None);
-        judge.chosen().map(|backup| backup.revision)
+        let assessment = BackupAssessment::with_journal_facts(&all.known, stack.map(Id), None);
+        assessment.chosen().map(|backup| backup.revision)
     };
     assert_eq!([offered(None, None), offered(Some(0), None), offered(Some(3), Some(1))], [Some(900); 3]);
     assert_eq!([offered(Some(3), None), offered(Some(3), Some(2))], [None; 2]);

@@ -32,7 +32,7 @@ use crate::{
             Snapshots,
             ancestry::{Choice, Origin},
         },
-        rules::backup_choice::{JUMP, Judge},
+        rules::backup_choice::{BackupAssessment, JUMP},
     },
 };
 
@@ -198,15 +198,15 @@ impl History {
             let Note::Began(origin) = first.notes[0].clone() else { panic!("its origin comes first") };
             return self.begin_timeline(one, origin, Base::Saved);
         }
-        let judge = Judge::of(&catalog.known);
-        let open = judge.lineage.open_timelines(id);
+        let assessment = BackupAssessment::of(&catalog.known);
+        let open = assessment.lineage.open_timelines(id);
         let mut parents = Vec::new();
         for index in &open {
             let timeline = catalog.timelines[*index].name;
             let last = catalog.timelines[*index].end().0;
             let is_taken = self.running.iter().any(|it| it.streamers.contains(&timeline));
             if is_compacted && last < revision(&data) {
-                parents.extend((!judge.abandoned[*index]).then(|| timeline.to_string()));
+                parents.extend((!assessment.abandoned[*index]).then(|| timeline.to_string()));
             } else if self.record[&timeline.to_string()] == up_to(&data, last) && !is_taken {
                 return self.running[one].streamers.push(timeline);
             }
@@ -256,11 +256,11 @@ impl History {
         let all = self.all_known_backups(&self.catalog());
         let choice =
             Choice { at: self.now, cluster_id: *id, revision: revision(data), source, left: [].into() };
-        self.choice = Some(Judge::of(&all).fill_in_abandoned_backups(choice));
+        self.choice = Some(BackupAssessment::of(&all).fill_in_abandoned_backups(choice));
         // A `Choice` identifies data by its revision number, which two branches can share.
         self.is_obscure |= self.copied.contains(id)
             && self.record.values().any(|it| revision(it) == revision(data) && it != data);
-        // `Judge` assumes that a cluster that keeps running has not been abandoned.
+        // `BackupAssessment` assumes that a cluster that keeps running has not been abandoned.
         self.is_obscure |= self.running.len() > 1;
         self.chosen = writes([data]);
         self.abandoned = &writes(self.record.values()) - &writes([data]);
@@ -367,41 +367,44 @@ impl History {
         (format!("{base}@{last}"), data)
     }
 
-    /// Checks `Judge` against the oracle, and returns whether it chose a backup automatically.
+    /// Checks `BackupAssessment` against the oracle, and returns whether it chose a backup automatically.
     fn check(&self) -> Result<bool, String> {
         let catalog = self.catalog();
         let all = self.all_known_backups(&catalog);
         let copies = self.restorable_data(&catalog);
-        let judge = Judge::of(&all);
+        let assessment = BackupAssessment::of(&all);
         let wanted = &writes(&copies) - &self.abandoned;
         let holds = |is_true: bool, what: &str| {
-            is_true.then_some(()).ok_or_else(|| format!("{what}: {:?}", judge.choices))
+            is_true.then_some(()).ok_or_else(|| format!("{what}: {:?}", assessment.choices))
         };
         let has_all = |has: BTreeSet<i64>| wanted.difference(&has).all(|write| *write < 0);
-        let offered: Vec<Data> = judge
+        let offered: Vec<Data> = assessment
             .choices
             .iter()
             .map(|choice| self.resolve_restore_argument(&catalog, &choice.path).1)
             .collect();
         holds(has_all(writes(&offered)), "a write is in none of the choices")?;
-        for (choice, data) in judge.choices.iter().zip(&offered) {
+        for (choice, data) in assessment.choices.iter().zip(&offered) {
             holds(revision(data) == choice.revision, "a choice restores another revision than it says")?;
             holds(
-                has_all(writes([data])) || judge.describe(choice).contains("leaves out"),
+                has_all(writes([data])) || assessment.describe(choice).contains("leaves out"),
                 "a choice hides a loss",
             )?;
         }
         let everything = &wanted | &self.chosen;
         let is_clear = copies.iter().any(|data| writes([data]) == everything) && !self.is_obscure;
-        holds(judge.chosen().is_some() || !is_clear, "a question is needless")?;
-        holds(judge.chosen().is_none() || has_all(writes(&offered[..1])), "the chosen copy lacks a write")?;
+        holds(assessment.chosen().is_some() || !is_clear, "a question is needless")?;
+        holds(
+            assessment.chosen().is_none() || has_all(writes(&offered[..1])),
+            "the chosen copy lacks a write",
+        )?;
         for mut read in
             [catalog.known.clone(), Catalog::new(self.local_snapshots.clone(), Vec::new(), None).known]
         {
             read.add(Snapshots { unread: Some("the other place".into()), ..Snapshots::default() });
-            holds(Judge::of(&read).chosen().is_none(), "a place was not read")?;
+            holds(BackupAssessment::of(&read).chosen().is_none(), "a place was not read")?;
         }
-        Ok(judge.chosen().is_some())
+        Ok(assessment.chosen().is_some())
     }
 }
 

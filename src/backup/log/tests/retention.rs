@@ -102,7 +102,7 @@ struct Job {
     hours_late: i64,
     writes: i64,
     keys: Keys,
-    outcome: Outcome,
+    outcome: JobOutcome,
 }
 
 /// An applied change of the stack file. `None` leaves the settings as they are.
@@ -113,7 +113,7 @@ struct Edit {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Outcome {
+enum JobOutcome {
     /// The job proves its snapshot and applies retention, even with a wrong key. A real job stops earlier, but retention
     /// must not rely on that: earlier releases proved such snapshots, and the Secret can change afterwards.
     Prunes,
@@ -152,8 +152,7 @@ fn job() -> impl Strategy<Value = Job> {
     let cluster = prop_oneof![3 => Just(0), 1 => Just(1), 3 => 1..CLUSTERS.len()];
     let applied = prop_oneof![4 => Just(Vec::new()), 1 => vec(edit(), 1..3)];
     let hours_late = prop_oneof![20 => Just(0), 2 => 24..200_i64, 1 => -100..0_i64, 1 => -9000..9000_i64];
-    let outcome =
-        prop_oneof![4 => Just(Outcome::Prunes), 1 => Just(Outcome::Fails), 1 => Just(Outcome::Unmarked)];
+    let outcome = prop_oneof![4 => Just(JobOutcome::Prunes), 1 => Just(JobOutcome::Fails), 1 => Just(JobOutcome::Unmarked)];
     (cluster, applied, hours_late, 0..3_i64, keys(), outcome).prop_map(
         |(cluster, applied, hours_late, writes, keys, outcome)| Job {
             cluster,
@@ -243,10 +242,10 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         let own = CLUSTERS[job.cluster].install_in_job();
         let original = CLUSTERS[job.cluster].original();
         // Releases that write no marks cannot tell a clone from its original.
-        if original.is_some_and(|original| !has_marked[original] || job.outcome == Outcome::Unmarked) {
+        if original.is_some_and(|original| !has_marked[original] || job.outcome == JobOutcome::Unmarked) {
             continue;
         }
-        has_marked[job.cluster] |= job.outcome != Outcome::Unmarked;
+        has_marked[job.cluster] |= job.outcome != JobOutcome::Unmarked;
         let settings = settings.entry(id).or_insert(Settings {
             current: first,
             last_used: first.policy,
@@ -276,8 +275,8 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
             saved_at: now,
             revision,
             decryption: job.keys.try_on(job.keys.encrypt_to),
-            proven_at: (job.outcome != Outcome::Fails).then_some(now),
-            marks: Vec::from_iter(own.mark(Id(cluster)).filter(|_| job.outcome != Outcome::Unmarked)),
+            proven_at: (job.outcome != JobOutcome::Fails).then_some(now),
+            marks: Vec::from_iter(own.mark(Id(cluster)).filter(|_| job.outcome != JobOutcome::Unmarked)),
             ..snapshot(cluster, number)
         };
         savers.insert(newest.path.clone(), id);
@@ -288,7 +287,7 @@ fn run(first: Scheduled<'static>, jobs: Vec<Job>) {
         }
         let lifetime = policy.keep.map(|keep| SignedDuration::from_hours(i64::from(keep) * interval));
         settings.promised.extend(lifetime.map(|lifetime| (name(&newest).to_owned(), now + lifetime)));
-        if job.outcome != Outcome::Prunes {
+        if job.outcome != JobOutcome::Prunes {
             continue;
         }
         let outdated = |policy| Retention::of(policy, now).outdated(&catalog(&bucket), name(&newest), &own);

@@ -22,7 +22,7 @@ use crate::{
     },
     clients::etcd::{Client, Watch, Watched, Written},
     value::{key::Key, limit::ETCD_KEYS, member::Id},
-    world::{observed::ancestry::Origin, rules::backup_choice::Judge},
+    world::{observed::ancestry::Origin, rules::backup_choice::BackupAssessment},
 };
 
 /// The maximum number of revisions to catch up on. The longer the backlog, the longer the member's writes stall.
@@ -154,9 +154,9 @@ impl Streamer<'_> {
         let catalog = self
             .track_bucket_failures(self.log.catalog_without_proofs().await)
             .map_err(|error| retry_later(&error))?;
-        let judge = Judge::of(&catalog.known);
+        let assessment = BackupAssessment::of(&catalog.known);
         let mut candidates = Vec::new();
-        for index in judge.lineage.open_timelines(cluster_id) {
+        for index in assessment.lineage.open_timelines(cluster_id) {
             let timeline = &catalog.timelines[index];
             let end = match recipe::read(self.log.bucket, &timeline.newest).await {
                 Err(log::Error::Bucket(error @ bucket::Error::Refused { .. })) => {
@@ -171,7 +171,7 @@ impl Streamer<'_> {
                 timeline: timeline.name,
                 last: timeline.end().0,
                 end,
-                is_abandoned: judge.abandoned[index],
+                is_abandoned: assessment.abandoned[index],
             });
         }
         Ok(candidates)

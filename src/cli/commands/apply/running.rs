@@ -20,7 +20,7 @@ use crate::{
     clients::kubernetes,
     engine::{
         apply::{Refused, Supervisor},
-        execute::Stop,
+        execute::StopSignal,
         handle::{Handle, PendingApply, Ready},
         stack_file::StackFile,
     },
@@ -63,7 +63,7 @@ impl Applying<'_> {
     }
 
     /// Passes the user's stop requests on to the run. Returns at the third request.
-    async fn forward_stop_requests(&self, mut requests: Requests, stop: &Stop) -> Exit {
+    async fn forward_stop_requests(&self, mut requests: Requests, stop: &StopSignal) -> Exit {
         loop {
             let signal = requests.next().await;
             self.signal.set(signal);
@@ -89,7 +89,7 @@ impl Supervisor for Applying<'_> {
         self.print_lock_event(render::Lock::Waiting, &error.to_string());
     }
 
-    async fn watch(&self, stop: &Stop) -> Exit {
+    async fn watch(&self, stop: &StopSignal) -> Exit {
         // No step has started yet, so up to this point a signal can safely kill the process.
         let requests = Requests::listen(self.parent);
         self.print_lock_event(render::Lock::Held, self.cluster.who());

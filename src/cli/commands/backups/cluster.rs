@@ -14,7 +14,7 @@ use crate::{
         object::{Object, ObjectKey},
     },
     world::{
-        observed::{Lookup, journal::Source},
+        observed::{Lookup, journal::RestoreSource},
         rules::backup_choice::OwnClusters,
     },
 };
@@ -47,7 +47,7 @@ pub async fn snapshots_of_unfinished_run(loaded: &StackFile, global: &Global) ->
         };
     let Some(run) = journal.unfinished() else { return Some(Vec::new()) };
     let restored = run.resolved_intent.restore.iter().filter_map(|restore| match &restore.source {
-        Source::Snapshot { path, .. } => Some(path.clone()),
+        RestoreSource::Snapshot { path, .. } => Some(path.clone()),
         _ => None,
     });
     Some(run.snapshot.iter().map(|saved| saved.path.clone()).chain(restored).collect())

@@ -13,7 +13,7 @@ use std::{
 
 use crate::{
     cli::{commands::plan, exit::Exit},
-    output::{plan_file::Saved, render::Limit},
+    output::{plan_file::PlanFile, render::Limit},
     plan::{Allowances, Counts},
 };
 
@@ -30,17 +30,17 @@ pub fn append_summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result
 }
 
 /// Appends the step's outputs as `name=value` lines. Counts are summed over all plans.
-pub fn append_outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
-    let made = || plans.iter().filter_map(Saved::made).map(|made| &made.plan);
-    let counts: Vec<Counts> = made().map(|plan| plan.counts()).collect();
+pub fn append_outputs(path: &Path, plans: &[PlanFile], url: Option<&str>) -> io::Result<()> {
+    let stored_plans = || plans.iter().filter_map(PlanFile::stored_plan).map(|stored| &stored.plan);
+    let counts: Vec<Counts> = stored_plans().map(|plan| plan.counts()).collect();
     let total = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
-    let data_loss: usize = made().map(|plan| plan.needs().data_loss.len()).sum();
+    let data_loss: usize = stored_plans().map(|plan| plan.needs().data_loss.len()).sum();
     let digest = match plans {
-        [only] => only.made().and_then(|made| made.plan.digest.clone()).map(|digest| digest.0),
+        [only] => only.stored_plan().and_then(|stored| stored.plan.digest.clone()).map(|digest| digest.0),
         _ => None,
     };
     let lines = [
-        ("changes", made().any(|plan| !plan.is_empty()).to_string()),
+        ("changes", stored_plans().any(|plan| !plan.is_empty()).to_string()),
         ("creates", total(|counts| counts.create)),
         ("updates", total(|counts| counts.change + counts.recreate + counts.release)),
         ("deletes", total(|counts| counts.delete)),
@@ -55,12 +55,12 @@ pub fn append_outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Re
 }
 
 /// Returns the worst exit code that `plan --detailed-exitcode` would give for these plans without allowances.
-fn worst_exit(plans: &[Saved]) -> Exit {
-    let exit_of = |saved: &Saved| match saved.made() {
-        Some(made) => {
-            let has_work = plan::has_work(&made.plan, made.unfinished.as_ref());
+fn worst_exit(plans: &[PlanFile]) -> Exit {
+    let exit_of = |saved: &PlanFile| match saved.stored_plan() {
+        Some(stored) => {
+            let has_work = plan::has_work(&stored.plan, stored.unfinished.as_ref());
             let if_applicable = if has_work { Exit::Changes } else { Exit::Success };
-            plan::exit_code_for_plan(&made.plan, &Allowances::default(), if_applicable)
+            plan::exit_code_for_plan(&stored.plan, &Allowances::default(), if_applicable)
         }
         None => Exit::Error,
     };

@@ -26,7 +26,7 @@ use crate::{
     clients::kubernetes,
     engine::stack_file::StackFile,
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, PlanFile, StoredPlan},
         render::{self, About, Detail, Hint, Style, View},
     },
     plan::{
@@ -89,24 +89,24 @@ impl PlanOfFile<'_> {
     }
 
     /// Returns the plan's outline for the Markdown and HTML renderers.
-    pub fn for_document(&self) -> Saved {
+    pub fn for_document(&self) -> PlanFile {
         self.to_saved(self.outline().clone())
     }
 
-    fn to_saved(&self, plan: Plan) -> Saved {
-        let made = Made {
+    fn to_saved(&self, plan: Plan) -> PlanFile {
+        let stored = StoredPlan {
             stack: self.loaded.text.clone(),
             intent: self.intent.clone(),
             plan,
             unfinished: self.unfinished.clone(),
             last_run: self.last_run,
         };
-        new_saved_plan(self.loaded.file.clone(), Content::Plan(Box::new(made)), self.made_at)
+        new_saved_plan(self.loaded.file.clone(), Content::Plan(Box::new(stored)), self.made_at)
     }
 }
 
-fn new_saved_plan(file: String, content: Content, made_at: Timestamp) -> Saved {
-    Saved { tool_version: env!("CARGO_PKG_VERSION").to_owned(), made_at, file, content }
+fn new_saved_plan(file: String, content: Content, made_at: Timestamp) -> PlanFile {
+    PlanFile { tool_version: env!("CARGO_PKG_VERSION").to_owned(), made_at, file, content }
 }
 
 /// Why a file has no plan.
@@ -224,9 +224,9 @@ impl<'a> PlanOptions<'a> {
     }
 
     /// Converts a plan or a planning failure for the Markdown and HTML renderers.
-    pub fn for_document(&self, file: &Found, made: &Result<PlanOfFile<'_>, PlanError>) -> Saved {
-        match made {
-            Ok(made) => made.for_document(),
+    pub fn for_document(&self, file: &Found, planned: &Result<PlanOfFile<'_>, PlanError>) -> PlanFile {
+        match planned {
+            Ok(planned) => planned.for_document(),
             Err(failed) => new_saved_plan(
                 file.name(),
                 Content::NoPlan(failed.diagnostics()),
@@ -239,32 +239,36 @@ impl<'a> PlanOptions<'a> {
     pub fn save(
         &self,
         file: &Found,
-        made: &Result<PlanOfFile<'_>, PlanError>,
+        planned: &Result<PlanOfFile<'_>, PlanError>,
         output: &Output,
     ) -> Result<(), Exit> {
         let Some(out) = &self.out else { return Ok(()) };
-        let saved = match made {
-            Ok(made) => made.to_saved(made.plan.full()),
-            Err(_) => self.for_document(file, made),
+        let saved = match planned {
+            Ok(planned) => planned.to_saved(planned.plan.full()),
+            Err(_) => self.for_document(file, planned),
         };
         plan_file::write(&out.path_for(file), &saved, output)
     }
 
-    fn render_context<'b>(&'b self, made: &'b PlanOfFile<'_>) -> About<'b> {
-        About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
+    fn render_context<'b>(&'b self, planned: &'b PlanOfFile<'_>) -> About<'b> {
+        About {
+            file: &planned.loaded.file,
+            permissions: &self.allowances,
+            unfinished: planned.unfinished.as_ref(),
+        }
     }
 
     /// Renders a plan as text, followed by any advice. Leaves out `shared_warnings`.
     pub fn render_text(
         &self,
         file: &Found,
-        made: &PlanOfFile<'_>,
+        planned: &PlanOfFile<'_>,
         shared_warnings: &[&Warning],
         style: Style,
     ) -> String {
-        let target = commands::target(made.loaded, self.global);
+        let target = commands::target(planned.loaded, self.global);
         // A move reaches its source through the environment, so it has to be applied inside the same `connect`.
-        let connect = if made.intent.restore == Some(Restore::Moved) {
+        let connect = if planned.intent.restore == Some(Restore::Moved) {
             commands::enclosing_connect()
         } else {
             Vec::new()
@@ -276,20 +280,20 @@ impl<'a> PlanOptions<'a> {
             .map(|out| for_apply(commands::target_of_file(&out.path_for(file), self.global)));
         let stack_file = for_apply(target.clone());
         let whole_digest = !io::stdout().is_terminal();
-        let asked = render::asked(&made.intent);
+        let asked = render::asked(&planned.intent);
         let hint = match &saved {
             Some(saved) => Hint::Saved { target: saved },
             None => Hint::File { whole_digest, target: &stack_file, asked: &asked },
         };
-        let hint = (self.hints && !made.loaded.is_from_helm_template()).then_some(hint);
-        let about = self.render_context(made);
+        let hint = (self.hints && !planned.loaded.is_from_helm_template()).then_some(hint);
+        let about = self.render_context(planned);
         let detail = Detail::asked(self.global.verbose);
-        let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
-        let plan = made.plan.full();
+        let advice = planned.advice.as_ref().map(|advice| render::advice(advice, &target, style));
+        let plan = planned.plan.full();
         let mut text =
             render::plan(&plan, View { about, detail, made_namespace: false, hint, shared_warnings }, style);
-        if made.loaded.is_from_helm_template()
-            && let Some(flag) = helm::helm_approval_flag(&made.loaded.text, &plan)
+        if planned.loaded.is_from_helm_template()
+            && let Some(flag) = helm::helm_approval_flag(&planned.loaded.text, &plan)
         {
             text += &message!("{how}\n  {flag}\n", how = helm::HOW_TO_EXPECT, flag).text();
         }
@@ -297,23 +301,29 @@ impl<'a> PlanOptions<'a> {
     }
 
     /// Renders the plan and the stack file's warnings as JSON. If planning failed, renders the errors instead.
-    pub fn json(&self, file: &Found, made: &Result<PlanOfFile<'_>, PlanError>) -> Value {
-        match made {
-            Ok(made) => {
-                let StackFile { text, checked, .. } = made.loaded;
-                document::json(&made.plan.full(), self.render_context(made), text, checked, made.made_at)
+    pub fn json(&self, file: &Found, planned: &Result<PlanOfFile<'_>, PlanError>) -> Value {
+        match planned {
+            Ok(planned) => {
+                let StackFile { text, checked, .. } = planned.loaded;
+                document::json(
+                    &planned.plan.full(),
+                    self.render_context(planned),
+                    text,
+                    checked,
+                    planned.made_at,
+                )
             }
             Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
         }
     }
 
     /// Returns the exit code for one file's result.
-    pub fn exit_code(&self, made: &Result<PlanOfFile<'_>, PlanError>) -> Exit {
-        match made {
-            Ok(made) => {
+    pub fn exit_code(&self, planned: &Result<PlanOfFile<'_>, PlanError>) -> Exit {
+        match planned {
+            Ok(planned) => {
                 let if_applicable =
-                    if self.detailed_exitcode && made.has_work() { Exit::Changes } else { Exit::Success };
-                exit_code_for_plan(made.outline(), &self.allowances, if_applicable)
+                    if self.detailed_exitcode && planned.has_work() { Exit::Changes } else { Exit::Success };
+                exit_code_for_plan(planned.outline(), &self.allowances, if_applicable)
             }
             Err(_) => Exit::Error,
         }

@@ -15,7 +15,7 @@ use crate::{
         terminal::output::Output,
     },
     output::{
-        plan_file::Saved,
+        plan_file::PlanFile,
         render::{self, SharedWarnings, Style},
     },
     plan::Plan,
@@ -53,7 +53,7 @@ pub async fn plan_many(
         Format::Json => print_json(&planned, options, output),
         Format::Text => output.print_partial_result(&format_plans(&planned, options, output.stdout_style)),
         Format::Markdown | Format::Html => {
-            let plans: Vec<Saved> = planned
+            let plans: Vec<PlanFile> = planned
                 .into_iter()
                 .map(|(entry, planned)| options.for_document(&entry.found, &planned))
                 .collect();

@@ -22,7 +22,7 @@ use crate::{
     desired::BUCKET_SECRET,
     report::metrics::streamer_samples,
     value::streamer::Health,
-    world::observed::ancestry::Gap,
+    world::observed::ancestry::LogGap,
 };
 
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
@@ -42,7 +42,7 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
         Streamer::new(finder, &bucket, bucket_location, place, install, clock, &say).map_err(failed)?;
     let health: Arc<Mutex<Health>> = Arc::default();
     let shared_health = health.clone();
-    let gaps: Arc<Mutex<Vec<Gap>>> = Arc::default();
+    let gaps: Arc<Mutex<Vec<LogGap>>> = Arc::default();
     let shared_gaps = gaps.clone();
     let metrics_clock = clock.clone();
     let namespace = namespace.clone();

@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use super::{Error, PLUGIN_DEADLINE};
 use crate::clients::kubernetes::session::now;
-use saved::Saved;
+use saved::LockedKubeconfig;
 
 /// A token that expires within this time is refreshed before use.
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
@@ -99,9 +99,9 @@ impl Oidc {
     }
 
     async fn refresh(&mut self, settings: Settings) -> Result<Settings, String> {
-        let saved = Saved::lock(&self.files, &self.user).await;
+        let kubeconfig = LockedKubeconfig::lock(&self.files, &self.user).await;
         // Another run may have refreshed the token while we waited for the lock.
-        let stored = saved.as_ref().and_then(Saved::settings).unwrap_or(settings);
+        let stored = kubeconfig.as_ref().and_then(LockedKubeconfig::settings).unwrap_or(settings);
         if !self.needs_refresh(&stored) {
             return Ok(stored);
         }
@@ -112,8 +112,8 @@ impl Oidc {
         let tokens = provider::refresh(&newest).await?;
         newest.extend(tokens.refresh_token.map(|token| (REFRESH_TOKEN.to_owned(), token)));
         newest.extend(tokens.id_token.clone().map(|token| (ID_TOKEN.to_owned(), token)));
-        let on_disk = match &saved {
-            Some(saved) => saved.replace_tokens(&stored, &newest).await.unwrap_or(stored),
+        let on_disk = match &kubeconfig {
+            Some(kubeconfig) => kubeconfig.replace_tokens(&stored, &newest).await.unwrap_or(stored),
             None => stored,
         };
         let mut unsaved = USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner);

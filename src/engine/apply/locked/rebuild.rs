@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::{Locked, TRANSIENT_TIMEOUT};
 use crate::{
     engine::{
-        execute::{Options, Stop},
+        execute::{Options, StopSignal},
         observe::Planned,
     },
     plan::{Caller, Consent, Intent, Plan, rebuild::describe_unraised_revision},
@@ -23,7 +23,7 @@ impl Locked<'_> {
         &self,
         done: usize,
         options: &Options,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Report {
         let intent = Intent { skip_snapshot: self.approved.intent.skip_snapshot, ..Intent::default() };
@@ -54,7 +54,7 @@ impl Locked<'_> {
         &self,
         planned: &Planned,
         options: &Options,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Report {
         if !planned.plan.resolved_intent.is_rebuild() {
@@ -89,7 +89,7 @@ impl Locked<'_> {
     async fn postpone_rebuild(
         &self,
         options: &Options,
-        stop: &Stop,
+        stop: &StopSignal,
         events: &mut dyn FnMut(Event),
     ) -> Result<Postponed, Message> {
         let intent = Intent { postpones_rebuild: true, ..Intent::default() };

@@ -13,7 +13,7 @@ use crate::{
     },
     clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
-    engine::execute::{Failure, Stop, World as _},
+    engine::execute::{Failure, StopSignal, World as _},
     plan::backup_test::{
         UNFINISHED, Verdict, describe, describe_unready_streamer, describe_untested, egress_hint,
         older_image_failure,
@@ -25,7 +25,7 @@ use crate::{
     world::{
         observed::{FailedTest, KnownSnapshot, ancestry::Choice},
         rules::{
-            backup_choice::Judge,
+            backup_choice::BackupAssessment,
             pvcs::disk_waits::describe_start_wait,
             restorer::{OLDER_IMAGE, Progress, progress},
         },
@@ -71,7 +71,7 @@ impl LiveWorld {
             // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
             // revision.
             let (cluster_id, revision) = self.client(via).await?.cluster_id_and_revision().await?;
-            let choice = Judge::of(&backups).fill_in_abandoned_backups(Choice {
+            let choice = BackupAssessment::of(&backups).fill_in_abandoned_backups(Choice {
                 at: self.now(),
                 cluster_id,
                 revision,
@@ -146,7 +146,11 @@ impl LiveWorld {
     ///
     /// The test is inconclusive if its pod never starts, or if `backup.image` is too old to run it. `say_waiting` is
     /// told what the test is waiting for.
-    pub(crate) async fn test_backup(&self, stop: &Stop, mut say_waiting: impl FnMut(String)) -> Verdict {
+    pub(crate) async fn test_backup(
+        &self,
+        stop: &StopSignal,
+        mut say_waiting: impl FnMut(String),
+    ) -> Verdict {
         let Ok(desired) = self.helper_pod_runner().map(|runner| runner.desired) else {
             return Verdict::NoProblem;
         };

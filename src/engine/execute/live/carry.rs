@@ -8,7 +8,7 @@ use crate::{
     backup::{
         self, Stored,
         detour::{Carrier, Detour},
-        snapshot::{Confirmed, Saved},
+        snapshot::{Confirmed, SavedSnapshot},
         store::{self, Location, Store},
     },
     clients::progress::report,
@@ -71,7 +71,7 @@ impl LiveWorld {
     }
 
     /// Uploads a local snapshot if its route requires that, and returns its final location.
-    pub(super) async fn upload_if_required(&self, saved: &Saved) -> Result<Location, Failure> {
+    pub(super) async fn upload_if_required(&self, saved: &SavedSnapshot) -> Result<Location, Failure> {
         let route = *self.snapshots.route.lock().await;
         match route {
             Route::Local => Ok(Location::Local(saved.path.clone())),
@@ -95,7 +95,11 @@ impl LiveWorld {
 
     /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If every carrier fails,
     /// the route's fallback decides whether the run fails or continues with only the local file.
-    async fn upload_by_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
+    async fn upload_by_detour(
+        &self,
+        detour: &mut Detour,
+        saved: &SavedSnapshot,
+    ) -> Result<Location, Failure> {
         let pods = self.helper_pod_runner()?;
         let is_encrypted = self.keys_for_local_snapshots().await.is_some();
         while let Some(carrier) = detour.next_carrier() {
@@ -145,7 +149,7 @@ impl LiveWorld {
 
     /// Uploads a guard's snapshot to the bucket. The guard's local storage is ephemeral, so a failed upload
     /// is an error.
-    async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
+    async fn upload_for_guard(&self, saved: &SavedSnapshot) -> Result<Location, Failure> {
         // Delete the file even if the upload fails, because there is only room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let stored = Box::pin(store::upload(&file, &self.helper_pod_runner()?.desired.stack)).await;

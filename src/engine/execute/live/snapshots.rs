@@ -15,9 +15,9 @@ use tokio::sync::Mutex;
 use super::LiveWorld;
 use crate::{
     backup::{
-        self, Source, Stored,
+        self, BackupSource, Stored,
         detour::Detour,
-        snapshot::{self, Confirmed, Place, Saved, encrypted, scratch},
+        snapshot::{self, Confirmed, Place, SavedSnapshot, encrypted, scratch},
         store::{self, Location},
     },
     clients::{etcd, tunnel},
@@ -69,7 +69,7 @@ impl SnapshotState {
 /// How the database on a volume compares with a given revision.
 enum VolumeData {
     /// The database has a higher revision, and was saved as this snapshot.
-    Newer(Saved),
+    Newer(SavedSnapshot),
     NotNewer {
         revision: i64,
     },
@@ -121,7 +121,7 @@ impl LiveWorld {
     }
 
     /// Makes a new snapshot outlast this process, and returns its path in `folder`.
-    pub(super) async fn keep_locally(&self, saved: &Saved, dir: &Path) -> Result<PathBuf, Failure> {
+    pub(super) async fn keep_locally(&self, saved: &SavedSnapshot, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
             Some(public_keys) => Ok(encrypted::save(&saved.path, dir, public_keys).await?),
             None => Ok(saved.path.clone()),
@@ -130,12 +130,12 @@ impl LiveWorld {
 
     /// Returns the runner for pods that save, read and verify snapshots. Fails unless `with_stack` was
     /// called.
-    pub(super) fn helper_pod_runner(&self) -> Result<Source<'_>, Failure> {
+    pub(super) fn helper_pod_runner(&self) -> Result<BackupSource<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| {
             refused("cannot run snapshot pods, because this run was started without a stack configuration")
         })?;
-        Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
+        Ok(BackupSource { reader: self.reader.clone(), writer: self.writer.clone(), desired })
     }
 
     /// Saves a snapshot of the member `via`, following the run's route.
@@ -167,7 +167,7 @@ impl LiveWorld {
     /// Marks a new local snapshot, uploads it if its route requires that, and returns its journal entry.
     async fn upload_and_build_journal_entry(
         &self,
-        saved: Saved,
+        saved: SavedSnapshot,
         saved_at: Timestamp,
     ) -> Result<Snapshot, Failure> {
         if let Ok(source) = self.helper_pod_runner() {

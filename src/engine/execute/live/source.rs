@@ -39,8 +39,8 @@ pub type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>>
 
 impl LiveWorld {
     /// Returns the source cluster, as configured by `ETCDCTL_ENDPOINTS` and the related variables.
-    pub(super) fn source_cluster(&self) -> Result<&etcd::Source, Failure> {
-        self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
+    pub(super) fn source_cluster(&self) -> Result<&etcd::SourceCluster, Failure> {
+        self.move_source.get_or_init(etcd::SourceCluster::from_environment).as_ref().map_err(refused)
     }
 
     /// Returns the directory for the source's snapshots. They are kept apart, because they belong to another cluster
@@ -186,7 +186,7 @@ impl LiveWorld {
 /// Returns `None` if there is no common hash, for example after a compaction between two requests. If the members
 /// cannot hash `revision`, we ask them to hash all their data. A source that cannot be hashed at all then fails the
 /// move before writes are blocked.
-async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
+async fn common_hash_at(source: &etcd::SourceCluster, revision: i64) -> Result<Option<DataHash>, Failure> {
     let Ok(hashes) = source.hash_sequentially(revision).await else {
         return Ok(source.hash_sequentially(0).await.map(|_| None)?);
     };

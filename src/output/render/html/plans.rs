@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use super::{LINE_BREAK, Tone, badge, members::draw_voter_tally, note_list, page, render_code_spans};
 use crate::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::{
             access::diff_symbol,
             cost::{badge as cost_of, deleted_data, summarize_impact},
@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Renders the plans as one HTML page.
-pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
+pub fn plans(all: &[PlanFile], made_at: Timestamp) -> String {
     let title = match all {
         [saved] => format!("{} · plan", saved.name()),
         _ => count(all.len(), "etcd plan"),
@@ -35,8 +35,8 @@ pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     page(&title, made_at, &content)
 }
 
-fn tone_and_label(saved: &Saved) -> (Tone, &'static str) {
-    match saved.made().map(|made| &made.plan) {
+fn tone_and_label(saved: &PlanFile) -> (Tone, &'static str) {
+    match saved.stored_plan().map(|stored| &stored.plan) {
         None => (Tone::Bad, "no plan"),
         Some(plan) if !plan.is_applicable() => (Tone::Bad, "blocked"),
         Some(plan) if !needed(plan).data_loss.is_empty() => (Tone::Bad, "deletes data"),
@@ -47,7 +47,7 @@ fn tone_and_label(saved: &Saved) -> (Tone, &'static str) {
     }
 }
 
-fn overview(all: &[Saved]) -> Markup {
+fn overview(all: &[PlanFile]) -> Markup {
     html! { ul.plain {
         @for (index, saved) in all.iter().enumerate() {
             @let (tone, label) = tone_and_label(saved);
@@ -56,7 +56,7 @@ fn overview(all: &[Saved]) -> Markup {
     } }
 }
 
-fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
+fn file_section(index: usize, saved: &PlanFile, is_alone: bool) -> Markup {
     let (tone, label) = tone_and_label(saved);
     let heading = html! { (escaped(saved.name())) " " (badge(tone, label)) };
     html! { section id={ "p" (index) } {
@@ -67,7 +67,7 @@ fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
                 @let errors: Vec<Message> = summaries.map(Message::from_rendered).collect();
                 (note_list(Tone::Bad, &errors))
             }
-            Content::Plan(made) => (plan_section(&made.plan, is_alone))
+            Content::Plan(stored) => (plan_section(&stored.plan, is_alone))
         }
     } }
 }

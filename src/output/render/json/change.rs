@@ -8,7 +8,9 @@ use serde_json::{Map, Value, json};
 
 use crate::{
     output::render::cost::{Deleted, restarts},
-    plan::{self, Action, Change, Confidence, FieldChange, FieldIndex, Plan, Source, Verb, never_changes},
+    plan::{
+        self, Action, Change, ChangeSource, Confidence, FieldChange, FieldIndex, Plan, Verb, never_changes,
+    },
     value::{
         field::{self, takeover::Predecessor},
         object::{Kind, Object, ObjectKey},
@@ -112,7 +114,7 @@ pub struct Field {
     /// The new value; null if the field is removed.
     pub after: Option<Value>,
     /// Where the change comes from.
-    pub source: Source,
+    pub source: ChangeSource,
     /// The stack file key that causes the change, if known.
     pub key: Option<String>,
     /// The position of `key` in the stack file.

@@ -31,7 +31,7 @@ pub struct Document {
     /// The version of etcdctl-stack that created the plan.
     pub tool_version: &'static str,
     /// The stack file.
-    pub stack: StackFile,
+    pub stack: StackFileInfo,
     /// The stack's Kubernetes cluster and namespace.
     pub target: Option<Target>,
     /// The digest to pass to `apply --expect`, as 64 hexadecimal digits. The first 32 identify the plan. The rest
@@ -94,7 +94,7 @@ impl Document {
         Document {
             format_version: FORMAT_VERSION,
             tool_version: env!("CARGO_PKG_VERSION"),
-            stack: StackFile { name: None, file: file.to_owned(), sha256: None },
+            stack: StackFileInfo { name: None, file: file.to_owned(), sha256: None },
             ..Document::default()
         }
     }
@@ -102,7 +102,7 @@ impl Document {
 
 /// A stack file.
 #[derive(Default, Serialize, JsonSchema)]
-pub struct StackFile {
+pub struct StackFileInfo {
     /// The stack's name; null if the file could not be used.
     pub name: Option<String>,
     /// The file, as it was named on the command line.

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     output::plan_file::Content,
-    plan::{Change, Plan, Source, Verb},
+    plan::{Change, ChangeSource, Plan, Verb},
 };
 
 /// Tells the reviewer how the plans in one group may differ.
@@ -43,12 +43,12 @@ impl ComparablePlan {
     fn of(plan_with_status: &PlanWithStatus<'_>) -> Self {
         let mut saved = plan_with_status.saved.clone();
         let mut names = [saved.file.clone(), String::new(), String::new()];
-        if let Content::Plan(made) = &mut saved.content {
-            made.plan = made.plan.for_comparison();
-            names[1] = made.plan.namespace.clone();
-            names[2] = made.plan.stack.clone();
+        if let Content::Plan(stored) = &mut saved.content {
+            stored.plan = stored.plan.for_comparison();
+            names[1] = stored.plan.namespace.clone();
+            names[2] = stored.plan.stack.clone();
         }
-        let unmasked = saved.made().map(|made| unmasked_values(&made.plan)).unwrap_or_default();
+        let unmasked = saved.stored_plan().map(|stored| unmasked_values(&stored.plan)).unwrap_or_default();
         let normalized = PlanWithStatus { saved: &saved, news: plan_with_status.news.clone() };
         let page = render_to_fit(
             &Page {
@@ -106,7 +106,7 @@ fn unmasked_values(plan: &Plan) -> String {
         _ => change
             .fields
             .iter()
-            .filter(|field| field.source == Source::Stack)
+            .filter(|field| field.source == ChangeSource::Stack)
             .map(|field| json!([field.before, field.after]).to_string())
             .collect(),
     };

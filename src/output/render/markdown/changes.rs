@@ -13,7 +13,7 @@ use crate::{
         new_object::{Fact, describe},
         style::count,
     },
-    plan::{Change, FieldChange, Source, Verb},
+    plan::{Change, ChangeSource, FieldChange, Verb},
 };
 
 /// The number of characters at which lines are truncated in a shortened diff.
@@ -42,7 +42,7 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
 
 /// Returns the changed fields, except for those set by server defaults or admission control.
 fn explicit_field_changes(change: &Change) -> impl Iterator<Item = &FieldChange> {
-    change.fields.iter().filter(|field| matches!(field.source, Source::Stack | Source::Other))
+    change.fields.iter().filter(|field| matches!(field.source, ChangeSource::Stack | ChangeSource::Other))
 }
 
 fn full_diff(change: &Change) -> Vec<String> {
@@ -56,9 +56,9 @@ fn full_diff(change: &Change) -> Vec<String> {
                 lines.push(format!("+ {}  (chosen by the API server)", escaped(&field.path)));
                 continue;
             }
-            Source::Admission => "  (set by the cluster, not by this stack)",
-            Source::Default => "  (a default of the API server)",
-            Source::Stack | Source::Other => "",
+            ChangeSource::Admission => "  (set by the cluster, not by this stack)",
+            ChangeSource::Default => "  (a default of the API server)",
+            ChangeSource::Stack | ChangeSource::Other => "",
         };
         lines.extend(field_lines(field, remark));
     }

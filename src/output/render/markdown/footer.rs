@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     output::{
-        plan_file::Made,
+        plan_file::StoredPlan,
         render::{
             flags::asked,
             plan::{apply_command, apply_label},
@@ -24,12 +24,12 @@ const SHORT_COMMIT_LENGTH: usize = 12;
 /// Renders the footer for a single plan. It includes the apply command if the plan is applicable and awaits
 /// approval.
 pub fn single_plan_footer(plan_with_status: &PlanWithStatus<'_>, links: &Links<'_>) -> String {
-    let Some(made) = plan_with_status.saved.made() else { return footer_summary_line(None, links) };
-    let command = match (&plan_with_status.news, made.plan.is_applicable()) {
-        (None, true) => apply_instructions(&plan_with_status.saved.file, made),
+    let Some(stored) = plan_with_status.saved.stored_plan() else { return footer_summary_line(None, links) };
+    let command = match (&plan_with_status.news, stored.plan.is_applicable()) {
+        (None, true) => apply_instructions(&plan_with_status.saved.file, stored),
         _ => None,
     };
-    format!("{}{}", footer_summary_line(Some(&made.plan), links), command.unwrap_or_default())
+    format!("{}{}", footer_summary_line(Some(&stored.plan), links), command.unwrap_or_default())
 }
 
 /// Renders the footer's summary line. Without a `plan`, the line has only the commits and links.
@@ -77,10 +77,10 @@ fn confidence_counts(plan: &Plan) -> String {
 
 /// Renders the command or Helm flag that applies the plan. It uses the full digest, because the short form does not
 /// identify a plan reliably.
-pub fn apply_instructions(file: &str, made: &Made) -> Option<String> {
-    let Made { plan, intent, .. } = made;
+pub fn apply_instructions(file: &str, stored: &StoredPlan) -> Option<String> {
+    let StoredPlan { plan, intent, .. } = stored;
     if helm::is_helm_release_file(file) {
-        let flag = helm::helm_approval_flag(&made.stack, plan)?;
+        let flag = helm::helm_approval_flag(&stored.stack, plan)?;
         return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fenced_block("sh", &[flag])));
     }
     if plan.is_empty() {

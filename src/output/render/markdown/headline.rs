@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, PlanFile, StoredPlan},
         render::{danger::Danger, style::count},
     },
     plan::{Counts, Ending, Plan, Verb},
@@ -18,7 +18,7 @@ pub fn danger(plan_with_status: &PlanWithStatus<'_>) -> Danger {
     match &plan_with_status.saved.content {
         _ if plan_with_status.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
         Content::NoPlan(_) => Danger::Error,
-        Content::Plan(made) => Danger::of(&made.plan),
+        Content::Plan(stored) => Danger::of(&stored.plan),
     }
 }
 
@@ -34,14 +34,14 @@ pub fn symbol(plan_with_status: &PlanWithStatus<'_>) -> &'static str {
 }
 
 /// Formats the stack's name, context and namespace: `orders → prod-eu / etcd-orders`.
-pub fn subject(saved: &Saved) -> String {
+pub fn subject(saved: &PlanFile) -> String {
     subject_escaped_with(saved, code)
 }
 
 /// Like `subject`, but with a custom escape function. Offline plans omit the context, because a recording does not
 /// identify its cluster.
-pub fn subject_escaped_with(saved: &Saved, escape: fn(&str) -> String) -> String {
-    let Some(Made { plan, .. }) = saved.made() else { return escape(&saved.file) };
+pub fn subject_escaped_with(saved: &PlanFile, escape: fn(&str) -> String) -> String {
+    let Some(StoredPlan { plan, .. }) = saved.stored_plan() else { return escape(&saved.file) };
     let stack = escape(&plan.stack);
     let namespace = escape(&plan.namespace);
     match &plan.against {
@@ -55,7 +55,7 @@ pub fn status_and_counts(plan_with_status: &PlanWithStatus<'_>) -> String {
     let are_steps_counted = plan_with_status.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &plan_with_status.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),
-        Content::Plan(made) => format_change_counts(&made.plan, are_steps_counted),
+        Content::Plan(stored) => format_change_counts(&stored.plan, are_steps_counted),
     };
     match &plan_with_status.news {
         None => numbers,

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, PlanFile},
         render::{
             cost::summarize_impact,
             danger::{Danger, count_by_level},
@@ -147,7 +147,7 @@ fn cost_cell(plan_with_status: &PlanWithStatus<'_>) -> String {
             return short_words(Message::from_rendered(line), MAX_CELL_CHARS);
         }
     }
-    let made = match &plan_with_status.saved.content {
+    let stored = match &plan_with_status.saved.content {
         Content::NoPlan(diagnostics) => {
             let first = diagnostics
                 .iter()
@@ -156,9 +156,9 @@ fn cost_cell(plan_with_status: &PlanWithStatus<'_>) -> String {
                 .unwrap_or_default();
             return short_words(Message::from_rendered(first), MAX_CELL_CHARS);
         }
-        Content::Plan(made) => made,
+        Content::Plan(stored) => stored,
     };
-    let plan = &made.plan;
+    let plan = &stored.plan;
     match reasons(plan).into_iter().next() {
         Some(reason) => short_words(reason, MAX_CELL_CHARS),
         None if plan.is_empty() => String::new(),
@@ -180,9 +180,11 @@ fn find_shared_warnings(groups: &[Group<'_, '_>]) -> Vec<SharedWarnings> {
 /// Returns the warnings that every plan of a group has. A warning that names its stack is not among them, and must
 /// stay in the section, where it stands for the other stacks' warnings too.
 fn common_warnings(group: &[&PlanWithStatus<'_>]) -> Vec<Warning> {
-    let Some(first) = group[0].saved.made() else { return Vec::new() };
+    let Some(first) = group[0].saved.stored_plan() else { return Vec::new() };
     let is_common = |warning: &&Warning| {
-        group.iter().all(|entry| entry.saved.made().is_some_and(|made| made.plan.warnings.contains(warning)))
+        group.iter().all(|entry| {
+            entry.saved.stored_plan().is_some_and(|stored| stored.plan.warnings.contains(warning))
+        })
     };
     first.plan.warnings.iter().filter(is_common).cloned().collect()
 }
@@ -278,12 +280,12 @@ fn group_section(
 
 /// Lists a group's stacks, with one line per context. Stacks that share a name are identified by their files.
 fn list_stacks(group: &[&PlanWithStatus<'_>]) -> String {
-    let mut contexts: BTreeMap<Option<&str>, Vec<&Saved>> = BTreeMap::new();
+    let mut contexts: BTreeMap<Option<&str>, Vec<&PlanFile>> = BTreeMap::new();
     for PlanWithStatus { saved, .. } in group {
-        let live = saved.made().filter(|made| made.plan.against.is_none());
-        contexts.entry(live.map(|made| made.plan.target.context.as_str())).or_default().push(saved);
+        let live = saved.stored_plan().filter(|stored| stored.plan.against.is_none());
+        contexts.entry(live.map(|stored| stored.plan.target.context.as_str())).or_default().push(saved);
     }
-    let line = |(context, stacks): (Option<&str>, Vec<&Saved>)| {
+    let line = |(context, stacks): (Option<&str>, Vec<&PlanFile>)| {
         let is_unique = |name: &str| stacks.iter().filter(|other| other.name() == name).count() == 1;
         let names =
             stacks.iter().map(|saved| code(if is_unique(saved.name()) { saved.name() } else { &saved.file }));
@@ -294,7 +296,7 @@ fn list_stacks(group: &[&PlanWithStatus<'_>]) -> String {
 }
 
 fn introduce_representative_plan(first: &PlanWithStatus<'_>) -> String {
-    match first.saved.made() {
+    match first.saved.stored_plan() {
         Some(_) => format!(
             "This is the plan of {}. The others differ only in {DIFFERENCES}.\n\n",
             headline::subject(first.saved)
@@ -326,7 +328,7 @@ fn section_title(group: &[&PlanWithStatus<'_>]) -> String {
 
 fn has_status_update(plan_with_status: &PlanWithStatus<'_>) -> bool {
     plan_with_status.news.is_some()
-        && !matches!(plan_with_status.saved, Saved { content: Content::NoPlan(_), .. })
+        && !matches!(plan_with_status.saved, PlanFile { content: Content::NoPlan(_), .. })
 }
 
 /// Returns a plan's relative share of the available space.

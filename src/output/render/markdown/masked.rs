@@ -49,13 +49,17 @@ fn mask_env_list(list: &Value) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::Source;
+    use crate::plan::ChangeSource;
 
     #[test]
     fn env_values_are_masked_except_for_the_bucket_endpoint() {
         let field = |path: &str, after: Value| {
-            let field =
-                FieldChange { path: path.into(), before: None, after: Some(after), source: Source::Stack };
+            let field = FieldChange {
+                path: path.into(),
+                before: None,
+                after: Some(after),
+                source: ChangeSource::Stack,
+            };
             mask_env_values(&field).after
         };
         assert_eq!(field("spec.containers[etcd].env[A].value", json!("x")), Some(json!(NOT_SHOWN)));

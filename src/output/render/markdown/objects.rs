@@ -16,7 +16,7 @@ use crate::{
         detail::Detail,
         new_object::{Fact, describe},
     },
-    plan::{Change, FieldChange, Plan, Source, Verb, makers},
+    plan::{Change, ChangeSource, FieldChange, Plan, Verb, makers},
     value::object::{Kind, ObjectKey},
 };
 
@@ -105,7 +105,7 @@ fn summarize_change(change: &Change) -> String {
         }
         Verb::Update => None,
     };
-    let is_not_default = |field: &&FieldChange| field.source != Source::Default;
+    let is_not_default = |field: &&FieldChange| field.source != ChangeSource::Default;
     // Only the last path segment is shown, so the same change in two containers would appear twice.
     let mut seen = BTreeSet::new();
     let fields = change

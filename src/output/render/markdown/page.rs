@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     output::{
-        plan_file::{Content, Made},
+        plan_file::{Content, StoredPlan},
         render::{
             cost::summarize_impact,
             foreign::{describe_kept_or_lost, non_blocking_fields},
@@ -22,7 +22,7 @@ use crate::{
             volatile::SEPARATOR,
         },
     },
-    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, Warning, gives_root},
+    plan::{AccessChange, Check, CheckOutcome, Ending, Foreign, Plan, Step, Verb, Warning, gives_root},
 };
 
 /// The number of steps shown in a shortened plan.
@@ -88,10 +88,10 @@ impl Page<'_> {
     fn render(&self, levels: &Levels) -> String {
         let text = match &self.plan_with_status.saved.content {
             Content::NoPlan(diagnostics) => self.render_failure(diagnostics, levels),
-            Content::Plan(made) if has_nothing_to_report(self.plan_with_status, &made.plan) => {
-                self.render_no_changes(made, levels)
+            Content::Plan(stored) if has_nothing_to_report(self.plan_with_status, &stored.plan) => {
+                self.render_no_changes(stored, levels)
             }
-            Content::Plan(made) => self.render_plan(made, levels),
+            Content::Plan(stored) => self.render_plan(stored, levels),
         };
         format!("{}\n", text.trim_end())
     }
@@ -116,15 +116,15 @@ impl Page<'_> {
         };
         match &self.plan_with_status.saved.content {
             Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
-            Content::Plan(made) => {
-                let own_warnings = made.plan.warnings.len() - self.shared_warnings.len();
-                has_long_list(&made.plan) || own_warnings > MaxItems::ALL.0
+            Content::Plan(stored) => {
+                let own_warnings = stored.plan.warnings.len() - self.shared_warnings.len();
+                has_long_list(&stored.plan) || own_warnings > MaxItems::ALL.0
             }
         }
     }
 
     fn plan(&self) -> Option<&Plan> {
-        self.plan_with_status.saved.made().map(|made| &made.plan)
+        self.plan_with_status.saved.stored_plan().map(|stored| &stored.plan)
     }
 
     fn heading(&self) -> String {
@@ -158,8 +158,8 @@ impl Page<'_> {
         .concat()
     }
 
-    fn render_no_changes(&self, made: &Made, levels: &Levels) -> String {
-        let plan = &made.plan;
+    fn render_no_changes(&self, stored: &StoredPlan, levels: &Levels) -> String {
+        let plan = &stored.plan;
         let objects = count(plan.unchanged.len(), "object");
         let voters = count(plan.voters.after, "voter");
         let file = code(&self.plan_with_status.saved.file);
@@ -175,13 +175,13 @@ impl Page<'_> {
         let warnings = (levels.sections < Sections::Minimal).then(|| self.warnings(plan, levels));
         // A Helm release may need a digest even if nothing changes.
         let instructions =
-            footer::apply_instructions(&self.plan_with_status.saved.file, made).unwrap_or_default();
+            footer::apply_instructions(&self.plan_with_status.saved.file, stored).unwrap_or_default();
         [line, warnings.unwrap_or_default(), instructions, self.truncation_note(levels)].concat()
     }
 
-    fn render_plan(&self, made: &Made, levels: &Levels) -> String {
-        let plan = &made.plan;
-        let mut text = self.heading() + &self.describe_current_state(made) + &self.status_update(levels);
+    fn render_plan(&self, stored: &StoredPlan, levels: &Levels) -> String {
+        let plan = &stored.plan;
+        let mut text = self.heading() + &self.describe_current_state(stored) + &self.status_update(levels);
         if levels.sections < Sections::Minimal {
             text.push_str(&self.overview(plan, levels));
             text.push_str(&collapsible_sections(plan, levels));
@@ -214,13 +214,13 @@ impl Page<'_> {
     }
 
     /// Describes the current state of etcd, and any interrupted run that the plan resumes.
-    fn describe_current_state(&self, made: &Made) -> String {
-        let etcd = made
+    fn describe_current_state(&self, stored: &StoredPlan) -> String {
+        let etcd = stored
             .plan
             .etcd
             .as_ref()
-            .map(|etcd| words(describe_etcd_state(&made.plan, etcd, PLAIN).join(SEPARATOR)));
-        let unfinished = made.unfinished.as_ref().map(|unfinished| {
+            .map(|etcd| words(describe_etcd_state(&stored.plan, etcd, PLAIN).join(SEPARATOR)));
+        let unfinished = stored.unfinished.as_ref().map(|unfinished| {
             let (first, rest) = resumes(unfinished);
             format!("⏯️ {}", words(format!("{first}{rest}")))
         });
@@ -413,15 +413,17 @@ fn checks_section(plan: &Plan) -> String {
     if checks.is_empty() {
         return String::new();
     }
-    let with = |outcome: Outcome| checks.iter().filter(move |check| check.outcome == outcome);
-    let passed_lines = with(Outcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
-    let failed_lines = with(Outcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
+    let with = |outcome: CheckOutcome| checks.iter().filter(move |check| check.outcome == outcome);
+    let passed_lines =
+        with(CheckOutcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
+    let failed_lines =
+        with(CheckOutcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
     let open = open(&checks).into_iter();
     let open = open.map(|(why, names)| format!("- ❔ {}: {}\n", words(names.join(", ")), words(why)));
     let text: String = failed_lines.chain(passed_lines).chain(open).collect();
-    let failed = with(Outcome::Fail).count();
+    let failed = with(CheckOutcome::Fail).count();
     let failed = if failed > 0 { format!(", {failed} failed") } else { String::new() };
-    let unknown = with(Outcome::Unchecked).count();
+    let unknown = with(CheckOutcome::Unchecked).count();
     let unknown = if unknown > 0 { format!(", {unknown} not possible") } else { String::new() };
-    collapsible(&format!("Checks ({} passed{failed}{unknown})", with(Outcome::Pass).count()), &text)
+    collapsible(&format!("Checks ({} passed{failed}{unknown})", with(CheckOutcome::Pass).count()), &text)
 }

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::*;
 use crate::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Action, Digest, Step, action_hashes},
     world::{observed::ResolvedIntent, recording::Recording},
 };
@@ -12,8 +12,9 @@ use crate::{
 /// Simulates an interrupted run with the digest `aaaa`. Returns a plan with only the run's last step, and live state
 /// whose journal records the unfinished run.
 fn interrupted_run() -> (Plan, Live) {
-    let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
-    let plan = saved.made().expect("a plan").plan.edited(|plan| {
+    let saved =
+        PlanFile::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
+    let plan = saved.stored_plan().expect("a plan").plan.edited(|plan| {
         plan.digest = Some(Digest("bbbb".to_owned()));
         plan.steps = vec![Step::new("compact", vec![Action::Compact])];
         plan.changes.clear();
@@ -67,7 +68,8 @@ fn saved_plan_cannot_be_reused_after_a_run_has_applied_it() {
 fn saved_plan_counts_as_used_once_a_later_run_with_its_digest_finishes() {
     let now = Timestamp::constant(1_800_000_000, 0);
     let journal_with = |digest: &str, finished_at| {
-        let run = Run { digest: digest.into(), who: "ci@run".into(), finished_at, ..Run::started(now) };
+        let run =
+            RunRecord { digest: digest.into(), who: "ci@run".into(), finished_at, ..RunRecord::started(now) };
         Journal { run: Some(run), ..Journal::default() }
     };
     let finished_at = Some(now + jiff::SignedDuration::from_hours(1));

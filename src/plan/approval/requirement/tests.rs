@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::*;
 use crate::{
     desired::desired,
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::{Plan, ResolvedIntent, action_hashes, resumes},
     stack::parse_and_check,
     world::{
@@ -18,9 +18,9 @@ const MONDAY: Timestamp = Timestamp::constant(1_799_020_800, 0);
 
 /// Plans a compaction for a Helm release with this value, on a stack that has had the requirement since `since`.
 fn plan_with(require_expect: bool, since: Option<Timestamp>) -> Plan {
-    let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).unwrap();
-    let made = saved.made().unwrap();
-    let desired = desired(&parse_and_check("stack.toml", &made.stack).unwrap().stack);
+    let saved = PlanFile::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).unwrap();
+    let stored = saved.stored_plan().unwrap();
+    let desired = desired(&parse_and_check("stack.toml", &stored.stack).unwrap().stack);
     let mut observed =
         Recording::read(include_str!("../../../../tests/fixtures/recordings/1.5.json")).unwrap().observed();
     observed.live.journal = Lookup::Found(Journal { expect_required_since: since, ..Journal::default() });
@@ -29,7 +29,7 @@ fn plan_with(require_expect: bool, since: Option<Timestamp>) -> Plan {
         steps,
         blocked: Vec::new(),
         resolved_intent: ResolvedIntent::default(),
-        ..Draft::clone(&made.plan)
+        ..Draft::clone(&stored.plan)
     };
     plan.add_expect_requirement(require_expect, &observed.live);
     plan.finish(&desired, &observed, &[])

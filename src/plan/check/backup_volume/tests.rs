@@ -44,7 +44,7 @@ fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Option<Loo
     plan(PlanInputs::new(desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH))
 }
 
-fn result(plan: &Plan) -> Option<(Outcome, String)> {
+fn result(plan: &Plan) -> Option<(CheckOutcome, String)> {
     let check = plan.checks.iter().find(|check| check.name == Check::BACKUP_PVC)?;
     Some((check.outcome, check.detail.text()))
 }
@@ -58,7 +58,7 @@ fn plan_warns_if_no_allowed_node_can_mount_the_backup_pvc() {
         (volume_on(HOST, "deleted"), "because no existing node can reach its volume."),
     ] {
         let plan = plan_for(&stack, volume);
-        assert_eq!(result(&plan), Some((Outcome::Fail, "no node can mount PVC backups".to_owned())));
+        assert_eq!(result(&plan), Some((CheckOutcome::Fail, "no node can mount PVC backups".to_owned())));
         let has_reason = plan.warnings.iter().any(|warning| warning.message.text().contains(reason));
         assert!(has_reason, "{:?}", plan.warnings);
     }
@@ -70,19 +70,22 @@ fn plan_warns_if_no_allowed_node_can_mount_the_backup_pvc() {
 fn autoscaler_can_add_a_node_for_a_zonal_backup_pvc_but_not_for_a_local_one() {
     let stack = stack_with(&format!("{BACKUP}{NEW_POOL}autoscaler = true\n"));
     let outcome = |key| result(&plan_for(&stack, volume_on(key, "old"))).map(|(outcome, _)| outcome);
-    assert_eq!([outcome(ZONE), outcome(HOST)], [Some(Outcome::Unchecked), Some(Outcome::Fail)]);
+    assert_eq!([outcome(ZONE), outcome(HOST)], [Some(CheckOutcome::Unchecked), Some(CheckOutcome::Fail)]);
 }
 
 #[test]
 fn backup_pvc_is_not_checked_if_its_volume_or_the_nodes_are_unknown() {
     let mut stack = stack_with(&format!("{BACKUP}{NEW_POOL}"));
-    assert_eq!(result(&plan_for(&stack, None)), Some((Outcome::Unchecked, NOBODY_ASKED.to_owned())));
+    assert_eq!(result(&plan_for(&stack, None)), Some((CheckOutcome::Unchecked, NOBODY_ASKED.to_owned())));
     let forbidden = Some(Lookup::Failed("no volumes".to_owned()));
-    assert_eq!(result(&plan_for(&stack, forbidden)), Some((Outcome::Unchecked, "no volumes".to_owned())));
+    assert_eq!(
+        result(&plan_for(&stack, forbidden)),
+        Some((CheckOutcome::Unchecked, "no volumes".to_owned()))
+    );
     stack.1.live.nodes = Lookup::Failed("no nodes".to_owned());
     assert_eq!(
         result(&plan_for(&stack, volume_on(HOST, "old"))),
-        Some((Outcome::Unchecked, "no nodes".to_owned()))
+        Some((CheckOutcome::Unchecked, "no nodes".to_owned()))
     );
 }
 

@@ -11,7 +11,7 @@ use crate::{
     plan::model::facts::replicas,
     value::member::{Role, quorum},
     world::{
-        observed::{Live, Pvc, journal::Source},
+        observed::{Live, Pvc, journal::RestoreSource},
         roster::{MemberFacts, Roster},
     },
 };
@@ -75,7 +75,7 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         return false;
     };
     let is_being_restored = journal.unfinished_restore().is_some_and(|restore| {
-        restore.instead_of != journal.data_dir && !matches!(restore.source, Source::DataDir(_))
+        restore.instead_of != journal.data_dir && !matches!(restore.source, RestoreSource::DataDir(_))
     });
     let is_only_volume = journal.members.values().all(|member| is_being_restored && member.pvc_uid == *uid);
     // A backup tool may have recreated the PVC with the same data and a new UID.

@@ -23,7 +23,7 @@ use crate::{
     world::{
         observed::{
             Journal, Live, ResolvedIntent,
-            journal::{Restored, Source},
+            journal::{RestoreSource, Restored},
         },
         roster::Roster,
     },
@@ -44,7 +44,7 @@ pub(super) fn resolve(
     let is_resumed = intent
         .unfinished_run(live)
         .is_some_and(|run| run.resolved_intent.restore.as_ref() == Some(&restored));
-    if let Source::DataDir(target) = &restored.source
+    if let RestoreSource::DataDir(target) = &restored.source
         && !is_resumed
     {
         let needs_rebuild = leaves_served_data(desired, live, target) && !returns_from_rebuild(live, target);
@@ -53,7 +53,7 @@ pub(super) fn resolve(
         let active = active_data_dir(desired, live);
         if intent.postpones_rebuild {
             resolved_intent.restore = active.map(|data_dir| Restored {
-                source: Source::DataDir(data_dir),
+                source: RestoreSource::DataDir(data_dir),
                 instead_of: resolved_intent.undone.clone(),
                 old_version: None,
             });
@@ -61,7 +61,7 @@ pub(super) fn resolve(
             let old_version =
                 version_for_data(desired, live, roster.etcd_state).map(|version| version.to_string());
             resolved_intent.restore =
-                Some(Restored { source: Source::Rebuild, instead_of: active, old_version });
+                Some(Restored { source: RestoreSource::Rebuild, instead_of: active, old_version });
         }
     }
 }
@@ -92,7 +92,7 @@ pub fn is_outstanding(desired: &Desired, live: &Live) -> bool {
 pub fn is_next(desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let is_resumed = intent.unfinished_run(live).is_some() && !intent.postpones_rebuild;
     is_resumed
-        && intent.restore.as_ref().is_none_or(|asked| asked.is(&Source::Rebuild))
+        && intent.restore.as_ref().is_none_or(|asked| asked.is(&RestoreSource::Rebuild))
         && is_outstanding(desired, live)
 }
 
@@ -137,7 +137,7 @@ pub(super) fn check_preconditions(context: PlanContext<'_>) -> Option<Blocked> {
 pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
     let source = pending(desired, live, &plan.resolved_intent).map(|restored| &restored.source);
     let gives_up = match source {
-        Some(Source::Rebuild) => {
+        Some(RestoreSource::Rebuild) => {
             if let Some(blocked) = plan.blocked.last_mut() {
                 let unraised = describe_unraised_revision();
                 match blocked.help.as_mut().and_then(|help| help.messages_mut().last()) {
@@ -147,7 +147,7 @@ pub fn add_findings(plan: &mut Draft, desired: &Desired, live: &Live) {
             }
             return;
         }
-        Some(Source::DataDir(target)) => {
+        Some(RestoreSource::DataDir(target)) => {
             plan.resolved_intent.undone.is_none()
                 && (leaves_served_data(desired, live, target) || returns_from_rebuild(live, target))
         }

@@ -29,7 +29,7 @@ use crate::{
     world::{
         observed::{
             Journal, Observed,
-            journal::{Restored, Source},
+            journal::{RestoreSource, Restored},
         },
         roster::{MemberFacts, Roster, pvc_names_of},
     },
@@ -292,8 +292,11 @@ fn saved_snapshot_help(
     let path = &run.snapshot.as_ref()?.path;
     let who = run.who.split('/').next().unwrap_or_default();
     let resume = match restored.source {
-        Source::Survivors => "resume the recovery on that machine, or ",
-        Source::Snapshot { .. } | Source::DataDir(_) | Source::Rebuild | Source::Cluster(_) => "",
+        RestoreSource::Survivors => "resume the recovery on that machine, or ",
+        RestoreSource::Snapshot { .. }
+        | RestoreSource::DataDir(_)
+        | RestoreSource::Rebuild
+        | RestoreSource::Cluster(_) => "",
     };
     Some(format!(
         "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \

@@ -24,7 +24,7 @@ use crate::{
     world::{
         observed::{
             Live,
-            journal::{Restored, Snapshot, Source},
+            journal::{RestoreSource, Restored, Snapshot},
         },
         roster::{MemberFacts, Roster},
     },
@@ -35,15 +35,19 @@ use crate::{
 ///
 /// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
 /// what it restores. The error explains why a recovery is not possible.
-pub fn data_to_rescue(context: PlanContext<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
+pub fn data_to_rescue(
+    context: PlanContext<'_>,
+    source: &RestoreSource,
+    is_owed: bool,
+) -> Result<Remains, Blocked> {
     let PlanContext { roster, resolved_intent, .. } = context;
     // A learner refuses to send a snapshot.
     let can_send =
         |member: &&MemberFacts<'_>| member.response().is_some_and(|status| status.role == Role::Voter);
     match source {
-        Source::Survivors => unsaved_recovery_data(context),
+        RestoreSource::Survivors => unsaved_recovery_data(context),
         // A rebuild reads the volumes in the step that restores their data.
-        Source::Rebuild => Ok(Remains::default()),
+        RestoreSource::Rebuild => Ok(Remains::default()),
         _ if !is_owed || roster.has_quorum() || lost_ca::locks_us_out(resolved_intent) => {
             Ok(Remains::default())
         }

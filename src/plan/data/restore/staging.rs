@@ -24,7 +24,7 @@ use crate::{
         quantity::Quantity,
     },
     world::{
-        observed::{DryRun, Live, Observed, Pvc, journal::Source},
+        observed::{DryRun, Live, Observed, Pvc, journal::RestoreSource},
         roster::{MemberFacts, Roster},
     },
 };
@@ -50,7 +50,7 @@ impl Delivery {
         let PlanContext { desired, observed, roster, .. } = context;
         let serves = roster.has_quorum() || roster.serves_unseen();
         let is_snapshot =
-            context.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
+            context.restore.is_some_and(|restored| matches!(restored.source, RestoreSource::Snapshot { .. }));
         let staged = if serves && is_snapshot {
             snapshot_staging_pod(desired, &observed.live, intent, context.resolved_intent.restored_backup())
         } else {
@@ -75,7 +75,7 @@ impl Delivery {
     /// Warns if responding members will be stopped before a snapshot at a URL is downloaded. A corrupt snapshot would
     /// then only be detected once the cluster is down.
     pub fn unverified_download_warning(&self, context: PlanContext<'_>) -> Option<Warning> {
-        let Source::Snapshot { path, .. } = &context.restore?.source else { return None };
+        let RestoreSource::Snapshot { path, .. } = &context.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && context.roster.has_responses()).then(|| {
             WarningCode::SnapshotVerifiedLate.warning(message!(
                 "the snapshot will not be downloaded and verified until the members have stopped. To \

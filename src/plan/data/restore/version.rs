@@ -22,7 +22,7 @@ use crate::{
     world::{
         observed::{
             EtcdState, Live, Members,
-            journal::{Restored, Source},
+            journal::{RestoreSource, Restored},
         },
         roster::Roster,
     },
@@ -47,8 +47,8 @@ pub(super) fn version_for_data(
 
 /// Returns true if a snapshot replaces data that is permanently lost: too many voters are gone, and no member
 /// responds. The version that wrote such data no longer matters.
-fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
-    matches!(source, Source::Snapshot { .. })
+fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, source: &RestoreSource) -> bool {
+    matches!(source, RestoreSource::Snapshot { .. })
         && is_mostly_lost(desired, live, roster)
         && !roster.has_responses()
 }
@@ -97,7 +97,7 @@ pub fn changes_version(context: PlanContext<'_>) -> bool {
     let wanted = context.desired.stack.version;
     // If the restore began with this version, its first plan already allowed the change. We cannot repeat that check,
     // because stopped members have no logs to show that their data is lost.
-    let was_allowed = matches!(source, Source::Snapshot { .. })
+    let was_allowed = matches!(source, RestoreSource::Snapshot { .. })
         && version_at_start(desired, live).is_some_and(|began| began.minor == wanted.minor);
     let is_allowed = upgrades_to_3_5_for_restore(context)
         || was_allowed
@@ -115,7 +115,7 @@ fn upgrades_to_3_5_for_restore(context: PlanContext<'_>) -> bool {
 /// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except the
 /// first phase of `--restore previous`.
 pub(super) fn needs_etcdutl(context: PlanContext<'_>) -> bool {
-    context.restore.is_some_and(|restored| !matches!(restored.source, Source::DataDir(_)))
+    context.restore.is_some_and(|restored| !matches!(restored.source, RestoreSource::DataDir(_)))
 }
 
 /// Blocks the restore if it cannot use the etcd version in the stack file, and says which version to set.

@@ -14,7 +14,7 @@ use crate::{
     world::{
         observed::{
             EtcdState, FailedRead, Lookup,
-            journal::{Run, Snapshot},
+            journal::{RunRecord, Snapshot},
         },
         roster::Roster,
         rules::pvcs::was_never_bound,
@@ -207,7 +207,7 @@ pub fn may_have_moved_out(desired: &Desired, live: &Live) -> bool {
 }
 
 /// The last run and its snapshot, if that run was destroying the stack.
-fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
+fn last_destroy_snapshot(live: &Live) -> Option<(&RunRecord, &Snapshot)> {
     let run =
         live.journal.found()?.run.as_ref().filter(|run| run.resolved_intent.end == Some(Ending::Destroy))?;
     Some((run, run.snapshot.as_ref()?))

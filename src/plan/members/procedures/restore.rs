@@ -17,7 +17,7 @@ use crate::{
         objects::between_moves::with_cluster_id,
     },
     value::object::Object,
-    world::observed::journal::Source,
+    world::observed::journal::RestoreSource,
 };
 
 /// One phase of a restore, with the work that remains when the phase begins.
@@ -208,15 +208,16 @@ fn delete_stateful_set_step(inputs: &Inputs<'_>) -> Step {
 }
 
 /// Returns the snapshot file that the user chose, if any, and the name to use in step titles.
-fn snapshot_and_label(source: &Source) -> (Option<SnapshotFile>, &str) {
+fn snapshot_and_label(source: &RestoreSource) -> (Option<SnapshotFile>, &str) {
     match source {
-        Source::Snapshot { sha256, path, .. } => {
+        RestoreSource::Snapshot { sha256, path, .. } => {
             let file = path.rsplit('/').next().unwrap_or_default();
             (Some(SnapshotFile { sha256: sha256.clone(), path: path.clone() }), file)
         }
-        Source::DataDir(_) | Source::Rebuild | Source::Survivors | Source::Cluster(_) => {
-            (None, "the saved snapshot")
-        }
+        RestoreSource::DataDir(_)
+        | RestoreSource::Rebuild
+        | RestoreSource::Survivors
+        | RestoreSource::Cluster(_) => (None, "the saved snapshot"),
     }
 }
 

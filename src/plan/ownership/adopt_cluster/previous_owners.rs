@@ -13,7 +13,7 @@ use crate::{
     plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::context::PlanContext},
     value::{
         command::Command,
-        git_ops::{ARGO_INSTANCE, Applier, KEPT_FROM_FLUX, Mark, TRACKING_ID, is_written_by_argo},
+        git_ops::{ARGO_INSTANCE, Applier, GitOpsResource, KEPT_FROM_FLUX, TRACKING_ID, is_written_by_argo},
         message::{Message, message},
         object::Object,
         references,
@@ -63,8 +63,8 @@ pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanCont
             name
         ))
     });
-    let from_git = Mark::of(set).map(|mark| {
-        let takeover_note = match mark.applier {
+    let from_git = GitOpsResource::of(set).map(|applied_by| {
+        let takeover_note = match applied_by.applier {
             Applier::HelmRelease => {
                 ". Unlike Helm, Flux takes existing objects over, unless `disableTakeOwnership` is set under \
                  `spec.install` and `spec.upgrade`"
@@ -72,7 +72,7 @@ pub fn warnings(PlanContext { desired, observed, resolved_intent, .. }: PlanCont
             Applier::Application | Applier::Kustomization => "",
         };
         WarningCode::GitRollbackReappliesEtcd.warning(format!(
-            "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because \
+            "{applied_by} has applied this cluster. Never roll back to a commit that includes etcd, because \
              the old manifests would be applied again{takeover_note}"
         ))
     });
@@ -135,38 +135,39 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
 /// Blocks the adoption if Argo CD or Flux would undo it, and lists the steps that detach the cluster.
 pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
     let live = &observed.live;
-    let mark = Mark::of(set)?;
+    let applied_by = GitOpsResource::of(set)?;
     let part = live.previous_helm_release().and_then(|release| release.part.as_ref());
     let git_ops_state = live.previous_owner.found().and_then(|owner| owner.git_ops.as_ref());
-    let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
+    let is_switched_off =
+        applied_by.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
     // A cluster that looks detached can still be pruned: the controller might run in another Kubernetes cluster, or
     // might not have pruned yet. So we also require the annotation from step 1 of the instructions.
-    if is_detached && is_protected_from_pruning(set, mark.applier) {
+    if is_detached && is_protected_from_pruning(set, applied_by.applier) {
         return None;
     }
     let who = match git_ops_state {
-        Some(GitOps::Applies(holder)) if mark.name.is_none() => {
+        Some(GitOps::Applies(holder)) if applied_by.name.is_none() => {
             format!("Argo CD application `{holder}`")
         }
-        _ => mark.to_string(),
+        _ => applied_by.to_string(),
     };
     let unknown = match git_ops_state {
         _ if is_detached => None,
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("the state of Argo CD or Flux was not read"),
-        _ if mark.applier == Applier::HelmRelease && live.previous_helm_release().is_none() => {
+        _ if applied_by.applier == Applier::HelmRelease && live.previous_helm_release().is_none() => {
             Some("its Helm release is not in any Secret that you have permission to list")
         }
         Some(_) => None,
     };
-    let mut steps = detach_instructions(desired, observed, set, &mark);
+    let mut steps = detach_instructions(desired, observed, set, &applied_by);
     steps.extend(unknown.map(|why| {
         let what = format!(
             "this tool cannot verify the previous steps, because {why}. To confirm that you have completed \
              them, remove the tracking metadata"
         );
-        (what.into(), untrack_commands(desired, set, &mark))
+        (what.into(), untrack_commands(desired, set, &applied_by))
     }));
     let facts = steps.into_iter().zip(1..).flat_map(|((text, commands), number)| {
         let commands = commands.into_iter().map(Fact::command);
@@ -201,13 +202,13 @@ fn detach_instructions(
     desired: &Desired,
     observed: &Observed,
     set: &Object,
-    mark: &Mark,
+    applied_by: &GitOpsResource,
 ) -> Vec<(Message, Vec<Command>)> {
     let live = &observed.live;
     let annotate = Command::kubectl(["--namespace", &desired.names.namespace, "annotate", "--overwrite"])
-        .args(objects_to_protect(desired, live, set, mark.applier));
+        .args(objects_to_protect(desired, live, set, applied_by.applier));
     let annotation = |(name, value): (&str, &str)| format!("{name}={value}");
-    let keep = match mark.applier {
+    let keep = match applied_by.applier {
         Applier::Application => annotate.args(PROTECTION.map(annotation)),
         // Flux removes fields that kubectl sets under its usual field managers.
         Applier::Kustomization => {
@@ -229,7 +230,7 @@ fn detach_instructions(
     );
     let commit = || (parent_charts::describe_git_ops_commit(desired, observed, None), Vec::new());
     let instruction = |text: &str| (Message::from(text), Vec::new());
-    let rest = match mark.applier {
+    let rest = match applied_by.applier {
         Applier::Application => vec![
             commit(),
             instruction(
@@ -237,7 +238,7 @@ fn detach_instructions(
             ),
         ],
         Applier::Kustomization => vec![commit(), instruction("wait until Flux has applied that commit")],
-        Applier::HelmRelease => helm_release_instructions(desired, observed, mark),
+        Applier::HelmRelease => helm_release_instructions(desired, observed, applied_by),
     };
     [vec![(first.into(), vec![keep])], rest].concat()
 }
@@ -247,15 +248,15 @@ fn detach_instructions(
 fn helm_release_instructions(
     desired: &Desired,
     observed: &Observed,
-    mark: &Mark,
+    applied_by: &GitOpsResource,
 ) -> Vec<(Message, Vec<Command>)> {
     let release = observed.live.previous_helm_release();
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = parent_charts::describe_git_ops_commit(desired, observed, key);
     let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
-    let namespace = mark.namespace.as_ref().unwrap_or(&desired.names.namespace);
+    let namespace = applied_by.namespace.as_ref().unwrap_or(&desired.names.namespace);
     let suspend = Command::kubectl(["--namespace", namespace, "patch", "helmrelease"])
-        .arg(mark.name.as_deref().unwrap_or_default())
+        .arg(applied_by.name.as_deref().unwrap_or_default())
         .args(["--type=merge", "--patch", r#"{"spec":{"suspend":true}}"#]);
     let suspend_advice = "suspend the HelmRelease, so that Flux does not uninstall etcd when you delete \
          it. If the HelmRelease is defined in Git, suspend it there too";
@@ -286,7 +287,8 @@ fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: App
     objects.extend(references::of_pod(&set.body["spec"]["template"]["spec"]));
     let policies = live.previous_owner.found().and_then(|owner| owner.policies.as_ref());
     objects.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
-    let namespace = live.object(&desired.namespace.key).filter(|namespace| Mark::of(namespace).is_some());
+    let namespace =
+        live.object(&desired.namespace.key).filter(|namespace| GitOpsResource::of(namespace).is_some());
     objects.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));
     // Argo CD may treat the pods and PVCs as its own while the StatefulSet is being recreated.
     if applier == Applier::Application {
@@ -298,12 +300,12 @@ fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: App
 }
 
 /// Returns the commands that remove Argo CD's or Flux's tracking metadata from the StatefulSet.
-fn untrack_commands(desired: &Desired, set: &Object, mark: &Mark) -> Vec<Command> {
+fn untrack_commands(desired: &Desired, set: &Object, applied_by: &GitOpsResource) -> Vec<Command> {
     let kubectl = |verb: &str| {
         Command::kubectl(["--namespace", &desired.names.namespace, verb, "statefulset", &set.key.name])
     };
-    if mark.applier != Applier::Application {
-        let group = mark.applier.group();
+    if applied_by.applier != Applier::Application {
+        let group = applied_by.applier.group();
         return vec![kubectl("label").args([format!("{group}/name-"), format!("{group}/namespace-")])];
     }
     let patch = r#"{"metadata":{"managedFields":[{}]}}"#;

@@ -11,7 +11,7 @@ use crate::{
     },
     world::observed::{
         Lookup, Password,
-        journal::{Account, Made},
+        journal::{Account, AuthRecord},
     },
 };
 
@@ -41,7 +41,7 @@ pub(super) struct AuthComparison<'a> {
     /// The users and roles in the last run's stack file, if it is known.
     pub applied: Option<&'a Auth>,
     pub current: &'a Auth,
-    pub made: &'a Made,
+    pub recorded: &'a AuthRecord,
     pub delete: &'a BTreeSet<Named>,
     /// The users and roles that runs have deleted, and that a restore may have brought back.
     pub revived: &'a BTreeSet<Account>,
@@ -58,7 +58,7 @@ impl AuthComparison<'_> {
         passwords: &BTreeMap<String, Lookup<Password>>,
         changes: &mut Changes,
     ) -> Vec<(Subject, SubjectChanges)> {
-        let AuthComparison { wanted, current, made, .. } = self;
+        let AuthComparison { wanted, current, recorded, .. } = self;
         let mut all = Vec::new();
         let mut add = |of: Subject, verb: Option<Verb>, edits: SubjectChanges, changes: &mut Changes| {
             if verb.is_none() || !edits.details.is_empty() {
@@ -80,7 +80,8 @@ impl AuthComparison<'_> {
             );
         }
         for name in current.roles.keys().filter(|name| !wanted.roles.contains_key(*name)) {
-            let (verb, edits) = self.delete_or_keep(Account::Role(name.clone()), made.roles.contains(name));
+            let (verb, edits) =
+                self.delete_or_keep(Account::Role(name.clone()), recorded.roles.contains(name));
             add(Subject::Role(name.clone()), verb, edits, changes);
         }
         for (name, user) in &wanted.users {
@@ -90,7 +91,7 @@ impl AuthComparison<'_> {
         }
         for name in current.users.keys().filter(|name| !wanted.users.contains_key(*name)) {
             let (verb, edits) =
-                self.delete_or_keep(Account::User(name.clone()), made.users.contains_key(name));
+                self.delete_or_keep(Account::User(name.clone()), recorded.users.contains_key(name));
             add(Subject::User(name.clone()), verb, edits, changes);
         }
         all
@@ -109,7 +110,7 @@ impl AuthComparison<'_> {
                 (Named { kind: Kind::User, name: user.clone() }, Change::DeleteUser { user })
             }
         };
-        let stays_on = self.current.enabled && !self.made.enabled;
+        let stays_on = self.current.enabled && !self.recorded.enabled;
         let is_asked = self.delete.contains(&named);
         if (named.name == ROOT && stays_on) || !(is_ours || is_revived || is_asked) {
             let details = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
@@ -185,13 +186,13 @@ fn compare_role(
 fn compare_user(
     name: &str,
     wanted: &User,
-    AuthComparison { applied, current, made, distrusts_passwords, .. }: &AuthComparison<'_>,
+    AuthComparison { applied, current, recorded, distrusts_passwords, .. }: &AuthComparison<'_>,
     passwords: &BTreeMap<String, Lookup<Password>>,
     changes: &mut Changes,
 ) -> SubjectChanges {
     let user = || name.to_owned();
     let existing = current.users.get(name);
-    let recorded = made.users.get(name);
+    let recorded = recorded.users.get(name);
     let secret = wanted.password_secret.as_ref();
     let had_password = recorded.is_some_and(Option::is_some);
     let is_distrusted = *distrusts_passwords && (recorded.is_some() || existing.is_none());

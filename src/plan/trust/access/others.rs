@@ -14,7 +14,7 @@ use crate::{
     value::access::Auth,
     world::observed::{
         Journal,
-        journal::{Account, Made},
+        journal::{Account, AuthRecord},
     },
 };
 
@@ -33,12 +33,12 @@ impl Changes {
         &mut self,
         current: &Auth,
         wanted: &Auth,
-        made: &Made,
+        recorded: &AuthRecord,
         journal: Option<&Journal>,
     ) {
         let nothing = Journal::default();
         let journal = journal.unwrap_or(&nothing);
-        let others = &created_by_others(current, made) - &revived(journal);
+        let others = &created_by_others(current, recorded) - &revived(journal);
         let is_restoring = journal.unfinished_restore().is_some();
         let is_new = |account: &&Account| match &journal.accounts.kept {
             Some(kept) => !kept.contains(*account),
@@ -68,9 +68,9 @@ impl Changes {
     }
 }
 
-fn created_by_others(current: &Auth, made: &Made) -> BTreeSet<Account> {
-    let roles = current.roles.keys().filter(|name| !made.roles.contains(*name));
-    let users = current.users.keys().filter(|name| !made.users.contains_key(*name));
+fn created_by_others(current: &Auth, recorded: &AuthRecord) -> BTreeSet<Account> {
+    let roles = current.roles.keys().filter(|name| !recorded.roles.contains(*name));
+    let users = current.users.keys().filter(|name| !recorded.users.contains_key(*name));
     roles.cloned().map(Account::Role).chain(users.cloned().map(Account::User)).collect()
 }
 

@@ -7,7 +7,7 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, WarningCode, trust::bindings},
     value::access::{Auth, SecretVersion},
-    world::observed::{FailedRead, Live, Lookup, Password, journal::Made},
+    world::observed::{FailedRead, Live, Lookup, Password, journal::AuthRecord},
 };
 
 /// A placeholder UID for a password Secret that the plan has not created yet.
@@ -21,12 +21,12 @@ pub(super) fn passwords_with_placeholders(
     desired: &Desired,
     live: &Live,
     current: &Auth,
-    made: &Made,
+    recorded: &AuthRecord,
 ) -> BTreeMap<String, Lookup<Password>> {
     let mut all = live.passwords.clone();
     for user in &desired.stack.tls.users {
         let has_no_password =
-            !current.users.contains_key(&user.name) || made.users.get(&user.name) == Some(&None);
+            !current.users.contains_key(&user.name) || recorded.users.get(&user.name) == Some(&None);
         if let Some(name) = &user.generated
             && bindings::can_recover_password(desired, live, name)
                 .is_some_and(|is_recoverable| is_recoverable || has_no_password)

@@ -8,7 +8,7 @@ use crate::{
     desired::Desired,
     plan::{Intent, Warning, WarningCode, model::object_owner::released_stateful_set},
     value::access::ROOT,
-    world::observed::{Live, journal::Made},
+    world::observed::{Live, journal::AuthRecord},
 };
 
 /// Returns the users, roles and auth setting that the run records as its own, or `None` unless it adopts a released
@@ -16,7 +16,7 @@ use crate::{
 ///
 /// A user with a password is left out. Its password is unknown, so the plan recreates the user, which records it. A
 /// cluster that came from another tool is left out too, because the file may list users that the cluster came with.
-pub(super) fn accounts_to_adopt(desired: &Desired, live: &Live, intent: &Intent) -> Option<Made> {
+pub(super) fn accounts_to_adopt(desired: &Desired, live: &Live, intent: &Intent) -> Option<AuthRecord> {
     let set = released_stateful_set(desired, live)?;
     let is_requested = intent.adopt.iter().any(|named| named.is(&set.key));
     let has_record = live.journal.found().is_some_and(|journal| journal.run.is_some());
@@ -25,11 +25,11 @@ pub(super) fn accounts_to_adopt(desired: &Desired, live: &Live, intent: &Intent)
     }
     let wanted = with_root_user_and_role(desired.stack.auth.clone()?);
     let users = wanted.users.into_iter().filter(|(_, user)| user.password_secret.is_none());
-    Some(Made {
+    Some(AuthRecord {
         enabled: wanted.enabled,
         roles: wanted.roles.into_keys().collect(),
         users: users.map(|(name, _)| (name, None)).collect(),
-        ..Made::default()
+        ..AuthRecord::default()
     })
 }
 

@@ -8,7 +8,7 @@ use crate::{
         access::{Auth, Change},
         certificate::Side,
     },
-    world::observed::{Journal, Observed, Pod, journal::Made},
+    world::observed::{Journal, Observed, Pod, journal::AuthRecord},
 };
 
 impl Changes {
@@ -22,7 +22,7 @@ impl Changes {
         &mut self,
         wanted: &Auth,
         current: &Auth,
-        made: &Made,
+        recorded: &AuthRecord,
         journal: Option<&Journal>,
         is_serving: bool,
     ) -> Option<Step> {
@@ -34,7 +34,7 @@ impl Changes {
                 }
                 return Some(self.plan_enabling_auth(is_serving));
             }
-            (true, false) if made.enabled => self.plan_disabling_auth(),
+            (true, false) if recorded.enabled => self.plan_disabling_auth(),
             (true, false) => self.show_auth_change(None, "enabled by others: it stays enabled"),
             (true, true) | (false, false) => {}
         }

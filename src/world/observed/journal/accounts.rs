@@ -1,6 +1,6 @@
 //! What runs remember about the etcd users and roles that the stack file does not list.
 //!
-//! Unlike [`Made`](super::Made), this record belongs to the stack rather than to one cluster, because it is
+//! Unlike [`AuthRecord`](super::AuthRecord), this record belongs to the stack rather than to one cluster, because it is
 //! compared with the data that a restore brings in.
 
 use std::collections::BTreeSet;

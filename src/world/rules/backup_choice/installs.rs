@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use crate::value::{install::InstallMark, member::Id};
 
 /// A snapshot or a timeline, with the marks of the installs that saved it.
-pub(super) struct Saved<'a> {
+pub(super) struct MarkedBackup<'a> {
     pub cluster_id: Id,
     /// When a snapshot was saved. `None` for a timeline, which a later install may have continued.
     pub snapshot_time: Option<Timestamp>,
@@ -29,12 +29,12 @@ struct SnapshotSpan {
 }
 
 /// Returns the lines that each backup belongs to. An unmarked backup belongs to none, and so rules nothing out.
-pub(super) fn install_lines_per_backup<'a>(backups: &[Saved<'a>]) -> Vec<BTreeSet<&'a str>> {
+pub(super) fn install_lines_per_backup<'a>(backups: &[MarkedBackup<'a>]) -> Vec<BTreeSet<&'a str>> {
     let random = backups.iter().filter(|backup| backup.marks.iter().any(|mark| mark.has_random_cluster_id));
     let random_ids: BTreeSet<Id> = random.map(|backup| backup.cluster_id).collect();
     let lines_by_random_id: BTreeMap<Id, _> =
         random_ids.into_iter().map(|cluster| (cluster, join_successors(spans(backups, cluster)))).collect();
-    let lines_of = |backup: &Saved<'a>| {
+    let lines_of = |backup: &MarkedBackup<'a>| {
         let installs = backup.marks.iter().map(|mark| mark.install.as_str());
         match lines_by_random_id.get(&backup.cluster_id) {
             Some(lines) => installs.filter_map(|install| lines.get(install).copied()).collect(),
@@ -45,7 +45,7 @@ pub(super) fn install_lines_per_backup<'a>(backups: &[Saved<'a>]) -> Vec<BTreeSe
 }
 
 /// Returns the span of each install that has saved a snapshot of this cluster.
-fn spans<'a>(backups: &[Saved<'a>], cluster: Id) -> BTreeMap<&'a str, SnapshotSpan> {
+fn spans<'a>(backups: &[MarkedBackup<'a>], cluster: Id) -> BTreeMap<&'a str, SnapshotSpan> {
     let mut spans = BTreeMap::new();
     for backup in backups.iter().filter(|backup| backup.cluster_id == cluster) {
         let Some(time) = backup.snapshot_time else { continue };

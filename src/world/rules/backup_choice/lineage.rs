@@ -31,7 +31,7 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::installs::{Saved, install_lines_per_backup};
+use super::installs::{MarkedBackup, install_lines_per_backup};
 use crate::{
     value::{install::InstallMark, member::Id, snapshot_name},
     world::observed::{
@@ -281,12 +281,12 @@ impl<'a> Lineage<'a> {
     }
 
     fn assign_install_lines(&mut self, marks: &'a BTreeMap<String, Vec<InstallMark>>) {
-        let saved = self.copies.iter().map(|copy| Saved {
+        let backups = self.copies.iter().map(|copy| MarkedBackup {
             cluster_id: copy.cluster_id,
             snapshot_time: copy.timeline.is_none().then_some(copy.end.time),
             marks: marks.get(copy.name).map_or(&[], Vec::as_slice),
         });
-        let lines = install_lines_per_backup(&Vec::from_iter(saved));
+        let lines = install_lines_per_backup(&Vec::from_iter(backups));
         for (copy, lines) in self.copies.iter_mut().zip(lines) {
             copy.install_lines = lines;
         }

@@ -10,7 +10,7 @@
 //! of its own and is not offered. At 1,000,000,503 it would have three writes and would be offered too, unless the
 //! stack's journal records production's cluster ID.
 
-use super::{JUMP, Judge, Lineage, lineage::TIMELINE_GRACE_PERIOD};
+use super::{BackupAssessment, JUMP, Lineage, lineage::TIMELINE_GRACE_PERIOD};
 use crate::{
     value::member::Id,
     world::observed::{EMPTY_REVISION, ancestry::Choice},
@@ -45,17 +45,17 @@ pub fn was_rehearsal(lineage: &Lineage<'_>, choice: &Choice) -> bool {
 ///
 /// If the restored snapshot is pruned or unknown, we cannot compare it with the candidates. We then check every
 /// non-empty history outside the rehearsal's cluster: its latest backup must still be a candidate.
-pub fn restored_data_is_still_offered(judge: &Judge<'_>, rehearsal: &Choice) -> bool {
-    let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != rehearsal.cluster_id);
-    let Some((source, point)) = rehearsal.source.as_ref().and_then(|path| judge.locate(path)) else {
-        let heads = judge
+pub fn restored_data_is_still_offered(assessment: &BackupAssessment<'_>, rehearsal: &Choice) -> bool {
+    let mut others = assessment.choices.iter().filter(|backup| backup.cluster_id != rehearsal.cluster_id);
+    let Some((source, point)) = rehearsal.source.as_ref().and_then(|path| assessment.locate(path)) else {
+        let heads = assessment
             .heads(|_, backup| backup.cluster_id != rehearsal.cluster_id && backup.revision > EMPTY_REVISION);
-        return heads.iter().all(|backup| judge.choices.contains(backup));
+        return heads.iter().all(|backup| assessment.choices.contains(backup));
     };
     others.any(|backup| {
-        judge
+        assessment
             .locate(&backup.path)
-            .is_some_and(|(index, _)| judge.lineage.have_same_data_at(index, source, point.revision))
+            .is_some_and(|(index, _)| assessment.lineage.have_same_data_at(index, source, point.revision))
     })
 }
 
@@ -63,15 +63,23 @@ pub fn restored_data_is_still_offered(judge: &Judge<'_>, rehearsal: &Choice) -> 
 ///
 /// `recorded` is the cluster ID in the stack's journal. If that cluster kept running through the rehearsal, all of
 /// the rehearsal's backups are returned, because none of their writes came from this stack's clients.
-pub fn ignorable_backups(judge: &Judge<'_>, rehearsal: &Choice, recorded: Option<Id>) -> Vec<usize> {
+pub fn ignorable_backups(
+    assessment: &BackupAssessment<'_>,
+    rehearsal: &Choice,
+    recorded: Option<Id>,
+) -> Vec<usize> {
     let ran_in_another_stack =
-        clusters_that_kept_running(&judge.lineage, rehearsal).any(|id| Some(id) == recorded);
-    let source = rehearsal.source.as_ref().and_then(|path| Some(judge.locate(path)?.1));
+        clusters_that_kept_running(&assessment.lineage, rehearsal).any(|id| Some(id) == recorded);
+    let source = rehearsal.source.as_ref().and_then(|path| Some(assessment.locate(path)?.1));
     // A restore adds a multiple of `JUMP` to the revision, and each write adds one.
     let has_no_writes =
         |revision: i64| source.as_ref().is_some_and(|point| (revision - point.revision) % JUMP == 0);
-    let rehearsal_copies =
-        judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == rehearsal.cluster_id);
+    let rehearsal_copies = assessment
+        .lineage
+        .copies
+        .iter()
+        .enumerate()
+        .filter(|(_, copy)| copy.cluster_id == rehearsal.cluster_id);
     rehearsal_copies
         .filter(|(_, copy)| ran_in_another_stack || has_no_writes(copy.end.revision))
         .map(|(index, _)| index)

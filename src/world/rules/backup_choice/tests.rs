@@ -114,15 +114,15 @@ fn restored_snapshot_counts_as_included_only_in_the_cluster_restored_from_it() {
     let saved = snapshot("a.db", 100, 0);
     let mut all = backups(std::slice::from_ref(&saved), &[]);
     all.ancestry.choice = Some(choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]));
-    let judge = Judge::of(&all);
-    assert!(judge.candidates_ahead_of(Id(2), JUMP + 100).is_empty());
-    assert_eq!(judge.candidates_ahead_of(Id(3), JUMP + 100), [&saved]);
+    let assessment = BackupAssessment::of(&all);
+    assert!(assessment.candidates_ahead_of(Id(2), JUMP + 100).is_empty());
+    assert_eq!(assessment.candidates_ahead_of(Id(3), JUMP + 100), [&saved]);
 }
 
 #[test]
 fn duplicate_backup_name_resolves_to_the_higher_revision() {
     let all = backups(&[snapshot("here/a.db", 200, 10), snapshot("there/a.db", 100, 0)], &[]);
-    assert_eq!(Judge::of(&all).locate("a.db").map(|(_, backup)| backup.revision), Some(200));
+    assert_eq!(BackupAssessment::of(&all).locate("a.db").map(|(_, backup)| backup.revision), Some(200));
 }
 
 #[test]
@@ -130,7 +130,10 @@ fn restoring_a_snapshot_abandons_other_snapshots_but_keeping_volumes_does_not() 
     let all = backups(&[snapshot("a.db", 100, 0)], &[]);
     let left = |source| {
         Vec::from_iter(
-            Judge::of(&all).fill_in_abandoned_backups(choice(1, 150, source, &[])).left.into_keys(),
+            BackupAssessment::of(&all)
+                .fill_in_abandoned_backups(choice(1, 150, source, &[]))
+                .left
+                .into_keys(),
         )
     };
     assert_eq!(left(Some("old.db")), ["a"]);

@@ -82,7 +82,7 @@ fn member_that_cannot_dial_adopted_plaintext_peers_is_cut_off() {
 
 #[test]
 fn broken_connections_reduce_fault_tolerance_only_if_they_can_prevent_an_election() {
-    let failure = |ends: [&str; 2]| Gap {
+    let failure = |ends: [&str; 2]| PeerFailure {
         is_one_way: false,
         ends: ends.map(str::to_owned),
         is_confirmed: true,

@@ -2,10 +2,10 @@
 //! data with them.
 
 use etcdctl_stack::{
-    plan::{Allowances, Ending, Outcome, Plan, Which, needed},
+    plan::{Allowances, CheckOutcome, Ending, Plan, Which, needed},
     world::observed::{
         Lookup, ResolvedIntent, Volume,
-        journal::{Restored, Source},
+        journal::{RestoreSource, Restored},
     },
 };
 use serde_json::json;
@@ -50,8 +50,11 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
         world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
     };
     let rebuild = |world: &mut World| {
-        let restore =
-            Some(Restored { source: Source::Rebuild, instead_of: Some("data".into()), old_version: None });
+        let restore = Some(Restored {
+            source: RestoreSource::Rebuild,
+            instead_of: Some("data".into()),
+            old_version: None,
+        });
         world.journal().run = Some(run(ResolvedIntent { restore, ..ResolvedIntent::default() }, None));
     };
     let table: [(&str, Change); 5] = [
@@ -142,7 +145,9 @@ fn unreadable_volumes_count_as_local_under_an_autoscaler() {
     let mut world = World::wanting(&format!("{AUTOSCALER}{HIBERNATE}"));
     world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
     let plan = world.plan();
-    assert!(plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == Outcome::Unchecked));
+    assert!(
+        plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == CheckOutcome::Unchecked)
+    );
     assert!(says_how_to_keep_nodes(&plan), "{:?}", plan.warnings);
     assert_eq!(needed(&plan).at_risk, PVCS);
 }

@@ -1,7 +1,7 @@
 //! Adopting a cluster that is part of a larger Helm release, or that Argo CD or Flux manages.
 
 use etcdctl_stack::{
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     world::{
         observed::{GitOps, HelmRelease, Lookup, PartOfRelease, PreviousOwner},
         recording::Recording,
@@ -110,7 +110,7 @@ fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
 #[test]
 fn format_1_3_plan_and_recording_of_a_subchart_adoption_remain_readable() {
     assert!(
-        Saved::read(include_str!("../../../fixtures/saved/1.3.json"))
+        PlanFile::read(include_str!("../../../fixtures/saved/1.3.json"))
             .unwrap()
             .text()
             .contains("take_out_of_release")

@@ -13,7 +13,7 @@ use crate::{
         reviews::Reviews,
         terminal::{consent, output::Output},
     },
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     plan::Plan,
     value::message::message,
 };
@@ -26,7 +26,7 @@ pub struct Approver<'a> {
     /// The client that looks up approvals for `--approved`. It is created for the first stack that has changes.
     reviews: Option<Reviews>,
     /// The plans to mark as applied in the pull request if their runs succeed.
-    reviewed: Vec<Saved>,
+    reviewed: Vec<PlanFile>,
 }
 
 impl<'a> Approver<'a> {

@@ -15,7 +15,7 @@ use crate::{
         terminal::output::Output,
     },
     engine::stack_file::{StackFile, may_have_wave},
-    output::plan_file::Saved,
+    output::plan_file::PlanFile,
     review::comment::Followed,
     stack::parse_stored,
 };
@@ -204,21 +204,21 @@ pub fn load_sorted_by_wave(
 }
 
 /// Builds a `Stack` from a saved plan. If the plan is invalid, the child process reports the error later.
-fn stack_from_saved_plan(found: Found, saved: Option<Saved>) -> Stack {
-    let made = saved.as_ref().and_then(Saved::made);
-    let loaded = saved.as_ref().zip(made).and_then(|(Saved { file, .. }, made)| {
+fn stack_from_saved_plan(found: Found, saved: Option<PlanFile>) -> Stack {
+    let stored = saved.as_ref().and_then(PlanFile::stored_plan);
+    let loaded = saved.as_ref().zip(stored).and_then(|(PlanFile { file, .. }, stored)| {
         Some(StackFile {
             file: file.clone(),
-            text: made.stack.clone(),
-            checked: parse_stored(file, &made.stack).ok()?,
+            text: stored.stack.clone(),
+            checked: parse_stored(file, &stored.stack).ok()?,
         })
     });
     // If planning failed, for example because the cluster was unreachable, take the wave and context from the stack
     // file on disk.
     let loaded = loaded.or_else(|| StackFile::try_load(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
-        has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
-        ends_stack: made.is_some_and(|made| made.intent.end.is_some()),
+        has_work: stored.is_none_or(|stored| plan::has_work(&stored.plan, stored.unfinished.as_ref())),
+        ends_stack: stored.is_some_and(|stored| stored.intent.end.is_some()),
         file: saved.as_ref().map(|saved| saved.file.clone()),
     };
     Stack::new(Entry { found, loaded: loaded.ok_or_else(Vec::new) }, Some(saved))

@@ -20,7 +20,7 @@ const SETTINGS_POINTER: &str = "/user/auth-provider/config";
 const KUBECTL_LOCK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The kubeconfig file that defines a user, locked so that no other run refreshes a token in it.
-pub struct Saved {
+pub struct LockedKubeconfig {
     path: PathBuf,
     /// The lock file that kubectl creates while editing. kubectl derives its path without resolving symlinks.
     kubectl_lock: PathBuf,
@@ -29,20 +29,26 @@ pub struct Saved {
     _lock: Option<File>,
 }
 
-impl Saved {
+impl LockedKubeconfig {
     /// Finds the first file with OIDC settings for `user`, and waits for its lock.
     pub async fn lock(files: &[PathBuf], user: &str) -> Option<Self> {
         let candidate = |path: &PathBuf| {
             let kubectl_lock = path.with_added_extension("lock");
-            Some(Saved { path: fs::canonicalize(path).ok()?, kubectl_lock, user: user.into(), _lock: None })
+            Some(LockedKubeconfig {
+                path: fs::canonicalize(path).ok()?,
+                kubectl_lock,
+                user: user.into(),
+                _lock: None,
+            })
         };
-        let saved = files.iter().filter_map(candidate).find(|saved| saved.settings().is_some())?;
-        let directory = File::open(saved.path.parent()?).ok();
+        let kubeconfig =
+            files.iter().filter_map(candidate).find(|kubeconfig| kubeconfig.settings().is_some())?;
+        let directory = File::open(kubeconfig.path.parent()?).ok();
         // If the file system does not support locks, continue without one.
         while let Some(Err(TryLockError::WouldBlock)) = directory.as_ref().map(File::try_lock) {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        Some(Saved { _lock: directory, ..saved })
+        Some(LockedKubeconfig { _lock: directory, ..kubeconfig })
     }
 
     /// Reads the user's current settings from the file.
