@@ -18,7 +18,6 @@
 //!
 //! This module never writes to etcd. In Kubernetes, it only creates and deletes its own pods.
 
-pub(crate) mod asked;
 pub mod bucket;
 mod by_pod;
 mod changes;
@@ -31,6 +30,7 @@ pub(crate) mod in_pod;
 pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
+pub(crate) mod restore_arg;
 mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;

@@ -144,7 +144,7 @@ pub struct Desired {
     pub waiting: Vec<NewDefault>,
     /// In a multi-version upgrade, the versions that come after `stack.version`. The last is the version in the
     /// stack file.
-    pub onward: Vec<crate::value::version::Version>,
+    pub later_versions: Vec<crate::value::version::Version>,
     /// Whether peer TLS is off in `stack` only until an adoption has restarted the members with self-signed
     /// certificates. The stack file asks for mutual TLS.
     pub postpones_peer_tls: bool,
@@ -205,7 +205,7 @@ pub fn desired(stack: &Stack) -> Desired {
         stack: stack.clone(),
         names,
         waiting: Vec::new(),
-        onward: Vec::new(),
+        later_versions: Vec::new(),
         postpones_peer_tls: false,
     };
     expiry::add_alert(&mut desired);

@@ -14,13 +14,13 @@ mod defragmentations;
 mod failed_reads;
 pub mod guard;
 mod history;
+mod last_apply;
 pub mod metrics;
 mod mismatch;
 pub mod path;
 pub(crate) mod probe;
 mod reasons;
 mod restarts;
-mod since;
 pub mod status;
 mod unfinished;
 pub mod waves;
@@ -29,9 +29,9 @@ pub use crate::world::observed::audit::{Audit, ChangedNames, NameList};
 pub use action::describe;
 pub use history::{Ended, Entry, History, history};
 pub(crate) use history::{changed_names, describe_recent_repairs};
+pub use last_apply::{LastApply, last_apply};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{format_failed_reads, reasons};
-pub use since::{LastApply, last_apply};
 pub use unfinished::{Unfinished, requested, short_name, unfinished};
 
 /// The code of the warning that a run has rolled back its change to the pod template.

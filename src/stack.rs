@@ -5,7 +5,6 @@
 
 mod advertised;
 mod backup;
-mod broken;
 mod changed_keys;
 mod check;
 mod draft;
@@ -16,14 +15,13 @@ pub(crate) mod helm;
 mod import;
 mod invisible;
 mod kubernetes;
-mod log;
+mod larger_settings;
 mod mask;
 mod memory;
 mod merged;
 mod model;
 mod places;
 pub(crate) mod production;
-mod raising;
 mod rolled_back;
 mod route;
 mod runaway;
@@ -31,6 +29,8 @@ mod schema;
 mod shared;
 mod source;
 mod syntax;
+mod syntax_errors;
+mod wal;
 mod walk;
 mod yaml;
 
@@ -48,12 +48,12 @@ pub use import::from_values::{
     CHARTS, Chart, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
 };
 pub use import::starter::starter;
-pub(crate) use log::USUAL_SNAPSHOT_COUNT;
 pub use model::*;
 pub use places::{Place, Places, Position};
 pub(crate) use rolled_back::with_volumes_of;
 pub use schema::schema;
 pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
+pub(crate) use wal::USUAL_SNAPSHOT_COUNT;
 
 /// The default repository of the etcd image.
 pub(crate) const DEFAULT_REPOSITORY: &str = "registry.k8s.io/etcd";

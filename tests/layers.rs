@@ -72,13 +72,13 @@ const GROUPS: &[(&str, &[&str])] = &[
     (
         "backup",
         &[
-            "asked",
             "bucket",
             "detour",
             "image",
             "in_pod",
             "keys",
             "log",
+            "restore_arg",
             "snapshot",
             "store",
             "this_install",
@@ -131,7 +131,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "tunnel",
         ],
     ),
-    ("asked", &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "store"]),
+    ("restore_arg", &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "store"]),
     ("image", &["desired"]),
     (
         "in_pod",

@@ -17,6 +17,7 @@
 //! upkeep.rs     verifies and prunes the log
 //! ```
 
+mod ambiguous_revision;
 pub mod build;
 pub mod catalog;
 mod compare;
@@ -26,7 +27,6 @@ pub mod needed;
 pub mod notes;
 pub mod recipe;
 pub mod retention;
-mod rivals;
 pub mod segment;
 pub mod timeline;
 pub mod upkeep;

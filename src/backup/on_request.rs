@@ -84,7 +84,7 @@ impl<'a> Work<'a> {
         }
         let mut snapshot_dir = snapshot_dir.ok_or(store::Error::NoSnapshotDir)?.to_owned();
         if !self.source.desired.stack.may_keep_plain_snapshot(route) {
-            snapshot_dir = scratch::within(&snapshot_dir).map_err(Error::Snapshot)?;
+            snapshot_dir = scratch::directory_in(&snapshot_dir).map_err(Error::Snapshot)?;
         }
         Ok(Taken::Here(self.source.save(observed, &snapshot_dir, self.clock.now()).await?))
     }

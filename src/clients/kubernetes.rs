@@ -55,7 +55,7 @@ mod response_cache;
 mod restore_template;
 mod secret;
 mod session;
-mod spares;
+mod spare_connections;
 mod started;
 mod storage_classes;
 mod their_cluster;
@@ -92,7 +92,7 @@ pub struct Cluster {
 pub struct Reader {
     http: Http,
     context: String,
-    is_beside_pods: bool,
+    has_direct_pod_access: bool,
 }
 
 /// A client that can modify objects.
@@ -133,7 +133,7 @@ impl Cluster {
 
     /// Returns a reader.
     pub fn reader(&self) -> Reader {
-        Reader { http: self.http.clone(), context: self.context.clone(), is_beside_pods: false }
+        Reader { http: self.http.clone(), context: self.context.clone(), has_direct_pod_access: false }
     }
 
     /// Returns a writer.
@@ -145,16 +145,16 @@ impl Cluster {
 impl Reader {
     /// Declares that this process runs in a pod, so it can reach other pods without port-forwards.
     pub(crate) fn with_direct_pod_access(self) -> Self {
-        Reader { is_beside_pods: true, ..self }
+        Reader { has_direct_pod_access: true, ..self }
     }
 
     pub(crate) fn has_direct_pod_access(&self) -> bool {
-        self.is_beside_pods
+        self.has_direct_pod_access
     }
 
     /// Opens connections in advance for `count` expected port-forwards.
     pub(crate) fn preconnect_for_forwards(&self, count: usize) {
-        if !self.is_beside_pods {
+        if !self.has_direct_pod_access {
             self.http.session.preconnect_for_upgrades(count);
         }
     }

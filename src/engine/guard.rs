@@ -30,15 +30,15 @@ use crate::{
 };
 
 mod bucket;
+mod notices;
 mod pace;
 mod repair;
 mod round;
-mod telling;
 
 use bucket::BucketTest;
+use notices::Published;
 use pace::Pace;
 pub use repair::{Ended, carry_out};
-use telling::Published;
 
 /// How often to poll the members' status between rounds.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);

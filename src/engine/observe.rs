@@ -2,13 +2,13 @@
 //!
 //! `plan::reads` decides which data each caller needs, and `survey` fetches it.
 
-mod beside;
 mod defragmentations;
+mod from_guard;
 mod guard;
 mod members;
 mod metrics;
 mod planning;
-mod setbacks;
+mod pod_failures;
 mod snapshots;
 mod streamer;
 mod survey;
@@ -29,7 +29,7 @@ use crate::{
     world::observed::{Members, Observed},
 };
 
-pub(crate) use beside::{Pulse, observe_for_guard};
+pub(crate) use from_guard::{Pulse, observe_for_guard};
 pub use planning::{Gathered, Purpose, gather};
 pub(crate) use planning::{gather_with_kept_defaults, observe_adjusted};
 pub use snapshots::Backups;

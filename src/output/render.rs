@@ -69,7 +69,7 @@ pub(crate) mod volatile;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
 pub use event::{cluster_down, event, report};
-pub use flags::asked;
+pub use flags::intent_flags;
 pub use history::history;
 pub use html::{clusters as clusters_html, plans as plans_html};
 pub use json::{json, json_without_plan, schema};

@@ -284,8 +284,8 @@ fn needs_lasting_snapshot(plan: &Draft, desired: &Desired, observed: &Observed) 
     if let Members::Read(etcd_state) = &observed.members {
         versions.extend(etcd_state.versions());
     }
-    let has_other_version =
-        !desired.onward.is_empty() || versions.iter().any(|version| *version != desired.stack.version);
+    let has_other_version = !desired.later_versions.is_empty()
+        || versions.iter().any(|version| *version != desired.stack.version);
     !plan.needs().data_loss.is_empty() || (has_other_version && plan.resolved_intent.end.is_none())
 }
 

@@ -42,19 +42,19 @@ use crate::{
     },
 };
 
+mod inactive;
 mod limits;
 mod notice;
 mod proofs;
-mod standing;
 mod vetting;
 mod waits;
 
+pub use inactive::Inactive;
 use limits::Limited;
 pub(crate) use notice::describe_obstacle;
 pub use notice::{Notice, Reason};
 use proofs::NeededRepair;
 pub(crate) use proofs::scaled_during;
-pub use standing::Inactive;
 pub use waits::Waits;
 
 /// The guard's decision after one observation.
@@ -105,7 +105,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     let no_journal = Journal::default();
     let journal = observed.live.journal.found().unwrap_or(&no_journal);
     let context = GuardContext { desired, observed, roster, journal, now };
-    if let Some((why, message)) = standing::inactive_reason(context) {
+    if let Some((why, message)) = inactive::inactive_reason(context) {
         decision.inactive = Some(why);
         decision.notices.extend(message.map(Notice::stood_down));
         // A user's run can look like a fault, so reset the waits. Only a paused guard continues to collect and

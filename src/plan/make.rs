@@ -44,20 +44,20 @@ use crate::{
     },
 };
 
+mod abandoning;
 mod changing;
 mod correcting;
 mod earlier_snapshot;
 mod emptied_nodes;
-mod giving_up;
-mod onward;
+mod later_versions;
+mod recreating_cluster;
 mod repairing;
 mod request;
 mod restoring;
 mod revoking;
-mod starting_over;
 
+use recreating_cluster::Recovery;
 use request::Request;
-use starting_over::Recovery;
 
 /// A draft, with the inputs of its digest that the draft itself does not have.
 pub(super) struct Drafted<'a> {
@@ -104,7 +104,7 @@ fn check(plan: &mut Draft, desired: &Desired, observed: &Observed, intent: &Inte
     open_ports::check(plan, desired, &observed.live);
     served::check(plan, desired, observed, intent);
     vanished::check(plan, desired, &observed.live);
-    giving_up::add_warnings(plan, desired, observed, intent);
+    abandoning::add_warnings(plan, desired, observed, intent);
     retention::check(plan, desired, &observed.live, now);
     encryption::check_removal(plan, desired, &observed.live, intent);
     encryption::check_private_keys(plan, desired, &observed.live, intent);
@@ -146,7 +146,7 @@ fn plan_for_intent(
         blocked.extend(data_place::check_location_unchanged(desired, live));
     }
     blocked.extend(Misdirected::find(desired, observed).map(Misdirected::into_blocked));
-    blocked.extend(giving_up::blocking_reason(desired, observed, intent));
+    blocked.extend(abandoning::blocking_reason(desired, observed, intent));
     if !blocked.is_empty() {
         return end_of_stack::plan_blocked_by(desired, observed, intent, blocked, now);
     }
@@ -161,9 +161,9 @@ fn plan_for_intent(
         }
         return plan;
     }
-    match starting_over::requested_recovery(desired, observed, intent, now) {
+    match recreating_cluster::requested_recovery(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => {
-            return starting_over::plan(desired, observed, intent, source, now);
+            return recreating_cluster::plan(desired, observed, intent, source, now);
         }
         Some(Recovery::Begun) => {
             return plan_for_intent(

@@ -41,8 +41,8 @@ use crate::{
 
 mod adopting;
 mod adopting_cluster;
-mod dating;
 pub mod end_of_stack;
+mod expiry_alert;
 mod labelling;
 mod pruning;
 mod recreating;
@@ -101,7 +101,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(access.takes.iter().cloned());
     add_streamer_step(inputs, &mut steps);
     steps.extend(deferred_backup_step(inputs));
-    steps.extend(dating::after(inputs, &steps));
+    steps.extend(expiry_alert::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
     upgrade.add_preparation(&mut steps, &inputs.desired.names.stateful_set());
     update_expected_objects(&mut steps);
@@ -226,7 +226,7 @@ fn apply_objects_step(
         let made_by_moves = [names.stateful_set(), names.bootstrap()].contains(key)
             || *key == names.client_service() && is_client_service_deferred(inputs);
         adopting::must_wait_for_bootstrap(inputs, key)
-            || dating::certificate_expiry_rule(inputs).is_some_and(|rule| rule.key == *key)
+            || expiry_alert::certificate_expiry_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
             || *key == names.backup() && is_backup_deferred(inputs)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 
 use super::{
     Action, Blocked, Check, CheckOutcome, Code, Draft, Fact, RestartReason, Step, Wait, Warning, WarningCode,
-    model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::fit,
+    model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::mismatch,
 };
 use crate::{
     desired::{Desired, Names, ORDINALS},
@@ -329,7 +329,7 @@ fn shared_evidence<'a>(
         evidence.admission = dry_run;
     }
     if !is_blocked_by(plan, Code::ExistingCertificate) {
-        evidence.trust_mismatch = fit::find_trust_mismatch(desired, observed);
+        evidence.trust_mismatch = mismatch::find_trust_mismatch(desired, observed);
         let reissued = secrets_issued_by(plan);
         for key in Side::BOTH.map(|side| desired.names.mounted(side)) {
             // Skip a Secret that the plan overwrites anyway, or that we failed to read.

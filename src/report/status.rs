@@ -34,7 +34,9 @@ use crate::{
 mod advice;
 mod alarms;
 mod attention;
+mod client_path;
 mod clients;
+mod cluster_stages;
 mod differences;
 mod disk_waits;
 mod disks;
@@ -50,8 +52,6 @@ mod schedule;
 mod slowness;
 mod streamer;
 mod trust;
-mod way_in;
-mod within;
 mod zones;
 
 pub(crate) use crate::world::observed::Clue;
@@ -285,16 +285,16 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);
     let tls = trust::failures(desired, observed, &roster, &outlived, now);
-    let mut path = way_in::check_client_path(desired, live, &roster, drift.as_ref(), tls, now);
+    let mut path = client_path::check_client_path(desired, live, &roster, drift.as_ref(), tls, now);
     let mut problems = health::cluster_wide_problems(desired, observed, &roster, &members, healthy_voters);
     problems.extend(plan::revocation::describe_altered_list(desired, live));
-    problems.extend(within::no_leader_failure(&roster, now).map(|failure| failure.problem));
+    problems.extend(cluster_stages::no_leader_failure(&roster, now).map(|failure| failure.problem));
     problems.extend(connection_failures.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     // During an unfinished restore, the new cluster can be running before its ID is recorded.
     let expected_cluster = if is_unfinished { None } else { recorded };
-    let other_cluster = within::wrong_cluster_id_failure(&roster, expected_cluster, now);
+    let other_cluster = cluster_stages::wrong_cluster_id_failure(&roster, expected_cluster, now);
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
     problems.extend(health::describe_unexplained_pvcs(desired, observed));
     let has_fault = !problems.is_empty() || !alarms.is_empty();
@@ -302,7 +302,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     if matches!(state, State::Absent | State::Hibernating) {
         path.retain(Checked::has_failed);
     } else if !members.is_empty() {
-        path.extend(within::check_cluster_stages(&roster, &members, other_cluster, healthy_voters, now));
+        path.extend(cluster_stages::check_cluster_stages(
+            &roster,
+            &members,
+            other_cluster,
+            healthy_voters,
+            now,
+        ));
     }
     let has_failed = path.iter().any(Checked::has_failed);
     let changed =

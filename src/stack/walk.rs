@@ -11,7 +11,6 @@ use toml::{
 };
 
 use super::{
-    broken::{BOOLEAN_HELP, MalformedFile, SyntaxError},
     file::RawStackFile,
     finding::{Finder, Finding},
     invisible,
@@ -20,6 +19,7 @@ use super::{
     runaway::{find_runaways, without_runaways},
     schema::{SCHEMA, resolve_ref},
     source::NamedText,
+    syntax_errors::{BOOLEAN_HELP, MalformedFile, SyntaxError},
 };
 use crate::value::{limit, version::Version};
 

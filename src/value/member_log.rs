@@ -180,7 +180,7 @@ pub(crate) fn ranked_warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Lin
 
 /// Returns the lines that best explain a member's state: its warnings, and its last line even at info level. If the
 /// process hangs, the last line shows what it was about to do.
-pub fn telling(lines: &[Line]) -> Vec<Line> {
+pub fn most_relevant_lines(lines: &[Line]) -> Vec<Line> {
     let last = lines.last().filter(|last| last.weight == Weight::Information);
     last.cloned().into_iter().chain(ranked_warnings(lines.iter())).collect()
 }
@@ -200,7 +200,7 @@ mod tests {
     }
 
     fn selected_lines(entries: &[(u32, Value)]) -> Vec<String> {
-        telling(&parse_entries(entries)).iter().map(ToString::to_string).collect()
+        most_relevant_lines(&parse_entries(entries)).iter().map(ToString::to_string).collect()
     }
 
     fn warning(message: &str, error: &str) -> Value {

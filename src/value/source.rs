@@ -47,12 +47,12 @@ pub struct SourceState {
     pub is_unverified: bool,
     /// The source's settings that clients may rely on. Plans stop reading them once the move has blocked writes to the
     /// source.
-    pub habits: Option<Habits>,
+    pub settings: Option<SourceSettings>,
 }
 
 /// Settings of the source that clients may rely on, and that may differ in the stack. `None` means unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Habits {
+pub struct SourceSettings {
     /// The weakest transport security with which this tool could connect.
     pub shows: Shows,
     /// The CAs in `ETCDCTL_CACERT`, by the SHA-256 of their keys.

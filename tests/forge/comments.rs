@@ -178,7 +178,7 @@ fn comment_dry_run_prints_the_request_without_sending_it() {
     assert_eq!(lines.next(), Some(url.as_str()));
     let body: Value = serde_json::from_str(lines.next().expect("a body")).expect("JSON");
     assert_eq!(body["body"], text(&saved("orders.toml", 100), HEAD));
-    assert_eq!(server.board().asked.len(), 0);
+    assert_eq!(server.board().requests.len(), 0);
 }
 
 #[test]

@@ -197,7 +197,11 @@ fn github_token_is_never_printed_or_sent_in_a_request_path_or_body() {
     let (_, out, said) = ran(github(&server, here.path(), "ghs_thisIsSecret\nx", &["comment", "plans"]));
     assert!(!out.contains(token) && !said.contains(token) && said.contains("line break"), "{out}{said}");
     assert!(
-        server.board().asked.iter().all(|asked| !asked.path.contains(token) && !asked.body.contains(token))
+        server
+            .board()
+            .requests
+            .iter()
+            .all(|request| !request.path.contains(token) && !request.body.contains(token))
     );
 }
 

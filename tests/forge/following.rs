@@ -54,7 +54,7 @@ fn comment_shows_apply_progress_and_then_the_final_result() {
     assert!(board.rules.comments[0].body.contains("applied, 9 steps"), "{}", board.rules.comments[0].body);
     // At the beginning and at the end.
     assert_eq!(edits, 2);
-    let first = board.asked.iter().find(|asked| asked.line().starts_with(EDIT)).expect("an edit");
+    let first = board.requests.iter().find(|request| request.line().starts_with(EDIT)).expect("an edit");
     assert!(first.body.contains("applying, step"), "{}", first.body);
 }
 

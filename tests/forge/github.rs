@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::server::{Asked, MockResponse, Rules, Server};
+use crate::server::{MockResponse, ReceivedRequest, Rules, Server};
 
 pub const HEAD: &str = "41d9e0a1c2b3d4e5f60718293a4b5c6d7e8f9012";
 pub const BASE: &str = "9be2f10000000000000000000000000000000000";
@@ -88,43 +88,43 @@ impl Default for GitHub {
 const COMMENTS: &str = "/repos/acme/etcd/issues/7/comments";
 
 impl Rules for GitHub {
-    fn answer(&mut self, asked: &Asked) -> MockResponse {
-        if let Some(refusal) = headers(asked) {
+    fn answer(&mut self, request: &ReceivedRequest) -> MockResponse {
+        if let Some(refusal) = headers(request) {
             return refusal;
         }
-        let token = asked.header("authorization").and_then(|value| value.strip_prefix("Bearer "));
+        let token = request.header("authorization").and_then(|value| value.strip_prefix("Bearer "));
         let Some((login, writes)) = token.and_then(|token| self.tokens.get(token)).copied() else {
             return refusal(401, "Bad credentials");
         };
-        let parts: Vec<&str> = asked.path.trim_start_matches('/').split('/').collect();
-        match (asked.method.as_str(), parts.as_slice()) {
-            ("POST", ["graphql"]) => self.graphql(asked, login, writes),
+        let parts: Vec<&str> = request.path.trim_start_matches('/').split('/').collect();
+        match (request.method.as_str(), parts.as_slice()) {
+            ("POST", ["graphql"]) => self.graphql(request, login, writes),
             // https://docs.github.com/en/rest/users/users#get-the-authenticated-user
             // is not among what a token of an app may do.
             ("GET", ["user"]) => refusal(403, "Resource not accessible by integration"),
-            ("GET", ["repos", "acme", "etcd", rest @ ..]) => self.read(asked, rest),
+            ("GET", ["repos", "acme", "etcd", rest @ ..]) => self.read(request, rest),
             ("POST" | "PATCH", ["repos", "acme", "etcd", ..]) if !writes => {
                 refusal(403, "Resource not accessible by integration")
             }
-            ("POST", ["repos", "acme", "etcd", "issues", "7", "comments"]) => self.create(asked, login),
-            ("PATCH", ["repos", "acme", "etcd", "issues", "comments", id]) => self.update(asked, id, login),
+            ("POST", ["repos", "acme", "etcd", "issues", "7", "comments"]) => self.create(request, login),
+            ("PATCH", ["repos", "acme", "etcd", "issues", "comments", id]) => self.update(request, id, login),
             _ => refusal(404, "Not Found"),
         }
     }
 }
 
 /// <https://docs.github.com/en/rest/using-the-rest-api/getting-started-with-the-rest-api#headers>
-fn headers(asked: &Asked) -> Option<MockResponse> {
-    if asked.header("user-agent").is_none_or(str::is_empty) {
+fn headers(request: &ReceivedRequest) -> Option<MockResponse> {
+    if request.header("user-agent").is_none_or(str::is_empty) {
         let body = "Request forbidden by administrative rules. Please make sure your request has a \
                     User-Agent header";
         return Some(MockResponse { status: 403, headers: Vec::new(), body: body.to_owned() });
     }
-    if asked.header("accept") != Some("application/vnd.github+json") {
+    if request.header("accept") != Some("application/vnd.github+json") {
         return Some(refusal(415, "Unsupported 'Accept' header"));
     }
     // https://docs.github.com/en/rest/about-the-rest-api/api-versions
-    (asked.header("x-github-api-version") != Some("2022-11-28"))
+    (request.header("x-github-api-version") != Some("2022-11-28"))
         .then(|| refusal(400, "The API version is not supported"))
 }
 
@@ -156,9 +156,9 @@ impl GitHub {
         id
     }
 
-    fn read(&self, asked: &Asked, rest: &[&str]) -> MockResponse {
+    fn read(&self, request: &ReceivedRequest, rest: &[&str]) -> MockResponse {
         // https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files
-        let files = |name| paged(asked, vec![json!({ "filename": name, "status": "modified" })]);
+        let files = |name| paged(request, vec![json!({ "filename": name, "status": "modified" })]);
         let mut later = self.pull();
         (later["number"], later["merge_commit_sha"]) = (json!(8), json!(LATER));
         match rest {
@@ -166,17 +166,17 @@ impl GitHub {
             ["pulls" | "issues", "8", ..] if self.later.is_none() => refusal(404, "Not Found"),
             ["pulls", "8"] => MockResponse::json(200, later),
             ["pulls", "8", "files"] => files(self.later),
-            ["issues", "8", "comments"] | ["pulls", "8", "reviews"] => paged(asked, Vec::new()),
+            ["issues", "8", "comments"] | ["pulls", "8", "reviews"] => paged(request, Vec::new()),
             ["commits", LATER | "a-commit-of-8", "pulls"] if self.later.is_some() => {
-                paged(asked, vec![later])
+                paged(request, vec![later])
             }
-            ["issues", "7", "comments"] => paged(asked, self.comments.iter().map(shown).collect()),
+            ["issues", "7", "comments"] => paged(request, self.comments.iter().map(shown).collect()),
             ["pulls", "7"] => MockResponse::json(200, self.pull()),
-            ["pulls", "7", "reviews"] => paged(asked, self.reviews.iter().map(review).collect()),
+            ["pulls", "7", "reviews"] => paged(request, self.reviews.iter().map(review).collect()),
             ["commits", commit, "pulls"] if self.merged && *commit == self.merge => {
-                paged(asked, vec![self.pull()])
+                paged(request, vec![self.pull()])
             }
-            ["commits", _, "pulls"] => paged(asked, Vec::new()),
+            ["commits", _, "pulls"] => paged(request, Vec::new()),
             // https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
             ["collaborators", user, "permission"] => {
                 match self.levels.get(user.replace("%5Bbot%5D", "[bot]").as_str()) {
@@ -205,8 +205,8 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#create-an-issue-comment>
-    fn create(&mut self, asked: &Asked, login: &str) -> MockResponse {
-        match body(asked) {
+    fn create(&mut self, request: &ReceivedRequest, login: &str) -> MockResponse {
+        match body(request) {
             Err(refusal) => refusal,
             Ok(text) => {
                 let id = self.add(login, &text);
@@ -217,11 +217,11 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#update-an-issue-comment>
-    fn update(&mut self, asked: &Asked, id: &str, login: &str) -> MockResponse {
+    fn update(&mut self, request: &ReceivedRequest, id: &str, login: &str) -> MockResponse {
         self.now += 1;
         let now = self.now;
         let found = self.comments.iter_mut().find(|one| one.id.to_string() == id);
-        match (found, body(asked)) {
+        match (found, body(request)) {
             (None, _) => refusal(404, "Not Found"),
             (_, Err(refusal)) => refusal,
             (Some(one), Ok(text)) => {
@@ -233,7 +233,7 @@ impl GitHub {
 
     /// Those queries that are asked here; any other field is unknown.
     /// <https://docs.github.com/en/graphql/reference/objects#issuecomment>
-    fn graphql(&mut self, asked: &Asked, login: &str, writes: bool) -> MockResponse {
+    fn graphql(&mut self, request: &ReceivedRequest, login: &str, writes: bool) -> MockResponse {
         const KNOWN: &[&str] = &[
             "query",
             "mutation",
@@ -255,7 +255,7 @@ impl GitHub {
             "OUTDATED",
             "minimizedComment",
         ];
-        let Ok(sent) = serde_json::from_str::<Value>(&asked.body) else {
+        let Ok(sent) = serde_json::from_str::<Value>(&request.body) else {
             return refusal(400, "Problems parsing JSON");
         };
         let error = |kind: &str, message: &str| {
@@ -343,11 +343,12 @@ fn review(one: &Review) -> Value {
 
 /// The text of a comment. What is too long is refused in these words
 /// (seen in `suzuki-shunsuke/github-comment#124`, `easybuilders/easybuild-easyconfigs#24647`).
-fn body(asked: &Asked) -> Result<String, MockResponse> {
-    let sent: Value = serde_json::from_str(&asked.body).map_err(|_| refusal(400, "Problems parsing JSON"))?;
+fn body(request: &ReceivedRequest) -> Result<String, MockResponse> {
+    let sent: Value =
+        serde_json::from_str(&request.body).map_err(|_| refusal(400, "Problems parsing JSON"))?;
     let object = sent.as_object().ok_or_else(|| refusal(400, "Body should be a JSON object"))?;
     let text = object.get("body").and_then(Value::as_str).ok_or_else(|| refusal(422, "Invalid request."))?;
-    if object.len() > 1 || asked.header("content-type") != Some("application/json") {
+    if object.len() > 1 || request.header("content-type") != Some("application/json") {
         return Err(refusal(422, "Invalid request."));
     }
     if text.chars().count() <= 65_536 {
@@ -366,18 +367,18 @@ fn body(asked: &Asked) -> Result<String, MockResponse> {
 
 /// Thirty a page, at most a hundred, and a link to the next.
 /// <https://docs.github.com/en/rest/using-the-rest-api/using-pagination-in-the-rest-api>
-fn paged(asked: &Asked, all: Vec<Value>) -> MockResponse {
-    if asked.query.iter().any(|(name, _)| !["per_page", "page"].contains(&name.as_str())) {
+fn paged(request: &ReceivedRequest, all: Vec<Value>) -> MockResponse {
+    if request.query.iter().any(|(name, _)| !["per_page", "page"].contains(&name.as_str())) {
         return refusal(422, "Invalid request.");
     }
-    let (size, page) = (asked.number("per_page", 30).clamp(1, 100), asked.number("page", 1).max(1));
+    let (size, page) = (request.number("per_page", 30).clamp(1, 100), request.number("page", 1).max(1));
     let some: Vec<&Value> = all.iter().skip((page - 1) * size).take(size).collect();
     let response = MockResponse::json(200, json!(some));
     if page * size >= all.len() {
         return response;
     }
     let link = |page: usize, rel: &str| {
-        format!("<https://api.github.com{}?per_page={size}&page={page}>; rel=\"{rel}\"", asked.path)
+        format!("<https://api.github.com{}?per_page={size}&page={page}>; rel=\"{rel}\"", request.path)
     };
     response.with("link", format!("{}, {}", link(page + 1, "next"), link(all.len().div_ceil(size), "last")))
 }

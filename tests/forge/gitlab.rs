@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::{
     github::{HEAD, MERGE},
-    server::{Asked, MockResponse, Rules},
+    server::{MockResponse, ReceivedRequest, Rules},
 };
 
 /// The user of a project access token.
@@ -64,31 +64,31 @@ impl Default for GitLab {
 }
 
 impl Rules for GitLab {
-    fn answer(&mut self, asked: &Asked) -> MockResponse {
+    fn answer(&mut self, request: &ReceivedRequest) -> MockResponse {
         let Some((id, name, writes)) =
-            asked.header("private-token").and_then(|token| self.tokens.get(token)).copied()
+            request.header("private-token").and_then(|token| self.tokens.get(token)).copied()
         else {
             return refusal(401, "401 Unauthorized");
         };
-        let parts: Vec<&str> = asked.path.trim_start_matches('/').split('/').collect();
+        let parts: Vec<&str> = request.path.trim_start_matches('/').split('/').collect();
         let ["api", "v4", rest @ ..] = parts.as_slice() else { return unknown() };
-        match (asked.method.as_str(), rest) {
+        match (request.method.as_str(), rest) {
             ("GET", ["user"]) => MockResponse::json(200, user(id, name)),
             // https://docs.gitlab.com/api/users/
             ("GET", ["users", id]) => {
                 let id: u64 = id.parse().expect("a number");
                 MockResponse::json(200, json!({ "id": id, "bot": id == OTHER_BOT }))
             }
-            ("GET", ["projects", "10", rest @ ..]) => self.read(asked, rest),
+            ("GET", ["projects", "10", rest @ ..]) => self.read(request, rest),
             ("POST" | "PUT", ["projects", "10", ..]) if !writes => refusal(403, "403 Forbidden"),
-            ("POST", ["projects", "10", "merge_requests", "3", "notes"]) => match body(asked) {
+            ("POST", ["projects", "10", "merge_requests", "3", "notes"]) => match body(request) {
                 Err(refusal) => refusal,
                 Ok(text) => {
                     let id = self.add((id, name), &text, false);
                     MockResponse::json(201, json!(self.notes.iter().find(|note| note.id == id).map(shown)))
                 }
             },
-            ("PUT", ["projects", "10", "merge_requests", "3", "notes", id]) => self.update(asked, id),
+            ("PUT", ["projects", "10", "merge_requests", "3", "notes", id]) => self.update(request, id),
             ("GET" | "POST" | "PUT", ["projects", ..]) => refusal(404, "404 Project Not Found"),
             _ => unknown(),
         }
@@ -114,16 +114,16 @@ impl GitLab {
         id
     }
 
-    fn read(&self, asked: &Asked, rest: &[&str]) -> MockResponse {
+    fn read(&self, request: &ReceivedRequest, rest: &[&str]) -> MockResponse {
         match rest {
             ["merge_requests", "3"] => MockResponse::json(200, self.request()),
             ["merge_requests", "3", "notes"] => {
                 let mut notes: Vec<&Note> = self.notes.iter().collect();
                 // The newest first, unless asked otherwise.
-                if !asked.query.contains(&("sort".to_owned(), "asc".to_owned())) {
+                if !request.query.contains(&("sort".to_owned(), "asc".to_owned())) {
                     notes.reverse();
                 }
-                paged(asked, &["sort", "order_by"], notes.into_iter().map(shown).collect())
+                paged(request, &["sort", "order_by"], notes.into_iter().map(shown).collect())
             }
             ["merge_requests", "3", "approvals"] => {
                 let one = |(id, name, at): &(u64, &str, Option<i64>)| {
@@ -140,7 +140,7 @@ impl GitLab {
             }
             ["merge_requests", "3", "versions"] => {
                 let one = |(commit, at): &(&str, i64)| json!({ "head_commit_sha": commit, "created_at": time(*at) });
-                paged(asked, &[], self.versions.iter().rev().map(one).collect())
+                paged(request, &[], self.versions.iter().rev().map(one).collect())
             }
             ["members", "all", id] => match id.parse().ok().and_then(|id: u64| self.levels.get(&id)) {
                 Some(level) => MockResponse::json(200, json!({ "access_level": level })),
@@ -166,10 +166,10 @@ impl GitLab {
         })
     }
 
-    fn update(&mut self, asked: &Asked, id: &str) -> MockResponse {
+    fn update(&mut self, request: &ReceivedRequest, id: &str) -> MockResponse {
         self.now += 1;
         let now = self.now;
-        match (self.notes.iter_mut().find(|note| note.id.to_string() == id), body(asked)) {
+        match (self.notes.iter_mut().find(|note| note.id.to_string() == id), body(request)) {
             (None, _) => refusal(404, "404 Note Not Found"),
             (_, Err(refusal)) => refusal,
             (Some(note), Ok(text)) => {
@@ -203,11 +203,11 @@ fn shown(note: &Note) -> Value {
 
 /// The text of a note. What is too long is refused in these words
 /// (seen in `NARKOZ/gitlab#610`, `renovatebot/renovate#7775`).
-fn body(asked: &Asked) -> Result<String, MockResponse> {
-    let sent: Value = serde_json::from_str(&asked.body).map_err(|_| refusal(400, "400 Bad request"))?;
+fn body(request: &ReceivedRequest) -> Result<String, MockResponse> {
+    let sent: Value = serde_json::from_str(&request.body).map_err(|_| refusal(400, "400 Bad request"))?;
     let text = sent["body"].as_str();
     let known = sent.as_object().is_some_and(|object| object.len() == 1);
-    let text = text.filter(|_| known && asked.header("content-type") == Some("application/json"));
+    let text = text.filter(|_| known && request.header("content-type") == Some("application/json"));
     let text = text.ok_or_else(|| MockResponse::json(400, json!({ "error": "body is missing" })))?;
     match text.chars().count() {
         0..=1_000_000 => Ok(text.to_owned()),
@@ -220,12 +220,12 @@ fn body(asked: &Asked) -> Result<String, MockResponse> {
 
 /// Twenty a page, at most a hundred; `x-next-page` is empty on the last.
 /// <https://docs.gitlab.com/api/rest/#pagination>
-fn paged(asked: &Asked, known: &[&str], all: Vec<Value>) -> MockResponse {
+fn paged(request: &ReceivedRequest, known: &[&str], all: Vec<Value>) -> MockResponse {
     let is_known = |name: &str| ["per_page", "page"].contains(&name) || known.contains(&name);
-    if let Some((name, _)) = asked.query.iter().find(|(name, _)| !is_known(name)) {
+    if let Some((name, _)) = request.query.iter().find(|(name, _)| !is_known(name)) {
         return MockResponse::json(400, json!({ "error": format!("{name} is unknown") }));
     }
-    let (size, page) = (asked.number("per_page", 20).clamp(1, 100), asked.number("page", 1).max(1));
+    let (size, page) = (request.number("per_page", 20).clamp(1, 100), request.number("page", 1).max(1));
     let some: Vec<&Value> = all.iter().skip((page - 1) * size).take(size).collect();
     let next = if page * size < all.len() { (page + 1).to_string() } else { String::new() };
     MockResponse::json(200, json!(some)).with("x-next-page", next)

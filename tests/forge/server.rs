@@ -14,7 +14,7 @@ use tokio::net::TcpListener;
 
 /// A request as it came.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct ReceivedRequest {
     pub method: String,
     pub path: String,
     pub query: Vec<(String, String)>,
@@ -22,7 +22,7 @@ pub struct Asked {
     pub body: String,
 }
 
-impl Asked {
+impl ReceivedRequest {
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|one| one.0 == name).map(|one| one.1.as_str())
     }
@@ -58,7 +58,7 @@ impl MockResponse {
 }
 
 pub trait Rules: Send + 'static {
-    fn answer(&mut self, asked: &Asked) -> MockResponse;
+    fn answer(&mut self, request: &ReceivedRequest) -> MockResponse;
 }
 
 /// Something that goes wrong once, at the first request that begins so.
@@ -81,12 +81,12 @@ pub struct Board<R> {
     pub rules: R,
     pub faults: VecDeque<Fault<R>>,
     /// All that was asked, in order.
-    pub asked: Vec<Asked>,
+    pub requests: Vec<ReceivedRequest>,
 }
 
 impl<R: Rules> Server<R> {
     pub fn start(rules: R) -> Self {
-        let board = Board { rules, faults: VecDeque::new(), asked: Vec::new() };
+        let board = Board { rules, faults: VecDeque::new(), requests: Vec::new() };
         let board = Arc::new(Mutex::new(board));
         let (sender, receiver) = std::sync::mpsc::channel();
         let shared = board.clone();
@@ -114,7 +114,7 @@ impl<R: Rules> Server<R> {
 
     /// How many requests began so.
     pub fn count(&self, line: &str) -> usize {
-        self.board().asked.iter().filter(|asked| asked.line().starts_with(line)).count()
+        self.board().requests.iter().filter(|request| request.line().starts_with(line)).count()
     }
 
     pub fn fault(&self, fault: Fault<R>) {
@@ -130,7 +130,7 @@ async fn serve<R: Rules>(
     let body = body.collect().await.map_err(|_| Cut)?.to_bytes();
     let text = |value: &hyper::header::HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
     let pairs = head.uri.query().unwrap_or_default().split('&').filter(|pair| !pair.is_empty());
-    let asked = Asked {
+    let request = ReceivedRequest {
         method: head.method.to_string(),
         path: head.uri.path().to_owned(),
         query: pairs
@@ -140,7 +140,7 @@ async fn serve<R: Rules>(
         headers: head.headers.iter().map(|(name, value)| (name.to_string(), text(value))).collect(),
         body: String::from_utf8_lossy(&body).into_owned(),
     };
-    let mock = answer(&mut *board.lock().map_err(|_| Cut)?, &asked)?;
+    let mock = answer(&mut *board.lock().map_err(|_| Cut)?, &request)?;
     let mut response = hyper::Response::builder().status(mock.status);
     for (name, value) in mock.headers {
         response = response.header(name, value);
@@ -148,23 +148,23 @@ async fn serve<R: Rules>(
     Ok(response.body(Full::new(Bytes::from(mock.body))).expect("a response"))
 }
 
-fn answer<R: Rules>(board: &mut Board<R>, asked: &Asked) -> Result<MockResponse, Cut> {
-    board.asked.push(asked.clone());
+fn answer<R: Rules>(board: &mut Board<R>, request: &ReceivedRequest) -> Result<MockResponse, Cut> {
+    board.requests.push(request.clone());
     let hits = |fault: &Fault<R>| match fault {
         Fault::Instead(line, _) | Fault::CutAfter(line) | Fault::Before(line, _) => {
-            asked.line().starts_with(line)
+            request.line().starts_with(line)
         }
     };
     match board.faults.iter().position(hits).and_then(|index| board.faults.remove(index)) {
-        None => Ok(board.rules.answer(asked)),
+        None => Ok(board.rules.answer(request)),
         Some(Fault::Instead(_, response)) => Ok(response),
         Some(Fault::CutAfter(_)) => {
-            board.rules.answer(asked);
+            board.rules.answer(request);
             Err(Cut)
         }
         Some(Fault::Before(_, other)) => {
             other(&mut board.rules);
-            Ok(board.rules.answer(asked))
+            Ok(board.rules.answer(request))
         }
     }
 }

@@ -39,7 +39,7 @@ impl Simulator {
     pub fn plan_with(&self, intent: &Intent) -> Plan {
         if self.desired.stack.version.minor == 7 {
             let desired = etcdctl_stack::plan::adjust_to_live(&self.desired, &self.live());
-            if !desired.onward.is_empty() {
+            if !desired.later_versions.is_empty() {
                 return Simulator { desired, ..self.clone() }.plan_with(intent);
             }
         }

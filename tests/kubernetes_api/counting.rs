@@ -19,23 +19,23 @@ use serde_json::{Value, json};
 
 use crate::{
     ca::{refusal, reply},
-    loopback::{Asked, Loopback},
+    loopback::{Loopback, ReceivedRequest},
 };
 
 /// Responds as a server whose Secrets all have the resource version `version`.
-fn respond(asked: &Asked, version: usize) -> Response<Full<Bytes>> {
+fn respond(request: &ReceivedRequest, version: usize) -> Response<Full<Bytes>> {
     let version = version.to_string();
-    let sent: Value = serde_json::from_slice(&asked.body).unwrap_or_default();
+    let sent: Value = serde_json::from_slice(&request.body).unwrap_or_default();
     let is_outdated = sent["metadata"]["resourceVersion"].as_str().is_some_and(|sent| sent != version);
-    let collection = asked.path.rsplit('/').nth(1).unwrap_or_default();
-    match asked.method {
+    let collection = request.path.rsplit('/').nth(1).unwrap_or_default();
+    match request.method {
         Method::GET if ["namespaces", "secrets"].contains(&collection) => {
             reply(200, &json!({ "metadata": { "uid": "a", "resourceVersion": version } }))
         }
-        Method::GET if asked.query.contains_key("limit") => reply(200, &json!({ "items": [] })),
+        Method::GET if request.query.contains_key("limit") => reply(200, &json!({ "items": [] })),
         Method::GET => refusal(404, "not found"),
         _ if is_outdated => refusal(409, "the object has been modified"),
-        _ if asked.path.ends_with("accessreviews") => reply(201, &json!({ "status": { "allowed": true } })),
+        _ if request.path.ends_with("accessreviews") => reply(201, &json!({ "status": { "allowed": true } })),
         _ => reply(200, &sent),
     }
 }
@@ -55,12 +55,12 @@ async fn gather_with_users(server: &Loopback, count: usize) -> Gathered {
 #[tokio::test]
 async fn each_user_costs_one_read_and_one_dry_run_for_each_of_its_two_secrets() {
     let count_requests = async |users| {
-        let server = Loopback::start(|asked| ready(respond(&asked, 1))).await;
+        let server = Loopback::start(|request| ready(respond(&request, 1))).await;
         gather_with_users(&server, users).await;
-        let asked = server.asked();
-        let for_secrets = || asked.iter().filter(|asked| asked.path.contains("/secrets/"));
+        let requests = server.requests();
+        let for_secrets = || requests.iter().filter(|request| request.path.contains("/secrets/"));
         [Method::GET, Method::PATCH]
-            .map(|method| for_secrets().filter(|asked| asked.method == method).count())
+            .map(|method| for_secrets().filter(|request| request.method == method).count())
     };
     // The stack has five Secrets of its own.
     assert_eq!(count_requests(1).await, [5 + 2, 5 + 2]);
@@ -70,11 +70,11 @@ async fn each_user_costs_one_read_and_one_dry_run_for_each_of_its_two_secrets() 
 #[tokio::test]
 async fn secret_that_changes_before_its_dry_run_is_read_again() {
     let version = AtomicUsize::new(1);
-    let server = Loopback::start(move |asked| {
-        if asked.method == Method::PATCH {
+    let server = Loopback::start(move |request| {
+        if request.method == Method::PATCH {
             version.store(2, SeqCst);
         }
-        ready(respond(&asked, version.load(SeqCst)))
+        ready(respond(&request, version.load(SeqCst)))
     })
     .await;
     let Gathered { observed, .. } = gather_with_users(&server, 1).await;

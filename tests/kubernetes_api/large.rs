@@ -18,19 +18,20 @@ use serde_json::{Value, json};
 
 use crate::{
     ca::{refusal, reply},
-    loopback::{Asked, Loopback},
+    loopback::{Loopback, ReceivedRequest},
 };
 
 /// The most nodes that Kubernetes supports.
 const MANY: usize = 5000;
 
 /// One page of a list. A request for more than 500 items fails, as it would take too long.
-fn page(asked: &Asked, item: impl Fn(usize) -> Value) -> Response<Full<Bytes>> {
-    let Some(limit @ ..=500) = asked.query.get("limit").and_then(|limit| limit.parse::<usize>().ok()) else {
+fn page(request: &ReceivedRequest, item: impl Fn(usize) -> Value) -> Response<Full<Bytes>> {
+    let Some(limit @ ..=500) = request.query.get("limit").and_then(|limit| limit.parse::<usize>().ok())
+    else {
         return refusal(413, "too many items");
     };
     let after = |token: &String| token.strip_prefix("a+b=&").expect("a token").parse().expect("a number");
-    let first: usize = asked.query.get("continue").map_or(0, after);
+    let first: usize = request.query.get("continue").map_or(0, after);
     let end = MANY.min(first + limit);
     let next = if end < MANY { format!("a+b=&{end}") } else { String::new() };
     reply(
@@ -43,9 +44,9 @@ const BY_HAND: &str = "[storage]\nclass = \"\"\n";
 
 #[tokio::test]
 async fn five_thousand_nodes_and_volumes_are_read_page_by_page() {
-    let server = Loopback::start(|asked| {
+    let server = Loopback::start(|request| {
         let class = |number| if number % 2 == 1 { "" } else { "other" };
-        ready(page(&asked, |number| {
+        ready(page(&request, |number| {
             json!({ "metadata": { "name": number.to_string() }, "spec": { "storageClassName": class(number) } })
         }))
     })
@@ -54,13 +55,13 @@ async fn five_thousand_nodes_and_volumes_are_read_page_by_page() {
     let nodes = reader.nodes().await.unwrap().map(|all| all.into_iter().map(|one| one.name).collect());
     assert_eq!(nodes, Lookup::Found((0..MANY).map(|number| number.to_string()).collect::<Vec<_>>()));
     let volumes = reader.volumes(&server.space.stack_with(BY_HAND)).await.unwrap();
-    assert_eq!((volumes.map(|all| all.len()), server.asked().len()), (Lookup::Found(MANY / 2), 20));
+    assert_eq!((volumes.map(|all| all.len()), server.requests().len()), (Lookup::Found(MANY / 2), 20));
 }
 
 #[tokio::test]
 async fn expired_or_endless_pagination_fails_instead_of_returning_a_partial_list() {
-    let server = Loopback::start(|asked| {
-        ready(match asked.query.contains_key("continue") && asked.path.ends_with("nodes") {
+    let server = Loopback::start(|request| {
+        ready(match request.query.contains_key("continue") && request.path.ends_with("nodes") {
             true => refusal(410, "the provided continue parameter is too old"),
             false => reply(200, &json!({ "metadata": { "continue": "more" }, "items": [{}] })),
         })
@@ -74,10 +75,10 @@ async fn expired_or_endless_pagination_fails_instead_of_returning_a_partial_list
 }
 
 /// A server with this many groups, each with one kind that has one object.
-fn with_kinds(groups: usize, asked: &Asked) -> Response<Full<Bytes>> {
+fn with_kinds(groups: usize, request: &ReceivedRequest) -> Response<Full<Bytes>> {
     let group = |number| json!({ "preferredVersion": { "groupVersion": format!("g{number}.test/v1") } });
     let kind = json!({ "name": "things", "kind": "Thing", "namespaced": true, "verbs": ["list"] });
-    let body = match asked.path.as_str() {
+    let body = match request.path.as_str() {
         "/apis" => json!({ "groups": (0..groups).map(group).collect::<Value>() }),
         "/api/v1" => json!({ "resources": [] }),
         path if path.ends_with("/v1") => json!({ "resources": [kind] }),
@@ -90,14 +91,14 @@ fn with_kinds(groups: usize, asked: &Asked) -> Response<Full<Bytes>> {
 async fn hundreds_of_kinds_are_listed_a_few_at_a_time() {
     let counts = Arc::new([0, 0].map(AtomicUsize::new));
     let shared = counts.clone();
-    let server = Loopback::start(move |asked| {
+    let server = Loopback::start(move |request| {
         let counts = shared.clone();
         async move {
             let [open, most] = &*counts;
             most.fetch_max(open.fetch_add(1, SeqCst) + 1, SeqCst);
             tokio::time::sleep(Duration::from_millis(5)).await;
             open.fetch_sub(1, SeqCst);
-            with_kinds(300, &asked)
+            with_kinds(300, &request)
         }
     })
     .await;
@@ -110,12 +111,12 @@ async fn hundreds_of_kinds_are_listed_a_few_at_a_time() {
 #[tokio::test]
 #[ignore = "waits for a timeout: make test-all"]
 async fn timeout_of_an_optional_list_is_reported_without_a_fatal_error() {
-    let server = Loopback::start(async |asked| {
+    let server = Loopback::start(async |request| {
         let slow = ["/api/v1/nodes", "/api/v1/persistentvolumes", "/apis/g1.test/v1/"];
-        if slow.iter().any(|path| asked.path.starts_with(path)) {
+        if slow.iter().any(|path| request.path.starts_with(path)) {
             pending::<()>().await;
         }
-        with_kinds(2, &asked)
+        with_kinds(2, &request)
     })
     .await;
     let (reader, stack) = (server.connect(&json!({})).await.reader(), server.space.stack_with(BY_HAND));
@@ -143,8 +144,8 @@ async fn throttled_requests_are_retried_but_ambiguous_writes_are_not() {
     let write = async |code| {
         let server = busy(code, 1).await;
         let written = server.connect(&json!({})).await.writer().create(&server.space.config("blue")).await;
-        assert!(server.asked().iter().all(|asked| asked.method == Method::POST));
-        (written.map(drop).map_err(|error| error.is_ambiguous()), server.asked().len())
+        assert!(server.requests().iter().all(|request| request.method == Method::POST));
+        (written.map(drop).map_err(|error| error.is_ambiguous()), server.requests().len())
     };
     let read = async {
         let server = busy(429, 3).await;

@@ -16,7 +16,7 @@ use crate::{ca::TestCa, space::Space};
 
 /// A request as it came.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct ReceivedRequest {
     pub method: Method,
     pub path: String,
     pub query: BTreeMap<String, String>,
@@ -29,39 +29,39 @@ pub struct Loopback {
     pub space: Space,
     pub ca: TestCa,
     pub url: String,
-    asked: Arc<Mutex<Vec<Asked>>>,
+    requests: Arc<Mutex<Vec<ReceivedRequest>>>,
 }
 
 impl Loopback {
     pub async fn start<F: Future<Output = Response<Full<Bytes>>> + Send + 'static>(
-        respond: impl Fn(Asked) -> F + Send + Sync + 'static,
+        respond: impl Fn(ReceivedRequest) -> F + Send + Sync + 'static,
     ) -> Self {
         let (ca, respond) = (TestCa::new(), Arc::new(respond));
-        let asked = Arc::new(Mutex::new(Vec::new()));
-        let log = asked.clone();
+        let requests = Arc::new(Mutex::new(Vec::new()));
+        let log = requests.clone();
         let serving = ca.serve(move |request, name| {
             let (respond, log) = (respond.clone(), log.clone());
             async move {
                 let (head, body) = request.into_parts();
                 let token = head.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-                let asked = Asked {
+                let request = ReceivedRequest {
                     who: token.map(str::to_owned).or(name).unwrap_or_default(),
                     path: head.uri.path().to_owned(),
                     query: form(head.uri.query().unwrap_or_default().as_bytes()),
                     method: head.method,
                     body: body.collect().await.expect("a body").to_bytes(),
                 };
-                log.lock().expect("no panic while held").push(asked.clone());
-                respond(asked).await
+                log.lock().expect("no panic while held").push(request.clone());
+                respond(request).await
             }
         });
         let url = serving.await;
-        Loopback { space: Space::without_cluster("loopback"), ca, url, asked }
+        Loopback { space: Space::without_cluster("loopback"), ca, url, requests }
     }
 
     /// Every request so far.
-    pub fn asked(&self) -> Vec<Asked> {
-        self.asked.lock().expect("no panic while held").clone()
+    pub fn requests(&self) -> Vec<ReceivedRequest> {
+        self.requests.lock().expect("no panic while held").clone()
     }
 
     /// Writes a kubeconfig with this user.

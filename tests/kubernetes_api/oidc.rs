@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 
 use crate::{
     ca::{refusal, reply},
-    loopback::{Asked, Loopback, form},
+    loopback::{Loopback, ReceivedRequest, form},
     space::says,
 };
 
@@ -45,16 +45,16 @@ struct Provider {
 }
 
 impl Provider {
-    fn answer(&self, asked: &Asked) -> Response<Full<Bytes>> {
+    fn answer(&self, request: &ReceivedRequest) -> Response<Full<Bytes>> {
         let mut number = self.number.lock().expect("no panic while held");
-        let sent = form(&asked.body);
+        let sent = form(&request.body);
         let has = |name: &str, value: &str| sent.get(name).is_some_and(|sent| sent == value);
         let is_client = match self.is_public {
-            true => asked.who.is_empty() && has("client_id", "kubernetes"),
-            false => asked.who == format!("Basic {}", STANDARD.encode("kubernetes:a%26b")),
+            true => request.who.is_empty() && has("client_id", "kubernetes"),
+            false => request.who == format!("Basic {}", STANDARD.encode("kubernetes:a%26b")),
         };
         let refresh_token = format!("refresh/{number}+TOPSECRET");
-        match asked.path.as_str() {
+        match request.path.as_str() {
             "/realm/.well-known/openid-configuration" => {
                 reply(200, &json!({ "token_endpoint": format!("{}/token", self.url.wait()) }))
             }
@@ -69,7 +69,7 @@ impl Provider {
                 reply(400, &json!({ "error": "invalid_grant", "error_description": why }))
             }
             path if path.ends_with("/configmaps/settings") => refusal(401, "Unauthorized"),
-            _ if asked.who == format!("Bearer {}", valid(*number)) => reply(200, &json!({})),
+            _ if request.who == format!("Bearer {}", valid(*number)) => reply(200, &json!({})),
             _ => refusal(401, "Unauthorized"),
         }
     }
@@ -79,7 +79,7 @@ impl Provider {
 async fn expired(provider: Provider, change: impl Fn(&mut Value)) -> (Loopback, Connect) {
     let provider = Arc::new(provider);
     let shared = provider.clone();
-    let server = Loopback::start(move |asked| ready(shared.answer(&asked))).await;
+    let server = Loopback::start(move |request| ready(shared.answer(&request))).await;
     provider.url.get_or_init(|| server.url.clone());
     let mut config = json!({
         "idp-issuer-url": format!("{}/realm/", server.url),
@@ -99,7 +99,7 @@ async fn read(options: &Connect) -> Result<(), Error> {
 }
 
 fn refreshes(server: &Loopback) -> usize {
-    server.asked().iter().filter(|asked| asked.path == "/token").count()
+    server.requests().iter().filter(|request| request.path == "/token").count()
 }
 
 #[tokio::test]

@@ -34,13 +34,15 @@ impl World {
     async fn new() -> Self {
         let accepted = Arc::new(Mutex::new(String::new()));
         let shared = accepted.clone();
-        let server = Loopback::start(move |asked| {
-            ready(match asked.method {
-                _ if asked.who != *shared.lock().expect("no panic while held") => {
+        let server = Loopback::start(move |request| {
+            ready(match request.method {
+                _ if request.who != *shared.lock().expect("no panic while held") => {
                     refusal(401, "Unauthorized")
                 }
-                Method::GET if asked.path.contains("/namespaces/api-") => refusal(404, "accepted, not found"),
-                _ => reply(200, &serde_json::from_slice(&asked.body).unwrap_or(json!({}))),
+                Method::GET if request.path.contains("/namespaces/api-") => {
+                    refusal(404, "accepted, not found")
+                }
+                _ => reply(200, &serde_json::from_slice(&request.body).unwrap_or(json!({}))),
             })
         });
         World { server: server.await, accepted }
@@ -77,7 +79,7 @@ impl World {
     }
 
     fn identities(&self) -> Vec<String> {
-        self.server.asked().into_iter().map(|asked| asked.who).collect()
+        self.server.requests().into_iter().map(|request| request.who).collect()
     }
 }
 

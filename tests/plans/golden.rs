@@ -67,7 +67,7 @@ fn compare_plan(name: &str, scenario: Scenario) {
     let Planned { plan, observed, .. } = planned(scenario);
     let unfinished = report::unfinished(&plan, &observed.live, NOW);
     let about = About { file: FILE, permissions: &Allowances::default(), unfinished: unfinished.as_ref() };
-    let hint = Hint::File { whole_digest: true, target: &Target::file(FILE), asked: &[] };
+    let hint = Hint::File { whole_digest: true, target: &Target::file(FILE), flags: &[] };
     let mut json = render::json(&plan, about);
     // The manifests would make up most of each file, and the digest covers them.
     for change in json["resource_changes"].as_array_mut().expect("a list") {

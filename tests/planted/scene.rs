@@ -81,7 +81,7 @@ impl Scene {
         leaks.check_plan_json(&render::json(&plan, about), place);
 
         let style = Style { color: false, width: 10_000 };
-        let hint = Some(Hint::File { whole_digest: true, target: &target, asked: &[] });
+        let hint = Some(Hint::File { whole_digest: true, target: &target, flags: &[] });
         let view = View { about, detail: Detail::Whole, made_namespace: false, hint, shared_warnings: &[] };
         leaks.check_document(&render::plan(&plan, view, style), place);
         leaks.check_document(&render::status(&status, &target, render::Metrics::Hidden, style), place);

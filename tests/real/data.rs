@@ -1,11 +1,11 @@
 //! Tests backups, restores, `--move-in`, `destroy` and `release`.
 
+pub mod abandoning;
 pub mod continuous;
 pub mod disagreeing;
 pub mod disaster_recovery;
 pub mod encrypted;
 pub mod ending;
-pub mod giving_up;
 pub mod late;
 pub mod months;
 pub mod moving_in;

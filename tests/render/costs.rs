@@ -229,7 +229,7 @@ fn granted_allowances_are_not_listed_as_needed() {
     assert_eq!(needs(&shrink, &all), [""; 0]);
     assert_eq!(needs(&worlds::restart_alone(), &all), ["Needs: --allow-downtime"]);
     let other = allowed(&["data-orders-4", "data-orders-7"], false);
-    assert_eq!(other.beside_the_plan(&shrink), (vec!["data-orders-7".to_owned()], vec![]));
+    assert_eq!(other.named_but_not_deleted(&shrink), (vec!["data-orders-7".to_owned()], vec![]));
 }
 
 #[test]

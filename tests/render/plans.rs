@@ -21,7 +21,7 @@ pub const ABOUT: About<'_> = About { file: "orders.toml", permissions: &NOTHING,
 
 /// The options of `plan` for a stack file.
 pub fn usual_view() -> View<'static> {
-    let hint = Some(Hint::File { whole_digest: false, target: &TARGET, asked: &[] });
+    let hint = Some(Hint::File { whole_digest: false, target: &TARGET, flags: &[] });
     View { about: ABOUT, detail: Detail::Counted, made_namespace: false, hint, shared_warnings: &[] }
 }
 
@@ -275,9 +275,9 @@ fn verbose_plan_lists_container_args_and_unchanged_objects() {
 #[test]
 fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
     let connection = ["--context", "prod-eu", "--kubeconfig", "my configs/eu"].map(str::to_owned).into();
-    let asked = &["--replace orders-1".to_owned()];
+    let flags = &["--replace orders-1".to_owned()];
     let target = Target { connection, ..Target::file("orders.toml") };
-    let hint = Some(Hint::File { whole_digest: true, target: &target, asked });
+    let hint = Some(Hint::File { whole_digest: true, target: &target, flags });
     let text = rendered(&worlds::grow(), View { hint, ..usual_view() }, WIDE);
     let digest = "7f3a91c2".repeat(8);
     let command = "etcdctl-stack apply orders.toml --context prod-eu --kubeconfig 'my configs/eu' --replace orders-1 --expect";

@@ -89,7 +89,7 @@ fn double_verbose_plan_shows_objects_in_full() {
     // Nothing is left to be asked for.
     assert!(!text.contains("-v"), "{text}");
     assert_eq!(
-        [0, 1, 2, 9].map(Detail::asked),
+        [0, 1, 2, 9].map(Detail::from_verbosity),
         [Detail::Counted, Detail::Listed, Detail::Whole, Detail::Whole]
     );
 }

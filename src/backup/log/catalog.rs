@@ -203,12 +203,14 @@ impl Catalog {
             .iter()
             .take_while(|snapshot| snapshot.proven_at.is_none())
             .find_map(|snapshot| snapshot.unreadable.as_deref());
-        let rivals = assessment.rival_installs_reason(&heads);
+        let conflict_reason = assessment.conflicting_installs_reason(&heads);
         let doubt = match &heads[..] {
             [only] if is_given_up && Some(only) != assessment.source.as_ref() => {
                 Some("a restore or recovery replaced the stack's data after the newest snapshot was saved")
             }
-            [_, _, ..] => Some(rivals.as_deref().unwrap_or("no single snapshot contains every write")),
+            [_, _, ..] => {
+                Some(conflict_reason.as_deref().unwrap_or("no single snapshot contains every write"))
+            }
             _ => None,
         };
         let Some(why) = unreadable.or(doubt) else {
@@ -218,7 +220,7 @@ impl Catalog {
             let mark =
                 self.known.ancestry.marks.get(snapshot_base_name(&head.path)).and_then(|marks| marks.first());
             let install = match mark {
-                Some(mark) if rivals.is_some() => format!(", installation {}", mark.install),
+                Some(mark) if conflict_reason.is_some() => format!(", installation {}", mark.install),
                 _ => String::new(),
             };
             format!("cluster {}{install}: {head}", head.cluster_id)
@@ -359,13 +361,13 @@ impl Catalog {
         point: Point,
         now: Timestamp,
     ) -> Result<&'a Timeline, Error> {
-        let rivals = self.distinct_timelines_covering(among, point);
-        match rivals[..] {
+        let timelines = self.distinct_timelines_covering(among, point);
+        match timelines[..] {
             [] => Err(self.not_covered_error(among, point, now)),
             [only] => Ok(only),
             _ => Err(Error::Undecided {
-                what: format!("{} timelines have `@{point}`, and their data may differ", rivals.len()),
-                choices: rivals
+                what: format!("{} timelines have `@{point}`, and their data may differ", timelines.len()),
+                choices: timelines
                     .iter()
                     .map(|timeline| self.describe_restore_option(timeline, point))
                     .collect(),

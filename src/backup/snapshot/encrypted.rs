@@ -172,7 +172,7 @@ mod tests {
         }
 
         async fn open_with(&self, key: &x25519::Identity) -> Result<PathBuf, Error> {
-            let scratch = scratch::within(self.dir.path())?;
+            let scratch = scratch::directory_in(self.dir.path())?;
             open(&self.file, &scratch, key.to_string().expose_secret().to_owned()).await
         }
     }

@@ -34,7 +34,7 @@ const DELETE_AT_END_OF_INPUT: &str = r#"trap '' HUP INT TERM; read -r line; rm -
 static DIRECTORIES: Mutex<BTreeMap<PathBuf, Scratch>> = Mutex::new(BTreeMap::new());
 
 /// Returns the absolute path of this process's scratch directory in `dir`, and creates both if necessary.
-pub(crate) fn within(dir: &Path) -> Result<PathBuf, Error> {
+pub(crate) fn directory_in(dir: &Path) -> Result<PathBuf, Error> {
     let dir_error = |reason| Error::Directory { dir: dir.to_owned(), reason };
     let dir = path::absolute(dir).map_err(dir_error)?;
     let mut directories = directories();

@@ -56,7 +56,7 @@ impl Location {
     /// Returns the snapshot as a plain local file. The file is downloaded, built or decrypted in `dir`, unless it is
     /// already there. If it [must not stay](Self::needs_scratch_copy), it goes into that folder's scratch directory.
     pub async fn fetch(&self, stack: &Stack, dir: &Path) -> Result<PathBuf, Error> {
-        let scratch = self.needs_scratch_copy(stack).then(|| scratch::within(dir)).transpose()?;
+        let scratch = self.needs_scratch_copy(stack).then(|| scratch::directory_in(dir)).transpose()?;
         let dir = scratch.as_deref().unwrap_or(dir);
         match self {
             Location::Local(path) if is_encrypted(path) => decrypt(path, dir).await,

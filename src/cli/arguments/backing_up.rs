@@ -7,7 +7,7 @@ use http::Uri;
 
 use super::{applying::parse_nonzero_duration, intents::prefix};
 use crate::{
-    backup::asked::Data,
+    backup::restore_arg::Data,
     desired::{SHARED, guard::PORT},
     stack::Address,
     value::{key::Key, point::Point, snapshot_name::Encoding},

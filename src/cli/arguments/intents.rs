@@ -8,7 +8,7 @@ use clap::{
 };
 
 use crate::{
-    backup::asked::Asked,
+    backup::restore_arg::RestoreArg,
     plan::{Allowances, Intent, OPERATIONS, Restore, Which},
     value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named, safeguard::Safeguard},
     world::observed::journal::Ending,
@@ -62,7 +62,7 @@ pub struct Intents {
     /// @REVISION, @TIME or @end. All members stop, and the old data stays on the volumes. With --prefix, or if
     /// the members have no PVCs, the keys are written to the running cluster instead.
     #[arg(long, help_heading = RESTORING_HEADING, value_name = "SNAPSHOT|@POINT|latest|previous")]
-    pub restore: Option<Asked>,
+    pub restore: Option<RestoreArg>,
     /// With --restore: accept a database without a checksum, such as a copy of member/snap/db
     #[arg(long, help_heading = RESTORING_HEADING, requires = "restore")]
     pub skip_hash_check: bool,
@@ -163,7 +163,7 @@ impl End {
 impl Intents {
     /// Builds the `Intent` without looking up the backup that `--restore` refers to.
     pub fn unresolved_intent(&self) -> Intent {
-        self.intent(self.restore.as_ref().map(Asked::placeholder_restore))
+        self.intent(self.restore.as_ref().map(RestoreArg::placeholder_restore))
     }
 
     /// Builds the `Intent`. `found` is the backup that `--restore` was resolved to.

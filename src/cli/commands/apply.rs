@@ -39,11 +39,11 @@ use crate::{
 };
 
 mod chart;
-mod person;
 mod required_digest;
 mod resume;
 mod running;
 mod several;
+mod stop_source;
 
 use running::Applying;
 
@@ -186,7 +186,7 @@ async fn plan_and_apply(
         lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
         is_file_from_journal,
         commit: if is_file_from_journal { None } else { git::commit_of(&loaded) },
-        person: person::move_prompt_handler(ready.planned(), arguments.stop_source.clone(), output)?,
+        person: stop_source::move_prompt_handler(ready.planned(), arguments.stop_source.clone(), output)?,
     };
     // The live progress display would overwrite the prompts of a move.
     let mut progress_output = output.clone();
@@ -329,5 +329,11 @@ fn report_not_ready(
 
 /// Returns a view that suggests no next command, because `apply` is already running.
 fn view_without_hints(about: About<'_>, verbose: u8) -> View<'_> {
-    View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None, shared_warnings: &[] }
+    View {
+        about,
+        detail: Detail::from_verbosity(verbose),
+        made_namespace: false,
+        hint: None,
+        shared_warnings: &[],
+    }
 }

@@ -24,11 +24,11 @@ use crate::{
     value::message::{Message, message},
 };
 
-mod asked;
+mod one_file;
 mod several;
 
-pub use asked::PlanOfFile;
-use asked::{PlanError, PlanOptions};
+pub use one_file::PlanOfFile;
+use one_file::{PlanError, PlanOptions};
 pub use several::plan_together;
 
 /// Makes a plan for each file.

@@ -48,7 +48,7 @@ fn as_text(saved: &PlanFile, target: &Target, verbose: u8, output: &Output) -> S
             let hint = (!crate::cli::is_automated()).then_some(Hint::Saved { target });
             let view = View {
                 about,
-                detail: Detail::asked(verbose),
+                detail: Detail::from_verbosity(verbose),
                 made_namespace: false,
                 hint,
                 shared_warnings: &[],

@@ -6,8 +6,8 @@ use jiff::Timestamp;
 
 use crate::{
     backup::{
-        asked::{self, Asked, Data, Finder, Snapshot},
         log::catalog::Catalog,
+        restore_arg::{self, Data, Finder, RestoreArg, Snapshot},
         store::{self, pod::Pods},
         this_install,
     },
@@ -113,16 +113,16 @@ pub async fn resolve_restore(
     snapshot_dir: Option<&Path>,
     global: Option<&Global>,
     output: &Output,
-) -> Result<Resolved, asked::Error> {
-    let Some(asked) = &intents.restore else {
+) -> Result<Resolved, restore_arg::Error> {
+    let Some(restore_arg) = &intents.restore else {
         return Ok(Resolved { intent: intents.intent(None), ..Resolved::default() });
     };
     let stack = &loaded.checked.stack;
     let mut finder = Finder { allows_bare: intents.skip_hash_check, ..finder(stack, snapshot_dir, output) };
-    if let (Asked::Data(data), Some(global)) = (asked, global) {
+    if let (RestoreArg::Data(data), Some(global)) = (restore_arg, global) {
         add_journal_facts(&mut finder, data, loaded, global).await?;
     }
-    let found = with_progress(finder.resolve(asked, intents.prefix.as_ref()), output).await?;
+    let found = with_progress(finder.resolve(restore_arg, intents.prefix.as_ref()), output).await?;
     Ok(Resolved { intent: intents.intent(Some(found)), warnings: finder.notes, listed: finder.listed })
 }
 
@@ -132,7 +132,7 @@ pub async fn add_journal_facts(
     data: &Data,
     loaded: &StackFile,
     global: &Global,
-) -> Result<(), asked::Error> {
+) -> Result<(), restore_arg::Error> {
     match data {
         Data::Point(None, Point::End) => finder.rescued = restore_started_at(loaded, global).await,
         Data::Snapshot(Snapshot::Latest) | Data::Point(Some(Snapshot::Latest), _) => {
@@ -141,7 +141,7 @@ pub async fn add_journal_facts(
                 Lookup::Absent => None,
                 Lookup::Failed(reason) => {
                     let what = format!("cannot tell which snapshots are this stack's: {reason}");
-                    return Err(asked::Error::NoLatest(what));
+                    return Err(restore_arg::Error::NoLatest(what));
                 }
             };
         }
@@ -166,6 +166,6 @@ async fn restore_started_at(loaded: &StackFile, global: &Global) -> Option<Times
 }
 
 /// Prints why the requested backup could not be found or used.
-pub fn report_backup_not_found(error: &asked::Error, output: &Output) -> Exit {
+pub fn report_backup_not_found(error: &restore_arg::Error, output: &Output) -> Exit {
     output.error(error.to_string(), error.help())
 }

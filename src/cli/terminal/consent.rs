@@ -46,7 +46,7 @@ pub fn explain_unneeded_allowance(
     }
     let may_be_deleted_already =
         |pvc: &String| unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.pvc(ordinal).name == *pvc);
-    let (pvcs, objects) = allowances.beside_the_plan(plan);
+    let (pvcs, objects) = allowances.named_but_not_deleted(plan);
     let pvcs: Vec<String> = pvcs.into_iter().filter(|pvc| !may_be_deleted_already(pvc)).collect();
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
     if !pvcs.is_empty() {

@@ -22,7 +22,7 @@ use crate::value::{
 };
 
 mod endpoint;
-mod habits;
+mod settings;
 mod trust;
 
 use endpoint::{Endpoint, TlsSettings, non_empty_env};
@@ -112,9 +112,9 @@ impl SourceCluster {
         .map_err(|error| SourceError::Failed(format!("{}: {error}", voter.url)))?;
         let has_our_uid =
             kube_system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
-        let habits = match limits.zip(shows) {
+        let settings = match limits.zip(shows) {
             Some((limits, shows)) if alarms.is_empty() => {
-                Some(habits::of(client, shows, self.ca_pem.as_deref(), limits).await)
+                Some(settings::of(client, shows, self.ca_pem.as_deref(), limits).await)
             }
             _ => None,
         };
@@ -135,7 +135,7 @@ impl SourceCluster {
             auth,
             stores_kubernetes: journal.is_some() || has_our_uid == Some(true),
             is_unverified: self.endpoints.iter().any(Endpoint::is_unverified),
-            habits,
+            settings,
         })
     }
 

@@ -30,9 +30,9 @@ use crate::{
     value::certificate::{Credentials, PROBE_SERVER_NAME, Refused},
 };
 
-mod anyone;
+mod accept_any_server;
 
-pub(super) use anyone::AcceptAnyServer;
+pub(super) use accept_any_server::AcceptAnyServer;
 
 /// How long to wait for a member to reject our certificate. A member that accepts it may send nothing until it
 /// receives a request.

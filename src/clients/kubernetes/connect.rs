@@ -35,7 +35,7 @@ use super::{
     Error, plugin,
     request::{Heard, Http},
     session::{Clients, Need, Session},
-    spares::Spares,
+    spare_connections::Spares,
 };
 use crate::{
     clients::new_pod::{FailedAttempt, retry_until_admitted},

@@ -164,7 +164,7 @@ impl Reader {
                         .filter(|end| Some(*end) < unready && now.duration_since(*end).as_secs() > 20);
                     evidence.is_unpublished = member_log::is_failing_to_publish(log, now);
                     evidence.database_behind = member_log::stale_database_indexes(log);
-                    evidence.log = Some(member_log::telling(lines));
+                    evidence.log = Some(member_log::most_relevant_lines(lines));
                 }
                 Some(Err(error)) if is_waiting_to_start(error) => evidence.is_waiting_to_start = true,
                 Some(Err(_)) if is_pending(&name) => {}

@@ -20,7 +20,7 @@ use kube::client::Body;
 use tokio::sync::Notify;
 use tower::BoxError;
 
-use super::{Error, spares::Spares};
+use super::{Error, spare_connections::Spares};
 
 /// Credentials are renewed this long before they expire.
 const RENEWAL_MARGIN: Duration = Duration::from_secs(60);

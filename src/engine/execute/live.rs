@@ -51,11 +51,11 @@ use crate::{
 };
 
 mod bucket;
-mod carry;
 mod keys;
 mod members;
 mod snapshots;
 mod source;
+mod upload;
 
 use snapshots::refused;
 pub use source::Person;

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Failure, Halt, Run, World};
 
-mod in_vain;
+mod lost_pods;
 
 /// The polling interval for state that changes slowly.
 pub(super) const SECOND: Duration = Duration::from_secs(1);

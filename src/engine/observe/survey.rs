@@ -23,7 +23,7 @@ use jiff::Timestamp;
 use super::{
     members::{self, ClientResponses, Clients, add_handshakes},
     metrics,
-    setbacks::{evidence, read_pod_failures},
+    pod_failures::{evidence, read_pod_failures},
     snapshots::{self, Backups},
 };
 use crate::{

@@ -13,7 +13,7 @@ pub enum Detail {
 
 impl Detail {
     /// Returns the level for a command line on which `-v` occurs `times` times.
-    pub fn asked(times: u8) -> Self {
+    pub fn from_verbosity(times: u8) -> Self {
         match times {
             0 => Detail::Counted,
             1 => Detail::Listed,

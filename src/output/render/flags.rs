@@ -4,6 +4,6 @@ use crate::plan::Intent;
 
 /// Returns the flags that request the operations in `intent`. Destroy and release are omitted, because they are
 /// subcommands.
-pub fn asked(intent: &Intent) -> Vec<String> {
+pub fn intent_flags(intent: &Intent) -> Vec<String> {
     intent.flags()
 }

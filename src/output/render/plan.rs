@@ -70,7 +70,7 @@ pub enum Hint<'a> {
         /// The stack file.
         target: &'a Target,
         /// The flags for the one-time operations.
-        asked: &'a [String],
+        flags: &'a [String],
     },
     /// Apply the saved plan, which already contains the stack file, the operations and the digest.
     Saved {
@@ -385,9 +385,9 @@ fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
     let needed = needed(plan).flags();
     let command = match hint {
         Hint::Saved { target } => Command::tool("apply").quoted_args(needed).with_target(target),
-        Hint::File { whole_digest, target, asked } => {
+        Hint::File { whole_digest, target, flags } => {
             let digest = if whole_digest { digest.0.clone() } else { digest.short() };
-            apply_command(plan, &digest, target, [asked, &needed].concat())
+            apply_command(plan, &digest, target, [flags, &needed].concat())
         }
     };
     format!("{}  {}", apply_label(plan), plain(&command.line()))

@@ -76,7 +76,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Draft {
         comparison.warnings.extend(watches::warning(&access.disconnected, holders_of_watches(after)));
     }
     let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add_later_versions(&mut plan, context, after, requested_snapshot);
+    super::later_versions::add_later_versions(&mut plan, context, after, requested_snapshot);
     plan
 }
 

@@ -18,7 +18,8 @@ pub fn require_confirmation(plan: &mut Draft, desired: &Desired, live: &Live, in
     let Some(why) = live.why_snapshot_is_unconfirmed().filter(|_| live.has_snapshot) else { return };
     let Some(saved) = resumed_run(plan, live).and_then(|run| run.snapshot.as_ref()) else { return };
     // Each later stage of an upgrade saves a snapshot of its own, which does not cover the current stage.
-    let saves_another = plan.steps.iter().filter(|step| step.saves_snapshot()).count() > desired.onward.len();
+    let saves_another =
+        plan.steps.iter().filter(|step| step.saves_snapshot()).count() > desired.later_versions.len();
     let needs_snapshot =
         !plan.steps.is_empty() && !intent.skip_snapshot && intent.end.is_none() && intent.scope.is_none();
     let has_check = plan.checks.iter().any(|check| check.name == Check::SNAPSHOT);

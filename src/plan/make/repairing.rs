@@ -18,7 +18,7 @@ use crate::{
         actions::{Inputs, pvc_without_spec, restart_pod},
         check,
         compare::{self, Comparison},
-        data::{snapshot::Snapshot, unused::is_unused},
+        data::{snapshot::Snapshot, unused_pvc::is_unused},
         empty::empty,
         members::{
             budget,

@@ -21,7 +21,7 @@ use crate::{
         objects::{changes_by_moves, plaintext_stage},
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
-        trust::{access, after_restore, bindings, fit, revocation},
+        trust::{access, after_restore, bindings, mismatch, revocation},
     },
     value::{member::Id, object::ObjectKey},
     world::{
@@ -102,7 +102,7 @@ impl<'a> Request<'a> {
         let mut comparison = compare::compare(context);
         comparison.warnings.extend(self.warnings.clone());
         comparison.blocked.extend(self.unresolved.iter().cloned());
-        comparison.blocked.extend(fit::trust_mismatch_blocker(context));
+        comparison.blocked.extend(mismatch::trust_mismatch_blocker(context));
         comparison
             .failed_reads
             .extend(FailedRead::of("the other tool's objects", &self.observed.live.previous_owner));

@@ -75,7 +75,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> D
     let access = access::before_restore(desired, observed);
     comparison.warnings.extend(access.warnings.iter().cloned());
     let mut plan = Parts { context, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add_later_versions(&mut plan, context, None, snapshot);
+    super::later_versions::add_later_versions(&mut plan, context, None, snapshot);
     plan.saved = restore::reusable_snapshot(context).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= resolved_intent.rotate.is_empty();

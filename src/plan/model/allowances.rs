@@ -72,7 +72,7 @@ impl Allowances {
     ///
     /// Safeguards are never returned. A plan that could not read the store asks for one, and the command that it
     /// prints must still work where the store can be read.
-    pub fn beside_the_plan(&self, plan: &Draft) -> (Vec<String>, Vec<Named>) {
+    pub fn named_but_not_deleted(&self, plan: &Draft) -> (Vec<String>, Vec<Named>) {
         let mut needs = plan.needs();
         needs.data_loss.extend(plan.pvcs_on_emptied_nodes());
         let mut objects = self.delete.allowed_but_not_deleted(&needs.delete);

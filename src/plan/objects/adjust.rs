@@ -32,13 +32,13 @@ use crate::{
 /// - Monitoring objects are dropped if the API server does not know their kind.
 pub fn adjust_to_live(desired: &Desired, live: &Live) -> Desired {
     let wanted = with_live_settings(desired, live);
-    let onward = wanted.onward.clone();
+    let later_versions = wanted.later_versions.clone();
     let postpones_peer_tls = wanted.postpones_peer_tls;
     let kept = match running_template(desired, live) {
         Some(template) => with_defaults_of(wanted, template),
         None => wanted,
     };
-    with_live_fields(Desired { onward, postpones_peer_tls, ..kept }, live)
+    with_live_fields(Desired { later_versions, postpones_peer_tls, ..kept }, live)
 }
 
 /// Predicts what [`adjust_to_live`] will return when an upgrade reaches the later `version`. Assumes that the members run the
@@ -174,7 +174,7 @@ fn with_running_version(desired: Desired, live: &Live) -> Desired {
     match running_version(&desired, live).map(Version::usable) {
         Some(version) if !stack.version_pinned && version != stack.version => with_version(&desired, version),
         _ if let Some([first, rest @ ..]) = versions::between(&desired, live).as_deref() => {
-            Desired { onward: [rest, &[stack.version]].concat(), ..with_version(&desired, *first) }
+            Desired { later_versions: [rest, &[stack.version]].concat(), ..with_version(&desired, *first) }
         }
         _ => desired,
     }

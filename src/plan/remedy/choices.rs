@@ -48,7 +48,7 @@ pub fn choose_data_directory(context: PlanContext<'_>, plain_plan: &Plan) -> Opt
     let back = missing_writes
         .switch_back
         .and_then(|intent| advise_unless_blocked(context, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
-    let onward = advise_unless_blocked(
+    let keep_selected = advise_unless_blocked(
         context,
         plain_plan,
         Intent::default(),
@@ -58,7 +58,7 @@ pub fn choose_data_directory(context: PlanContext<'_>, plain_plan: &Plan) -> Opt
         "`data-folder` in `{}` selects a data directory that may not have the latest writes",
         context.desired.names.bootstrap()
     );
-    let choices: Vec<Remedy> = back.into_iter().chain(onward).map(Advice::into_remedy).collect();
+    let choices: Vec<Remedy> = back.into_iter().chain(keep_selected).map(Advice::into_remedy).collect();
     (!choices.is_empty()).then(|| Remedy::Choose { what: what.into(), choices })
 }
 

@@ -8,7 +8,7 @@
 
 use super::{Advice, Remedy, blocker_help, edits};
 use crate::{
-    plan::{Code, Plan, model::context::PlanContext, trust::fit},
+    plan::{Code, Plan, model::context::PlanContext, trust::mismatch},
     value::{member::quorum, message::message, object::ObjectKey, quantity::join_with_and},
     world::rules::certificates::TrustMismatch,
 };
@@ -23,7 +23,7 @@ pub fn fix_trust_mismatch(
     if roster.etcd_state.is_some() {
         return None;
     }
-    if let Some(mismatch) = fit::find_trust_mismatch(desired, observed) {
+    if let Some(mismatch) = mismatch::find_trust_mismatch(desired, observed) {
         let what =
             message!("{mismatch}, so this tool cannot connect: {help}", mismatch, help = TrustMismatch::HELP);
         return Some(Remedy::ByHand { what }.into());

@@ -58,7 +58,7 @@ fn require_possible(plan: &Draft, desired: &Desired, live: &Live) -> Result<(), 
     let stateful_set = live.object(&desired.stateful_set.key).ok_or(NoRollback::NoRevision)?;
     require(!enforces_other_revocations(stateful_set, desired), NoRollback::Revocation)?;
     require(are_all_members_healthy(plan), NoRollback::Unhealthy)?;
-    require(desired.onward.is_empty(), NoRollback::Version)?;
+    require(desired.later_versions.is_empty(), NoRollback::Version)?;
     if let Some(reason) = actions(steps).find_map(obstacle) {
         return Err(reason);
     }

@@ -10,7 +10,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{
     certificates::{CertificateChecker, Verdict},
-    fit, rotation,
+    mismatch, rotation,
 };
 use crate::{
     desired::Desired,
@@ -83,7 +83,8 @@ impl<'a> MountedCas<'a> {
         let Some(ca) = request(names.ca(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
-            let fits = side == Side::Peer || fit::find_trust_mismatch(checker.desired, observed).is_none();
+            let fits =
+                side == Side::Peer || mismatch::find_trust_mismatch(checker.desired, observed).is_none();
             return Some(MountedCas {
                 cas: &secret.trusts,
                 is_renewed: false,

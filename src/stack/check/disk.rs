@@ -1,7 +1,7 @@
 //! Warns about settings that could make members run out of disk space.
 
 use crate::{
-    stack::{Stack, finding::Finder, log},
+    stack::{Stack, finding::Finder, wal},
     value::quantity::Quantity,
 };
 
@@ -18,7 +18,7 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
     let key = "etcd.snapshot_count";
     let etcd = &stack.etcd;
     let size = stack.storage.size;
-    let default = log::default_snapshot_count(etcd.quota, size, etcd.max_request);
+    let default = wal::default_snapshot_count(etcd.quota, size, etcd.max_request);
     if etcd.snapshot_count > default && stack.can_wal_fill_disk() {
         let count = etcd.snapshot_count;
         let largest = Quantity::in_mebibytes(etcd.worst_case_wal_bytes());

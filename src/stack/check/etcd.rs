@@ -2,7 +2,7 @@
 
 use super::{Origin, flags, parse_bytes, parse_duration};
 use crate::{
-    stack::{Compaction, Etcd, file::EtcdSection, finding::Finder, log},
+    stack::{Compaction, Etcd, file::EtcdSection, finding::Finder, wal},
     value::{quantity::Quantity, version::Version},
 };
 
@@ -35,7 +35,7 @@ pub(super) fn validate_etcd_section(
         auto_compaction,
         heartbeat,
         election_timeout,
-        snapshot_count: section.snapshot_count.unwrap_or(log::default_snapshot_count(
+        snapshot_count: section.snapshot_count.unwrap_or(wal::default_snapshot_count(
             quota,
             size,
             max_request,
@@ -49,7 +49,7 @@ pub(super) fn validate_etcd_section(
         extra_env: section.extra_env.unwrap_or_default(),
     };
     if etcd.has_default_snapshot_count && !etcd.has_extra_option_with_prefix("max-wals") {
-        etcd.log_files = log::max_wal_files(quota, size);
+        etcd.log_files = wal::max_wal_files(quota, size);
     }
     if f.has_no_errors_at(&["cluster.version", "image.tag"]) {
         flags::check_extra_args(f, version, &etcd.extra_args);

@@ -174,7 +174,7 @@ impl<'a> BackupAssessment<'a> {
     /// If the user must choose a backup, returns the reason as a clause to put after "because".
     pub fn why_user_must_choose(&self) -> Option<Message> {
         let several = (self.choices.len() > 1).then(|| {
-            self.rival_installs_reason(&self.choices)
+            self.conflicting_installs_reason(&self.choices)
                 .unwrap_or_else(|| "no backup has every write".to_owned())
         });
         several
@@ -185,12 +185,12 @@ impl<'a> BackupAssessment<'a> {
     }
 
     /// If some of these backups are only kept apart because different installs saved them, says so in a clause.
-    pub fn rival_installs_reason(&self, backups: &[KnownSnapshot]) -> Option<String> {
-        let rivals = backups
+    pub fn conflicting_installs_reason(&self, backups: &[KnownSnapshot]) -> Option<String> {
+        let conflicting = backups
             .iter()
-            .filter(|backup| backups.iter().any(|other| self.are_rivals(backup, other)))
+            .filter(|backup| backups.iter().any(|other| self.are_conflicting(backup, other)))
             .count();
-        let installs = match rivals {
+        let installs = match conflicting {
             0 => return None,
             2 => "two",
             _ => "several",
@@ -201,9 +201,11 @@ impl<'a> BackupAssessment<'a> {
         ))
     }
 
-    fn are_rivals(&self, first: &KnownSnapshot, second: &KnownSnapshot) -> bool {
+    fn are_conflicting(&self, first: &KnownSnapshot, second: &KnownSnapshot) -> bool {
         let both = self.locate(&first.path).zip(self.locate(&second.path));
-        both.is_some_and(|((first, _), (second, _))| self.lineage.are_from_rival_installs(first, second))
+        both.is_some_and(|((first, _), (second, _))| {
+            self.lineage.are_from_conflicting_installs(first, second)
+        })
     }
 
     /// Returns the candidates with this cluster ID that are not abandoned. There can be several, because a
@@ -271,8 +273,11 @@ impl<'a> BackupAssessment<'a> {
             .map(|_| format!(" of cluster {}", backup.cluster_id))
             .unwrap_or_default();
         let others = self.candidates_not_contained_in(&backup.path);
-        let leaves =
-            if others.iter().any(|other| self.are_rivals(backup, other)) { "may leave" } else { "leaves" };
+        let leaves = if others.iter().any(|other| self.are_conflicting(backup, other)) {
+            "may leave"
+        } else {
+            "leaves"
+        };
         let lacks = describe_writes_in(&others).map(|writes| format!(". It {leaves} out {writes}"));
         let caution = if backup.is_from_move_source() { MOVE_SNAPSHOT_WARNING } else { "" };
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())

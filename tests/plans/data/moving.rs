@@ -11,7 +11,7 @@ use etcdctl_stack::{
         certificate::Shows,
         member::{Contents, Id},
         object::{Kind, ObjectKey},
-        source::{Habits, SourceState},
+        source::{SourceSettings, SourceState},
     },
     world::observed::Lookup,
 };
@@ -35,7 +35,7 @@ pub fn moving(rest: &str) -> World {
         endpoints: etcd.statuses.iter().map(|(name, status)| (url(name), status.clone())).collect(),
         members: members().map(|member| (member.id, member.name.clone())).collect(),
         client_urls: members().map(|member| (member.id, url(&member.name))).collect(),
-        habits: Some(Habits {
+        settings: Some(SourceSettings {
             shows: Shows::Certificate,
             cas: Default::default(),
             takes_larger_requests: Some(false),
@@ -56,8 +56,8 @@ fn source(world: &mut World) -> &mut SourceState {
     world.live.source.as_mut().expect("a source").as_mut().expect("a reading")
 }
 
-fn habits(world: &mut World) -> &mut Habits {
-    source(world).habits.as_mut().expect("its habits")
+fn settings(world: &mut World) -> &mut SourceSettings {
+    source(world).settings.as_mut().expect("its habits")
 }
 
 /// Auth with the user `app`, who may read and write everything through either of two roles.
@@ -152,7 +152,7 @@ fn move_warns_if_the_tls_mode_would_reject_existing_clients() {
         ("[tls.client]\nmode = 'off'", Shows::Plain, false, None),
     ] {
         let mut world = moving(file);
-        (habits(&mut world).shows, source(&mut world).has_auth) = (shows, has_auth);
+        (settings(&mut world).shows, source(&mut world).has_auth) = (shows, has_auth);
         let plan = world.plan();
         let said = warning(&plan, "will refuse them").or_else(|| warning(&plan, "clients use TLS"));
         assert_eq!(said.is_some(), expected.is_some(), "{file} {shows}: {said:?}");
@@ -173,13 +173,13 @@ fn move_warns_tls_clients_unless_the_source_already_uses_the_new_ca() {
     }
     assert!(says(&world));
     let key = world.certificate(&ca).key_sha256.clone();
-    habits(&mut world).cas.insert(key);
+    settings(&mut world).cas.insert(key);
     assert!(!says(&world));
 }
 
 #[test]
 fn move_warns_if_the_source_has_higher_limits_or_v2_keys_or_unreadable_settings() {
-    type Change = fn(&mut Habits);
+    type Change = fn(&mut SourceSettings);
     let cases: [(Change, &str); 6] = [
         (|it| it.takes_larger_requests = Some(true), "raise `etcd.max_request`"),
         (|it| it.takes_more_operations = Some(true), "more than 128 operations, but this stack will not"),
@@ -192,7 +192,7 @@ fn move_warns_if_the_source_has_higher_limits_or_v2_keys_or_unreadable_settings(
     assert!(warning(&usual, "keeps 3600 s of history").is_some());
     for (change, words) in cases {
         let mut world = moving("");
-        change(habits(&mut world));
+        change(settings(&mut world));
         assert!(warning(&world.plan(), words).is_some() && warning(&usual, words).is_none(), "{words}");
     }
 }
@@ -253,6 +253,6 @@ fn move_updates_an_existing_application_secret_only_after_the_source_stops() {
 #[test]
 fn move_warns_about_skipped_tls_verification_even_if_source_settings_are_unknown() {
     let mut world = moving("");
-    (source(&mut world).is_unverified, source(&mut world).habits) = (true, None);
+    (source(&mut world).is_unverified, source(&mut world).settings) = (true, None);
     assert!(warning(&world.plan(), "ETCDCTL_INSECURE_SKIP_TLS_VERIFY").is_some());
 }

@@ -147,7 +147,7 @@ fn store_that_was_not_listed_needs_consent_and_does_not_change_the_digest() {
     // The command that one machine prints also works on the other.
     let allowances = Allowances { delete: Which::These(failed.needs().delete), ..Allowances::default() };
     assert!(allowances.missing(&failed).is_empty());
-    assert_eq!(allowances.beside_the_plan(&empty), (vec![], vec![]));
+    assert_eq!(allowances.named_but_not_deleted(&empty), (vec![], vec![]));
 }
 
 #[test]

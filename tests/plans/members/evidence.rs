@@ -6,7 +6,7 @@ use etcdctl_stack::{
     value::{
         command::Target,
         member::Alarm,
-        member_log::{Line, lines, telling},
+        member_log::{Line, lines, most_relevant_lines},
     },
     world::observed::{
         Event, Evidence, FailedProbe, LastExit, Lookup, Members, PodProblem, ProbeKind, journal::RunRecord,
@@ -24,7 +24,7 @@ use crate::harness::{
 
 fn logged(level: &str, message: &str, error: Option<&str>) -> Vec<Line> {
     let entry = json!({ "level": level, "msg": message, "error": error });
-    telling(&lines(&format!("{NOW} {entry}\n"), str::to_owned))
+    most_relevant_lines(&lines(&format!("{NOW} {entry}\n"), str::to_owned))
 }
 
 /// The member has run without answering for so many seconds. Returns what is reported about it.

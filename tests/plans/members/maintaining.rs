@@ -126,8 +126,13 @@ fn hibernate_cannot_be_combined_with_changes_that_need_running_members() {
 /// The line that says what a plan costs.
 fn costs(plan: &Plan) -> String {
     let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
-    let view =
-        View { about, detail: Detail::asked(0), made_namespace: false, hint: None, shared_warnings: &[] };
+    let view = View {
+        about,
+        detail: Detail::from_verbosity(0),
+        made_namespace: false,
+        hint: None,
+        shared_warnings: &[],
+    };
     let text = render::plan(plan, view, Style { color: false, width: 200 });
     text.lines().skip_while(|line| !line.starts_with("Plan:")).nth(1).expect("a summary").to_owned()
 }

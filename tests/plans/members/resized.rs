@@ -101,7 +101,7 @@ fn scale_down_plan_text_matches_the_golden_file() {
     let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let plan = finished(&Draft { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan().into_draft() });
-    let hint = Hint::File { whole_digest: false, target: &Target::file("orders.toml"), asked: &[] };
+    let hint = Hint::File { whole_digest: false, target: &Target::file("orders.toml"), flags: &[] };
     let text = rendering::text(&plan, about, Some(hint), 100);
     assert!(include_str!("smaller.txt").contains(text.trim_end()), "not in smaller.txt:\n{text}");
 }

@@ -1,7 +1,7 @@
 //! Tests conflicting records of which data directory is current, and interrupted restores that are followed
 //! by a second fault.
 
-use super::giving_up::{INTO_A_NEW_DATA_DIR, restored_until, runs};
+use super::abandoning::{INTO_A_NEW_DATA_DIR, restored_until, runs};
 use crate::harness::{
     changing::{bootstrapped, members},
     killing::{interrupted_in, killed_in},

@@ -27,7 +27,7 @@ use crate::{
     process::Process,
 };
 
-mod giving_up;
+mod interrupted;
 mod reaching;
 mod surprises;
 

@@ -301,12 +301,12 @@ impl History {
         let mut timelines = self.timelines.clone();
         for one in &mut timelines {
             let own = one.name;
-            let telling = one.revisions_to_compare();
+            let revisions = one.revisions_to_compare();
             for other in
                 self.timelines.iter().filter(|it| it.name != own && it.name.cluster_id == own.cluster_id)
             {
                 let data = |name: TimelineName, last| up_to(&self.record[&name.to_string()], last);
-                let shared = telling.iter().filter(|last| (other.first - 1..=other.end().0).contains(last));
+                let shared = revisions.iter().filter(|last| (other.first - 1..=other.end().0).contains(last));
                 let same = shared.filter(|last| data(own, **last) == data(other.name, **last));
                 one.notes.extend(same.map(|last| Note::Same(other.name.to_string(), *last)));
             }

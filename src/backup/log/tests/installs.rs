@@ -87,9 +87,9 @@ fn refusal_to_choose_between_installs_names_them_and_claims_no_lost_writes() {
         Err(Error::Undecided { what, choices }) => format!("{what} {choices:?}"),
         _ => panic!("a snapshot was chosen"),
     };
-    let rivals = refusal(&[saved_by(&first, 1), saved_by(&restored, 2)]);
+    let conflict = refusal(&[saved_by(&first, 1), saved_by(&restored, 2)]);
     for words in ["two installations", "installation a:", "installation b:"] {
-        assert!(rivals.contains(words) && !rivals.contains("every write"), "{rivals}");
+        assert!(conflict.contains(words) && !conflict.contains("every write"), "{conflict}");
     }
     assert!(
         refusal(&[saved_by(&first, 1), snapshot(1, 2), saved_by(&restored, 3)]).contains("two installations")

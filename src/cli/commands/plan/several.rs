@@ -4,7 +4,7 @@ use std::{fs, path::PathBuf};
 
 use serde_json::{Value, json};
 
-use super::asked::{PlanError, PlanOfFile, PlanOptions, no_plan_diagnostic};
+use super::one_file::{PlanError, PlanOfFile, PlanOptions, no_plan_diagnostic};
 use crate::{
     cli::{
         arguments::{Applies, Format, Global, Plan as Arguments},

@@ -4,8 +4,8 @@
 //! would log the user out of kubectl.
 //! <https://openid.net/specs/openid-connect-core-1_0.html#RefreshTokens>
 
+mod kubeconfig_tokens;
 mod provider;
-mod saved;
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use super::{Error, PLUGIN_DEADLINE};
 use crate::clients::kubernetes::session::now;
-use saved::LockedKubeconfig;
+use kubeconfig_tokens::LockedKubeconfig;
 
 /// A token that expires within this time is refreshed before use.
 const EXPIRY_MARGIN: Duration = Duration::from_secs(10);

@@ -115,7 +115,7 @@ impl LiveWorld {
     /// not stay plain. The run can then restore it without a private key, even after it is uploaded or encrypted.
     pub(super) async fn dir_for_plain_file(&self, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
-            Some(_) => Ok(scratch::within(self.snapshot_dir()?)?),
+            Some(_) => Ok(scratch::directory_in(self.snapshot_dir()?)?),
             None => Ok(dir.to_owned()),
         }
     }

@@ -9,7 +9,7 @@ use crate::{
     output::{
         plan_file::StoredPlan,
         render::{
-            flags::asked,
+            flags::intent_flags,
             plan::{apply_command, apply_label},
             volatile::{ON_BASE, SEPARATOR},
         },
@@ -90,7 +90,7 @@ pub fn apply_instructions(file: &str, stored: &StoredPlan) -> Option<String> {
     let needs = needed(plan).flags();
     let allowance_note =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
-    let flags = [asked(intent), needs].concat();
+    let flags = [intent_flags(intent), needs].concat();
     let introduction = apply_label(plan);
     let command = apply_command(plan, &digest.0, &Target::file(file), flags).line();
     Some(format!("{allowance_note}{introduction}\n\n{}\n", fenced_block("sh", &[command])))

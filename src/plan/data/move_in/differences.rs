@@ -1,6 +1,6 @@
 //! Warns about differences between the source of a move and the new stack that could break clients.
 //!
-//! A move copies data, but no configuration. `Habits` holds what this tool could detect about the source's
+//! A move copies data, but no configuration. `SourceSettings` holds what this tool could detect about the source's
 //! configuration. Where a key in the stack file can remove a difference, the warning names that key.
 //!
 //! For example, the source has a quota of 8 GiB, and the stack file sets 2 GiB. The plan warns that the source
@@ -12,7 +12,7 @@ use crate::{
     value::{
         certificate::Shows,
         quantity::Quantity,
-        source::{Habits, SourceState},
+        source::{SourceSettings, SourceState},
     },
     world::observed::Live,
 };
@@ -22,12 +22,12 @@ pub fn warnings(desired: &Desired, live: &Live, source: &SourceState) -> Vec<War
     let mut warnings = Vec::from_iter(
         source.is_unverified.then(|| WarningCode::SourceTlsUnverified.warning(UNVERIFIED_TLS_WARNING)),
     );
-    if let Some(habits) = &source.habits {
-        warnings.extend(rejected_clients_warning(desired, habits.shows, source.has_auth));
-        warnings.extend(untrusted_ca_warning(desired, live, habits));
+    if let Some(settings) = &source.settings {
+        warnings.extend(rejected_clients_warning(desired, settings.shows, source.has_auth));
+        warnings.extend(untrusted_ca_warning(desired, live, settings));
         warnings.extend(internal_addresses_warning(desired));
-        warnings.extend(v2_keys_warning(habits));
-        warnings.extend(lower_limit_warnings(desired, habits));
+        warnings.extend(v2_keys_warning(settings));
+        warnings.extend(lower_limit_warnings(desired, settings));
     }
     warnings
 }
@@ -66,21 +66,21 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
 /// Returns `None` if the stack does not use TLS, or if the stack has a user-supplied CA that we cannot compare.
-fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<Warning> {
+fn untrusted_ca_warning(desired: &Desired, live: &Live, settings: &SourceSettings) -> Option<Warning> {
     let ca = certificate_in(live, &desired.names.client_ca());
     let signer =
         certificate_in(live, &desired.names.server_secret()).and_then(|facts| facts.signed_by.as_ref());
     let keys = Vec::from_iter(ca.map(|facts| &facts.key_sha256).into_iter().chain(signer));
-    if !desired.uses_tls() || keys.iter().any(|key| habits.cas.contains(*key)) {
+    if !desired.uses_tls() || keys.iter().any(|key| settings.cas.contains(*key)) {
         None
     } else if lost_ca::is_client_ca_generated(desired) {
         let fix =
-            if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
+            if settings.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
         let mut warning = lost_ca::new_client_ca_warning(desired);
         warning.message.push(fix);
         Some(warning)
     } else {
-        (!keys.is_empty() && !habits.cas.is_empty()).then(|| {
+        (!keys.is_empty() && !settings.cas.is_empty()).then(|| {
             WarningCode::SourceClientsMayDistrustCa.warning(
                 "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
                  stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \
@@ -103,8 +103,8 @@ fn internal_addresses_warning(desired: &Desired) -> Option<Warning> {
 }
 
 /// Warns if the source has or may have keys in the v2 API, which a move leaves behind.
-fn v2_keys_warning(habits: &Habits) -> Option<Warning> {
-    match habits.has_v2_keys {
+fn v2_keys_warning(settings: &SourceSettings) -> Option<Warning> {
+    match settings.has_v2_keys {
         Some(false) => None,
         Some(true) => Some(WarningCode::V2KeysNotMoved.warning(
             "the source has keys in the v2 API. They will not be moved, because this stack does not serve \
@@ -118,21 +118,21 @@ fn v2_keys_warning(habits: &Habits) -> Option<Warning> {
 
 /// Warns about each limit that may be higher at the source than in the stack. Always ends with a warning that the
 /// source's other options cannot be read.
-fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<Warning> {
+fn lower_limit_warnings(desired: &Desired, settings: &SourceSettings) -> Vec<Warning> {
     let etcd = &desired.stack.etcd;
     let limits = desired.stack.etcd.request_limits();
     let bytes = Quantity::from_bytes(limits.bytes);
     let quota = Quantity::from_bytes(etcd.quota);
     // Columns: whether the source's limit is higher (`None` if unknown), a description, and the key to raise.
     let compared = [
-        (habits.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),
+        (settings.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),
         (
-            habits.takes_more_operations,
+            settings.takes_more_operations,
             format!("transactions with more than {} operations", limits.operations),
             "etcd.extra_args.max-txn-ops",
         ),
         (
-            habits.quota.map(|source_quota| source_quota > etcd.quota),
+            settings.quota.map(|source_quota| source_quota > etcd.quota),
             format!("a database above {quota}"),
             "etcd.quota",
         ),

@@ -14,7 +14,7 @@ use super::{GuardContext, NeededRepair, health_obstacle, quorum_obstacle};
 use crate::{
     plan::{
         Intent, Plan, Precondition,
-        data::unused::is_unused,
+        data::unused_pvc::is_unused,
         model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
     value::{command::Command, field::Owned, object::Object, repair::Repair},

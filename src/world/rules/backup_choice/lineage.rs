@@ -187,7 +187,7 @@ impl<'a> Lineage<'a> {
 
     /// Whether two copies have the same cluster ID, but are kept apart because different installs saved them. One may
     /// well contain the other. An unmarked copy counts for the installs of the copies that it contains.
-    pub fn are_from_rival_installs(&self, first: usize, second: usize) -> bool {
+    pub fn are_from_conflicting_installs(&self, first: usize, second: usize) -> bool {
         let [first_lines, second_lines] = [first, second].map(|index| -> BTreeSet<&str> {
             let contained =
                 self.copies.iter().zip(self.copies_contained_in(index)).filter(|(_, is_within)| *is_within);

@@ -86,7 +86,7 @@ fn skip_snapshot_on_autoscaled_local_volumes_needs_an_allowance_even_with_a_buck
     assert_eq!(given.missing(&plan).flags(), [format!("--allow-data-loss {}", PVCS.join(","))]);
     given.data_loss = Which::These(PVCS.map(str::to_owned).into());
     assert!(given.missing(&plan).is_empty());
-    assert_eq!(given.beside_the_plan(&plan), (vec![], vec![]));
+    assert_eq!(given.named_but_not_deleted(&plan), (vec![], vec![]));
 }
 
 #[test]

@@ -18,7 +18,7 @@ pub use finder::{Error, Finder};
 
 /// The value of `--restore`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum RestoreArg {
     /// The data that the members had before the last restore.
     Previous,
     Data(Data),
@@ -40,22 +40,22 @@ pub enum Snapshot {
     Address(Address),
 }
 
-impl Asked {
+impl RestoreArg {
     /// Returns a placeholder `Restore` without reading any snapshot. The placeholder is enough to print the flag and to
     /// work out the required allowances. Never apply a plan that was made from it.
     pub fn placeholder_restore(&self) -> Restore {
         match self {
-            Asked::Previous => Restore::Previous,
-            Asked::Data(data) => Restore::unread_snapshot(data.to_string()),
+            RestoreArg::Previous => Restore::Previous,
+            RestoreArg::Data(data) => Restore::unread_snapshot(data.to_string()),
         }
     }
 }
 
-impl FromStr for Asked {
+impl FromStr for RestoreArg {
     type Err = String;
 
     fn from_str(typed: &str) -> Result<Self, String> {
-        if typed == "previous" { Ok(Asked::Previous) } else { typed.parse().map(Asked::Data) }
+        if typed == "previous" { Ok(RestoreArg::Previous) } else { typed.parse().map(RestoreArg::Data) }
     }
 }
 
@@ -133,9 +133,9 @@ mod tests {
             ("latest@end", Data::Point(Some(Snapshot::Latest), Point::End)),
             ("s3://backups/a.db.age@7", Data::Point(Some(address()), Point::Revision(7))),
         ] {
-            assert_eq!((typed, typed.parse()), (&*data.to_string(), Ok(Asked::Data(data))));
+            assert_eq!((typed, typed.parse()), (&*data.to_string(), Ok(RestoreArg::Data(data))));
         }
-        assert_eq!("previous".parse(), Ok(Asked::Previous));
+        assert_eq!("previous".parse(), Ok(RestoreArg::Previous));
     }
 
     #[test]
@@ -146,7 +146,7 @@ mod tests {
             ("latest@yesterday", "is not a restore point"),
             ("s3://", "`s3://` "),
         ] {
-            assert!(typed.parse::<Asked>().unwrap_err().contains(why), "{typed}");
+            assert!(typed.parse::<RestoreArg>().unwrap_err().contains(why), "{typed}");
         }
     }
 }

@@ -32,7 +32,7 @@ pub fn add_later_versions(
     snapshot: Snapshot,
 ) {
     let PlanContext { desired, observed, .. } = context;
-    let Some(last) = desired.onward.last() else { return };
+    let Some(last) = desired.later_versions.last() else { return };
     if !plan.is_applicable() {
         return;
     }
@@ -51,7 +51,7 @@ pub fn add_later_versions(
     };
     state.rollout.outdated = state.members.keys().copied().collect();
     let mut before = desired.clone();
-    for version in &desired.onward {
+    for version in &desired.later_versions {
         let wanted = adjust_for_later_version(desired, *version, &observed.live);
         let inputs =
             Inputs::of(PlanContext { desired: &wanted, ..context }, &Comparison::default(), snapshot);
@@ -88,7 +88,8 @@ pub fn add_later_versions(
     }
     let image = |version: &Version| format!("{}:v{version}", desired.stack.image.repository);
     let images =
-        Vec::from_iter([&desired.stack.version].into_iter().chain(&desired.onward).map(image)).join(", ");
+        Vec::from_iter([&desired.stack.version].into_iter().chain(&desired.later_versions).map(image))
+            .join(", ");
     plan.warnings.push(WarningCode::UpgradeInStages.warning(format!(
         "etcd is upgraded to {last} one release at a time, and every member restarts for each of these \
          images: {images}. The changes above only show the first image"

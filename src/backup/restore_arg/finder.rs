@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use thiserror::Error;
 
-use super::{Asked, Data, Snapshot};
+use super::{Data, RestoreArg, Snapshot};
 use crate::{
     backup::{
         bucket::Described,
@@ -136,21 +136,25 @@ fn describe_inherited_fence() -> Message {
 }
 
 impl<'a> Finder<'a> {
-    /// Resolves `asked` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
+    /// Resolves `restore_arg` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
     /// runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a directory.
     ///
     /// With encryption, the download only lasts as long as this command, so the result names the snapshot's source.
-    pub async fn resolve(&mut self, asked: &Asked, prefix: Option<&Key>) -> Result<Restore, Error> {
+    pub async fn resolve(
+        &mut self,
+        restore_arg: &RestoreArg,
+        prefix: Option<&Key>,
+    ) -> Result<Restore, Error> {
         let stack = self.stack;
-        let location = match asked {
-            Asked::Previous => return Ok(Restore::Previous),
+        let location = match restore_arg {
+            RestoreArg::Previous => return Ok(Restore::Previous),
             // A later query checks whether etcd still has this revision.
-            Asked::Data(Data::Point(None, Point::Revision(revision)))
+            RestoreArg::Data(Data::Point(None, Point::Revision(revision)))
                 if is_key_restore(&Names::of(stack), prefix) =>
             {
                 return Ok(Restore::Revision(*revision));
             }
-            Asked::Data(data) => self.locate(data).await.map_err(|mut error| {
+            RestoreArg::Data(data) => self.locate(data).await.map_err(|mut error| {
                 if let Error::OtherCluster { is_full_restore, .. } = &mut error {
                     *is_full_restore = prefix.is_none() && matches!(data, Data::Snapshot(_));
                 }
@@ -195,7 +199,7 @@ impl<'a> Finder<'a> {
     /// Returns the directory in which to convert or build a snapshot. Pass the new file to [`Self::keep`].
     fn work_dir(&self) -> Result<PathBuf, Error> {
         let dir = self.dir_for_copies();
-        Ok(if self.stack.encrypts_backups() { scratch::within(&dir)? } else { dir })
+        Ok(if self.stack.encrypts_backups() { scratch::directory_in(&dir)? } else { dir })
     }
 
     /// Returns a path for a converted or built snapshot that a saved plan or a resumed run can still use. With
@@ -276,7 +280,7 @@ impl<'a> Finder<'a> {
                 let failed = |error| Error::File { path: address.name().into(), error };
                 let mut dir = self.require_snapshot_dir()?.to_owned();
                 if Location::Bucket(address.clone()).needs_scratch_copy(self.stack) {
-                    dir = scratch::within(&dir)?;
+                    dir = scratch::directory_in(&dir)?;
                 }
                 let name = std::path::absolute(dir.join("packed.db"));
                 let copy =

@@ -14,7 +14,7 @@ use crate::{
     value::{
         certificate::Shows,
         metrics,
-        source::{Habits, RequestLimits},
+        source::{RequestLimits, SourceSettings},
     },
 };
 
@@ -23,7 +23,12 @@ const GRPC_OVERHEAD_BYTES: u64 = 512 << 10;
 /// Size limits above this are not worth probing. etcd itself warns about limits above 10 MiB.
 const MAX_PROBED_BYTES: u64 = 16 << 20;
 
-pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: RequestLimits) -> Habits {
+pub async fn of(
+    client: &Client,
+    shows: Shows,
+    ca_pem: Option<&str>,
+    limits: RequestLimits,
+) -> SourceSettings {
     let (takes_larger_requests, takes_more_operations, metrics, has_v2_keys) = tokio::join!(
         accepts_larger_requests(client, limits.bytes),
         accepts_larger_transactions(client, limits.operations),
@@ -31,7 +36,7 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
         has_v2_keys(client),
     );
     let cas = pki::parse_cas(ca_pem.unwrap_or_default().as_bytes());
-    Habits {
+    SourceSettings {
         shows,
         cas: cas.into_iter().map(|ca| ca.key_sha256).collect(),
         takes_larger_requests,

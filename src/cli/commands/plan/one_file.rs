@@ -280,14 +280,14 @@ impl<'a> PlanOptions<'a> {
             .map(|out| for_apply(commands::target_of_file(&out.path_for(file), self.global)));
         let stack_file = for_apply(target.clone());
         let whole_digest = !io::stdout().is_terminal();
-        let asked = render::asked(&planned.intent);
+        let flags = render::intent_flags(&planned.intent);
         let hint = match &saved {
             Some(saved) => Hint::Saved { target: saved },
-            None => Hint::File { whole_digest, target: &stack_file, asked: &asked },
+            None => Hint::File { whole_digest, target: &stack_file, flags: &flags },
         };
         let hint = (self.hints && !planned.loaded.is_from_helm_template()).then_some(hint);
         let about = self.render_context(planned);
-        let detail = Detail::asked(self.global.verbose);
+        let detail = Detail::from_verbosity(self.global.verbose);
         let advice = planned.advice.as_ref().map(|advice| render::advice(advice, &target, style));
         let plan = planned.plan.full();
         let mut text =
