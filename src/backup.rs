@@ -7,7 +7,7 @@
 //! detour.rs       uploads a local snapshot that was meant for the bucket
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
-//! asked.rs        parses and resolves the argument of `--restore` and `drill`
+//! restore_arg.rs  parses and resolves the argument of `--restore` and `drill`
 //! this_install.rs finds out which install a new backup belongs to
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
 //! follow.rs       runs a backup or drill pod, and reports its progress
@@ -279,8 +279,8 @@ impl BackupSource<'_> {
         Ok(backup)
     }
 
-    /// Measures what fills the database of the member that [`BackupSource::save`] would choose. Also returns that member's
-    /// name.
+    /// Measures what fills the database of the member that [`BackupSource::save`] would choose. Also returns that
+    /// member's name.
     pub(crate) async fn measure_usage(
         &self,
         observed: &Observed,

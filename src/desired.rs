@@ -113,7 +113,8 @@ pub struct Desired {
     pub namespace: Object,
     /// The Secrets to fill with certificates, CAs first.
     pub secrets: Vec<SecretRequest>,
-    /// The ConfigMap with the revoked client certificates. It depends on the live state, so only `settle` adds it.
+    /// The ConfigMap with the revoked client certificates. It depends on the live state, so only `adjust_to_live` adds
+    /// it.
     pub revocation_list: Option<Object>,
     /// The headless Service by which members find each other.
     pub peer_service: Object,

@@ -164,7 +164,8 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
 }
 
 /// Downloads a snapshot. The file gets the same path as a snapshot that is sent to the pod. Returns
-/// [`BackupFailure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not help.
+/// [`BackupFailure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not
+/// help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), BackupFailure> {
     let file = PathBuf::from(received_snapshot_path());
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;

@@ -4,17 +4,17 @@
 //! grouped by hour. A base is a snapshot on which a timeline's segments can be replayed.
 //!
 //! ```text
-//! names.rs      object names
-//! segment.rs    the segment format
-//! notes.rs      metadata about a timeline
-//! compare.rs    finds timelines that share a history
-//! catalog.rs    finds the timeline for a restore point
-//! lazy.rs       reads only the proofs that a restore depends on
-//! rivals.rs     checks whether several clusters have used a revision number
-//! timeline.rs   selects the segments that lead to a revision
-//! recipe.rs     resolves a restore point and downloads its segments
-//! build.rs      turns a base and its segments into an ordinary snapshot
-//! upkeep.rs     verifies and prunes the log
+//! names.rs                object names
+//! segment.rs              the segment format
+//! notes.rs                metadata about a timeline
+//! compare.rs              finds timelines that share a history
+//! catalog.rs              finds the timeline for a restore point
+//! lazy.rs                 reads only the proofs that a restore depends on
+//! ambiguous_revision.rs   checks whether several clusters have used a revision number
+//! timeline.rs             selects the segments that lead to a revision
+//! recipe.rs               resolves a restore point and downloads its segments
+//! build.rs                turns a base and its segments into an ordinary snapshot
+//! upkeep.rs               verifies and prunes the log
 //! ```
 
 mod ambiguous_revision;

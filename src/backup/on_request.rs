@@ -90,7 +90,7 @@ impl<'a> Work<'a> {
     }
 
     /// Finishes a backup: proves a local snapshot if `is_proven` is set, and uploads it if the route says so. If
-    /// the drill or the upload fails, the snapshot stays in `folder`, encrypted if it may not stay plain.
+    /// the drill or the upload fails, the snapshot stays in `snapshot_dir`, encrypted if it may not stay plain.
     pub async fn keep(
         &mut self,
         taken: Taken,

@@ -120,7 +120,7 @@ impl Cluster {
         self
     }
 
-    /// Caches responses in `answers`, so that data shared by several stacks is fetched only once.
+    /// Caches responses in `cache`, so that data shared by several stacks is fetched only once.
     pub(crate) fn with_response_cache(mut self, cache: &ResponseCache) -> Self {
         self.http.response_cache = Some(cache.clone());
         self

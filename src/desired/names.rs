@@ -43,7 +43,7 @@ pub struct Names {
     pub inherited: Inherited,
     /// Whether members keep their data in their pods.
     pub data_in_pods: bool,
-    /// `cluster.data_folder`. If set, a member's data directories are under `<own_folder>/<member>` on its volume.
+    /// `cluster.data_folder`. If set, a member's data directories are under `<data_dir_prefix>/<member>` on its volume.
     pub data_dir_prefix: Option<String>,
     /// Finalizers that we expect their controllers to remove without help.
     pub trusted_finalizers: BTreeSet<String>,
@@ -127,7 +127,7 @@ impl Names {
         is_default.then(|| data_directory::named(&self.namespace, &self.stack))
     }
 
-    /// Whether other stacks keep their data elsewhere than members that use the directory `folder`. To such members,
+    /// Whether other stacks keep their data elsewhere than members that use `data_dir`. To such members,
     /// another stack's volume looks empty.
     pub(crate) fn has_unique_data_path(&self, data_dir: &str) -> bool {
         self.data_dir_prefix.is_some()
@@ -135,7 +135,7 @@ impl Names {
             || data_directory::is_named(data_dir)
     }
 
-    /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.
+    /// The absolute path of `data_dir` in a pod that mounts the member's volume.
     pub(crate) fn data_path(&self, member: &str, data_dir: &str) -> String {
         format!("{DATA_MOUNT}/{}", self.data_dir_on_volume(member, data_dir))
     }

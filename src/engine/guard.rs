@@ -6,7 +6,7 @@
 //! repair     runs one task under the lock (also used by the simulator)
 //! bucket     tests that a snapshot can be stored
 //! pace       schedules the next round
-//! telling    publishes Events, and repeats them while a problem persists
+//! notices    publishes Events, and repeats them while a problem persists
 //! ```
 //!
 //! There is no leader election. The lock prevents two guards from acting at once, and is only held during a

@@ -2,9 +2,9 @@
 //! clock, and the identity used for locks.
 //!
 //! ```text
-//! Handle::propose    computes the plan, or the remainder of an approved run
-//! Proposal::ready    runs the checks that do not need the lock
-//! Handle::apply      locks, replans, compares, executes and unlocks
+//! Handle::propose       computes the plan, or the remainder of an approved run
+//! PendingApply::ready   runs the checks that do not need the lock
+//! Handle::apply         locks, replans, compares, executes and unlocks
 //! ```
 //!
 //! Handles share nothing, and one handle serves any number of stacks at once. Its futures are not
@@ -52,7 +52,7 @@ pub struct PendingApply<'a> {
     approval: Option<&'a Approval>,
 }
 
-/// A proposal that has passed the checks before a run.
+/// A `PendingApply` that has passed the checks before a run.
 pub struct Ready<'a> {
     pub(super) pending: PendingApply<'a>,
     pub(super) digest: String,

@@ -27,7 +27,8 @@ use crate::{
 /// Like [`execute`](super::execute::execute), but if a restarted member cannot start, rolls back as the plan
 /// promised. The run still ends as [`Outcome::Stopped`], and its details say what became of the change.
 ///
-/// `replan` must observe the cluster again and plan for the given desired state, without calling `settle` on it.
+/// `replan` must observe the cluster again and plan for the given desired state, without calling `adjust_to_live` on
+/// it.
 pub async fn execute<W: World>(
     planned: &Planned,
     world: &W,

@@ -319,7 +319,7 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
             (Check::new(name, CheckOutcome::Fail, format!("{kind} refused")), Some(blocked))
         }
         Some(DryRun::Accepted { .. } | DryRun::Rejected { .. }) => passed(name, format!("{kind} dry-run")),
-        // The failure itself is reported in `Plan::unread`.
+        // The failure itself is reported in `Plan::failed_reads`.
         Some(DryRun::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
         Some(DryRun::Conflict { .. } | DryRun::Exists) => unchecked(name, format!("{kind} already exists")),
     }

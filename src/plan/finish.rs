@@ -28,8 +28,8 @@ use crate::{
 pub struct PlanInputs<'a> {
     /// The desired state, as [`adjust_to_live`](super::adjust_to_live()) returns it.
     pub desired: &'a Desired,
-    /// The observed state, with the result of each dry run that [`objects_to_dry_run`](super::questions()) lists. Its journal
-    /// holds the previous stack file.
+    /// The observed state, with the result of each dry run that [`objects_to_dry_run`](super::objects_to_dry_run())
+    /// lists. Its journal holds the previous stack file.
     pub observed: &'a Observed,
     /// The requested one-time operations.
     pub intent: &'a Intent,

@@ -2,7 +2,7 @@
 //! proven. Every repair runs as an ordinary plan.
 //!
 //! ```text
-//! standing   decides whether the guard may act at all; a user's run takes priority
+//! inactive   decides whether the guard may act at all; a user's run takes priority
 //! proofs     finds the proven faults, and those that can only be reported
 //! waits      tracks how long each fault has lasted
 //! limits     rate limits and circuit breakers
@@ -12,8 +12,8 @@
 //!
 //! These modules use the following terms:
 //!
-//! - A *need* is a proven fault of a member, a Secret or the whole cluster, together with its repair. It is *due*
-//!   once it has lasted long enough and nothing blocks it.
+//! - A *needed repair* is the repair for a proven fault of a member, a Secret or the whole cluster. It is *due*
+//!   once the fault has lasted long enough and nothing blocks the repair.
 //! - A *concern* is a fault that the guard cannot repair and only reports.
 //! - A plan's *scope* is the set of repairs that it is limited to.
 //! - `begun` always holds the repairs of the journal's unfinished run.
@@ -96,9 +96,9 @@ struct GuardContext<'a> {
 
 /// Decides what the guard does and reports after one observation.
 ///
-/// `desired` is the approved stack after [`adjust_to_live`](super::adjust_to_live()), and `observed` has a dry-run result or
-/// prediction for each of its objects. `waits` carries state between observations, so pass the same value to every
-/// call.
+/// `desired` is the approved stack after [`adjust_to_live`](super::adjust_to_live()), and `observed` has a dry-run
+/// result or prediction for each of its objects. `waits` carries state between observations, so pass the same value to
+/// every call.
 pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {
     let mut decision = Decision::default();
     let roster = &Roster::of(&desired.names, observed);
@@ -179,7 +179,7 @@ impl Decision {
         false
     }
 
-    /// Returns the needs that are due: the stack file names their repair, they have no obstacle, their wait is
+    /// Returns the needed repairs that are due: the stack file names them, they have no obstacle, their wait is
     /// over, and the limits allow them. A repair is made for all of its subjects, or for none.
     ///
     /// Unfinished repairs that are not allowed to resume are removed from `begun`.
@@ -220,8 +220,8 @@ impl Decision {
     ///
     /// - The renewal of certificates. It comes first and alone, because members may not respond until their
     ///   certificates are renewed.
-    /// - The unfinished repairs, together with the other needs that are due.
-    /// - Those other needs alone.
+    /// - The unfinished repairs, together with the other repairs that are due.
+    /// - Those other repairs alone.
     fn choose_task(
         &mut self,
         context: GuardContext<'_>,
@@ -248,9 +248,9 @@ impl Decision {
         }
     }
 
-    /// Plans one run for `needed_repairs` and the unfinished repairs in `begun`. The plan counts the needs against the guard's
-    /// limits. If vetting rejects the plan, adds a notice and returns `None`. For example, the plan could be blocked,
-    /// or have a step that is forbidden to the guard.
+    /// Plans one run for `needed_repairs` and the unfinished repairs in `begun`. The plan counts the needed repairs
+    /// against the guard's limits. If vetting rejects the plan, adds a notice and returns `None`. For example, the plan
+    /// could be blocked, or have a step that is forbidden to the guard.
     fn plan_repair(
         &mut self,
         context: GuardContext<'_>,
@@ -294,8 +294,8 @@ impl Decision {
     }
 }
 
-/// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a user
-/// would type. If a need only asks for a new pod, the scope is reduced to recreating that pod, and no member is
+/// Translates needed repairs into a request to the planner: the scope that the plan is limited to, and the flags that a
+/// user would type. If a repair only asks for a new pod, the scope is reduced to recreating that pod, and no member is
 /// replaced.
 fn scope_and_intent(
     context: GuardContext<'_>,

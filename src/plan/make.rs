@@ -2,12 +2,12 @@
 //! applies is used:
 //!
 //! ```text
-//! end_of_stack    a plan that is blocked outright, or destroy or release
-//! move_in         a `--move-in` that is blocked or abandoned
-//! starting_over   the recovery of a cluster whose members keep their data in their pods
-//! repairing       a guard's repair
-//! restoring       a restore, a recovery or a `--move-in`, until the members switch to the new data
-//! changing        everything else
+//! end_of_stack         a plan that is blocked outright, or destroy or release
+//! move_in              a `--move-in` that is blocked or abandoned
+//! recreating_cluster   the recovery of a cluster whose members keep their data in their pods
+//! repairing            a guard's repair
+//! restoring            a restore, a recovery or a `--move-in`, until the members switch to the new data
+//! changing             everything else
 //! ```
 //!
 //! For example, `restoring` plans `apply --restore a.db` on a stack with volumes. If that run is killed after the

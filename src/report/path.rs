@@ -1,4 +1,4 @@
-//! The results of checking each stage (`PathStage`) of a request's network path. Findings are of three kinds:
+//! The results of checking each `PathStage` of a request's network path. Findings are of three kinds:
 //!
 //! - [`Seen`]: a timestamped observation. It claims no more than its source can show.
 //! - [`Changed`]: a recent change. It is reported as a fact, never as a cause.

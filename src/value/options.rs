@@ -128,7 +128,7 @@ pub(crate) fn wal_directory_on_volume(container: &Value, volume: &str) -> Option
     (!directory_contains(&wal_dir, &data_dir_on_volume(container, volume)?)).then_some(wal_dir)
 }
 
-/// Returns true if `folder` equals or contains `other`. Both paths are relative to the same volume.
+/// Returns true if `dir` equals or contains `other`. Both paths are relative to the same volume.
 pub(crate) fn directory_contains(dir: &str, other: &str) -> bool {
     dir == "." || format!("{other}/").starts_with(&format!("{dir}/"))
 }

@@ -1,7 +1,7 @@
 //! The steps of a plan: what to do, what must hold before, and what to wait for after.
 //!
-//! The executor makes no planning decisions. Each action contains its full apply body, with a [`Placeholder`] as a
-//! placeholder for any value that is only known at run time.
+//! The executor makes no planning decisions. Each action contains its full apply body, with a [`Placeholder`] for
+//! any value that is only known at run time.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

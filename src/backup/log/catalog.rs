@@ -30,7 +30,8 @@ pub struct Catalog {
     pub snapshots: Vec<StoredSnapshot>,
     /// Sorted by end time, newest first.
     pub timelines: Vec<Timeline>,
-    /// The snapshots and timelines, converted for `BackupAssessment`. Each timeline keeps the index that it has in `timelines`.
+    /// The snapshots and timelines, converted for `BackupAssessment`. Each timeline keeps the index that it has in
+    /// `timelines`.
     pub known: Snapshots,
     /// A message for each file that looks like a backup of the stack, but is not listed.
     pub skipped: Vec<String>,

@@ -136,8 +136,9 @@ fn describe_inherited_fence() -> Message {
 }
 
 impl<'a> Finder<'a> {
-    /// Resolves `restore_arg` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
-    /// runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a directory.
+    /// Resolves `restore_arg` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where
+    /// later runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a
+    /// directory.
     ///
     /// With encryption, the download only lasts as long as this command, so the result names the snapshot's source.
     pub async fn resolve(

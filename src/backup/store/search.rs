@@ -29,8 +29,8 @@ pub async fn in_bucket(stack: &Stack, effort: Effort) -> Snapshots {
     Snapshots { is_thorough: effort == Effort::Thorough, ..found }
 }
 
-/// Adds the snapshots in `snapshot_dir` to the backups in the bucket. If there is no backup at all, falls back to the newest
-/// snapshot that a move saved.
+/// Adds the snapshots in `snapshot_dir` to the backups in the bucket. If there is no backup at all, falls back to the
+/// newest snapshot that a move saved.
 pub async fn with_local_snapshots(
     in_bucket: Snapshots,
     stack: &Stack,

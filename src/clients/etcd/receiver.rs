@@ -8,7 +8,8 @@
 //! POST /raft/snapshot   length of the message, message, database
 //! ```
 //!
-//! A [`TransferSignal`] is an empty marker file that is uploaded in the same way. The pod's probes look for these files.
+//! A [`TransferSignal`] is an empty marker file that is uploaded in the same way. The pod's probes look for these
+//! files.
 //!
 //! etcd has no public API for uploading a file. This peer API has not changed since 3.5, and is tested with every
 //! version that the tool supports. See `snapshotHandler` in `server/etcdserver/api/rafthttp/http.go`.
@@ -90,8 +91,8 @@ fn encode_snapshot_message(index: u64) -> Vec<u8> {
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
 }
 
-/// Uploads a snapshot of size `bytes`, and then sends `TransferSignal::Arrived`. `dial` must connect to the peer port. The
-/// upload only times out if it stalls.
+/// Uploads a snapshot of size `bytes`, and then sends `TransferSignal::Arrived`. `dial` must connect to the peer port.
+/// The upload only times out if it stalls.
 ///
 /// # Errors
 ///

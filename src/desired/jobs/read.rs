@@ -27,7 +27,7 @@ pub fn volume_reader_key(names: &Names) -> ObjectKey {
     key(names, "read")
 }
 
-/// Builds a pod that serves the database in the data directory `data_dir`. Set `is_mounted` if the member's pod has
+/// Builds a pod that serves the database in `data_dir`. Set `is_mounted` if the member's pod has
 /// the volume mounted, so that both pods run on the same node.
 pub fn volume_reader_pod(
     stack: &Stack,

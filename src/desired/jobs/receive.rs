@@ -33,7 +33,7 @@ pub fn received_snapshot_path() -> String {
     snapshot_path(SNAPSHOT_INDEX)
 }
 
-/// The path of the empty file that signals `signal`.
+/// The path of the empty marker file for `signal`.
 pub fn signal_file_path(signal: TransferSignal) -> String {
     snapshot_path(signal.index())
 }

@@ -41,8 +41,8 @@ pub fn restorer(names: &Names) -> ObjectKey {
 /// More revisions than we expect any cluster to write between two restores.
 const REVISION_BUMP_UNIT: usize = 1_000_000_000;
 
-/// Builds the pod that restores a snapshot for the first member. `earlier_clusters` is the number of clusters that the stack
-/// has had so far, and determines how far the revision is bumped.
+/// Builds the pod that restores a snapshot for the first member. `earlier_clusters` is the number of clusters that the
+/// stack has had so far, and determines how far the revision is bumped.
 pub fn restore_pod(stack: &Stack, names: &Names, earlier_clusters: usize) -> Object {
     restore_pod_past_seen_revisions(stack, names, earlier_clusters, 0)
 }

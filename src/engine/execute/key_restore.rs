@@ -3,7 +3,7 @@
 //! A key that has changed since the plan is skipped, whether a client or an earlier attempt changed it. Comparing
 //! revisions would miss a key that was created and deleted again, so we first list the changed keys with a watch.
 //!
-//! For example, a plan at revision 900 puts back the missing keys `/a`, `/b` and `/c`. A client creates `/b` at
+//! For example, a plan at revision 900 restores the missing keys `/a`, `/b` and `/c`. A client creates `/b` at
 //! revision 901, and creates and deletes `/c` at 902 and 903. The run writes only `/a`, and reports the other two
 //! keys.
 

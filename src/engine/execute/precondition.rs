@@ -3,7 +3,7 @@
 //! A plan may be minutes old when a step begins, and users or controllers may have changed the cluster since. Most
 //! checks fail immediately if their condition does not hold. Health checks retry for a while first.
 //!
-//! For example, a step that adds `orders-3` as a learner requires `ClaimAbsent { ordinal: 3 }`. If the PVC
+//! For example, a step that adds `orders-3` as a learner requires `PvcAbsent { ordinal: 3 }`. If the PVC
 //! `data-orders-3` has appeared since the plan, the run halts, because a joining member needs an empty volume.
 
 use futures::future::join_all;

@@ -28,10 +28,10 @@ const STALE_LOG_TIME: Duration = Duration::from_secs(5 + RECENT_SECONDS as u64);
 /// The time between two reads while waiting for stale log lines to expire.
 const STALE_LOG_PAUSE: Duration = Duration::from_secs(2);
 
-/// Like `read`, but also searches the followers' logs for a cut that the metrics do not show yet.
+/// Like `read`, but also searches the followers' logs for a connection failure that the metrics do not show yet.
 ///
-/// etcd logs nothing when a probe succeeds again. So if a cut depends on the logs, this keeps reading until either the
-/// cut is gone, or the logs can no longer have a line from before the first read.
+/// etcd logs nothing when a probe succeeds again. So if a confirmed failure depends on the logs, this keeps reading
+/// until either the failure is gone, or the logs can no longer have a line from before the first read.
 pub async fn read_with_follower_logs(
     reader: &Reader,
     desired: &Desired,

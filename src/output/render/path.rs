@@ -1,4 +1,4 @@
-//! Renders the checks of each stage (`PathStage`) of the network path to etcd, such as DNS or TLS.
+//! Renders the checks of each `PathStage` of the network path to etcd, such as DNS or TLS.
 //!
 //! A failure is followed by evidence (`seen:`), probable causes (`likely:`) and recent changes (`changed:`).
 

@@ -210,7 +210,8 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
             &["expects", "reason", "take", "writes"]
         }
         Action::Issue { .. } => &["expects", "reason", "take"],
-        // `placeholders` lists values that are only known at run time. `action_hash` also strips such values from the body.
+        // `placeholders` lists values that are only known at run time. `action_hash` also strips such values from the
+        // body.
         Action::Apply { .. } => &["expects", "fill", "take"],
         Action::Adopt { .. } => &["from"],
         Action::StopMembers { .. } => &["expects", "take"],

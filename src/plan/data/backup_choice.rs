@@ -1,7 +1,7 @@
 //! Recommends a backup to restore, and reports the writes that a plan loses by using other data.
 //!
-//! `BackupAssessment` in `world::rules::backup_choice` compares the backups with each other. This module adds the journal and the
-//! members' revisions to that comparison, and turns the result into errors, warnings and advice.
+//! `BackupAssessment` in `world::rules::backup_choice` compares the backups with each other. This module adds the
+//! journal and the members' revisions to that comparison, and turns the result into errors, warnings and advice.
 //!
 //! For example, the only member that still has data is at revision 900, and a snapshot of the same cluster has
 //! reached revision 1200. `--recover` would lose 300 revisions that still exist, so it is refused, and the help
@@ -30,8 +30,8 @@ fn recorded_cluster_id(desired: &Desired, live: &Live) -> Option<Id> {
     recorded_cluster(desired, live).ok()?
 }
 
-/// Returns a `BackupAssessment` that compares this stack's backups. It takes into account the recorded cluster ID, and the time
-/// at which any unfinished restore began saving the members' data.
+/// Returns a `BackupAssessment` that compares this stack's backups. It takes into account the recorded cluster ID, and
+/// the time at which any unfinished restore began saving the members' data.
 pub fn assess_backups<'a>(desired: &Desired, live: &'a Live) -> BackupAssessment<'a> {
     let rescued = live.journal.found().and_then(Journal::restore_started_at);
     BackupAssessment::with_journal_facts(&live.snapshots, recorded_cluster_id(desired, live), rescued)

@@ -5,8 +5,8 @@
 //! draws no conclusions about the data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and
 //! the bootstrap list.
 //!
-//! `data_dir_prefix` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after the
-//! member's pod.
+//! `data_dir_prefix` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after
+//! the member's pod.
 //!
 //! For example, the journal records that the members keep their data on volumes, and someone changes `storage.kind`
 //! to keep the data in the pods instead. The plan is blocked, and says to set the key back to `"volume"`.

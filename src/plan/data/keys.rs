@@ -1,6 +1,6 @@
 //! Plans restoring individual keys into a running cluster, and checks that doing so is safe.
 //!
-//! To *put back* keys is to write their old values with ordinary etcd requests. This is how `--restore` works with
+//! A key restore writes the keys' old values with ordinary etcd requests. This is how `--restore` works with
 //! `--prefix`, and in clusters without volumes. The *origin* is the snapshot or revision that has the old values. The
 //! old values are compared with the cluster at revision `planned_at`, and any key that changes after that revision is
 //! skipped.

@@ -30,7 +30,8 @@ fn unfinished_key_restore(live: &Live) -> Option<&KeyRestore> {
     live.journal.found().and_then(Journal::keys_to_restore_into_new_cluster)
 }
 
-/// Returns the command that restores the missing keys, or `None` if none are missing or `resolved_intent` restores them.
+/// Returns the command that restores the missing keys, or `None` if none are missing or `resolved_intent` restores
+/// them.
 pub fn command(desired: &Desired, live: &Live, resolved_intent: &ResolvedIntent) -> Option<Command> {
     let origin = snapshot_argument(desired, live)?;
     // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.

@@ -72,12 +72,12 @@ pub use staging::{Delivery, recovering_pod, snapshot_objects_to_dry_run};
 pub use version::{changes_version, old_version};
 use version::{check_restore_version, version_for_data};
 
-/// The revision that `ResolvedIntent::read` stores for a volume with another cluster's data. No real database has revision
-/// 0.
+/// The revision that `ResolvedIntent::read` stores for a volume with another cluster's data. No real database has
+/// revision 0.
 const FOREIGN_DATA_REVISION: Option<i64> = Some(0);
 
-/// Stores the requested restore in `resolved_intent`, and returns any problems that block it. If the restore is pending,
-/// also removes the operations on the old cluster's members from `resolved_intent`.
+/// Stores the requested restore in `resolved_intent`, and returns any problems that block it. If the restore is
+/// pending, also removes the operations on the old cluster's members from `resolved_intent`.
 pub fn resolve(
     desired: &Desired,
     live: &Live,

@@ -6,7 +6,7 @@
 //!
 //! For example, `space` has defragmented the databases at 08:00, and they are full again at 08:30. The guard waits
 //! until 09:00, because it defragments at most once an hour. After further repairs at 09:00 and 11:00, a fourth
-//! need at 14:00 opens the breaker, because the limit is three a day.
+//! needed repair at 14:00 opens the breaker, because the limit is three a day.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -37,10 +37,10 @@ pub enum Limited {
     Until(Timestamp, String),
 }
 
-/// Returns the journal entry that counts the repair of `needed` against the limits. Returns `None` if the need is exempt.
+/// Returns the journal entry that counts `needed` against the limits. Returns `None` if the repair is exempt.
 /// Also returns `None` if an earlier attempt was counted, so that retries do not use up the limits.
 ///
-/// An earlier attempt is recognized by the need's identity. If the need has no identity, an unfinished run of the same
+/// An earlier attempt is recognized by `needed.identity`. If that is empty, an unfinished run of the same
 /// repair counts as an earlier attempt.
 pub fn counter_entry_for(context: GuardContext<'_>, needed: &NeededRepair) -> Option<Counted> {
     let NeededRepair { repair, subject, identity, .. } = needed;
@@ -62,8 +62,8 @@ pub fn counter_entry_for(context: GuardContext<'_>, needed: &NeededRepair) -> Op
 
 /// Returns the limit that currently prevents `repair`, if any.
 ///
-/// To check whether an unfinished repair can resume, pass an empty `needed_repairs`. Only an open breaker or a recent failure
-/// prevents resuming.
+/// To check whether an unfinished repair can resume, pass an empty `needed_repairs`. Only an open breaker or a recent
+/// failure prevents resuming.
 pub fn find_blocking_limit(
     context: GuardContext<'_>,
     repair: Repair,

@@ -101,7 +101,7 @@ impl Notice {
         matches!(self.reason, Reason::RepairStarted | Reason::RepairCompleted)
     }
 
-    /// Reports a proven need: the proof, whether and when the guard repairs the fault, and the command that repairs
+    /// Reports a needed repair: the proof, whether and when the guard repairs the fault, and the command that repairs
     /// it by hand.
     pub(super) fn for_needed_repair(context: GuardContext<'_>, needed: &NeededRepair) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(needed.repair));
@@ -149,7 +149,7 @@ impl Notice {
         Notice { obstacle: Some(obstacle), ..notice }
     }
 
-    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needed_repairs` has no entry for the repair,
+    /// Reports that `repair` is blocked, quoting the proof of its first entry in `needed_repairs`. If it has no entry,
     /// the repair is left over from an unfinished run.
     pub(super) fn blocked(repair: Repair, why: impl Into<Message>, needed_repairs: &[&NeededRepair]) -> Self {
         let why = why.into();

@@ -1,7 +1,7 @@
 //! Finds the faults that the guard can prove. An unresponsive member is not proof by itself, and a condition that
 //! cannot be checked counts as false.
 //!
-//! A proven fault becomes a `NeededRepair`. A need may have an *obstacle*: a reason why repairing the fault now would be
+//! A proven fault becomes a `NeededRepair`, which may have an *obstacle*: a reason why repairing the fault now would be
 //! unsafe. A fault that the guard cannot repair becomes a `Concern`, which is only reported.
 //!
 //! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That proves
@@ -48,7 +48,7 @@ pub struct NeededRepair {
     /// Identifies this occurrence of the fault, so that its repair is counted once: a member's ID, a certificate's
     /// hash, a PVC's UID or the StatefulSet's generation. Empty if there is no such value.
     pub identity: String,
-    /// The UID of the pod in which the volume appeared to be lost. `None` for other needs.
+    /// The UID of the pod in which the volume appeared to be lost. `None` for other faults.
     pub pod: Option<String>,
     /// A description of the evidence, for Events and the journal.
     pub proof: String,
@@ -60,7 +60,7 @@ pub struct NeededRepair {
     pub obstacle: Option<String>,
     /// If set, the guard only recreates the pod at this ordinal, and does not replace the member yet.
     pub recreate: Option<usize>,
-    /// The member's ordinal and ID, set if the proof could be too old to justify deleting the PVC. Once the need is
+    /// The member's ordinal and ID, set if the proof could be too old to justify deleting the PVC. Once the repair is
     /// due, the guard recreates the pod to get a fresh proof.
     pub stale_proof: Option<(usize, Id)>,
     /// Whether the repair is exempt from being counted against the limits.
@@ -81,7 +81,7 @@ pub struct Concern {
 }
 
 impl NeededRepair {
-    /// Creates a cluster-wide need that a plain `apply` would repair.
+    /// Creates a cluster-wide repair that a plain `apply` would make.
     fn new(context: GuardContext<'_>, repair: Repair, proof: String) -> Self {
         NeededRepair {
             repair,
@@ -98,7 +98,7 @@ impl NeededRepair {
         }
     }
 
-    /// Reduces the need to recreating a member's pod. `why` is appended to the proof.
+    /// Reduces the repair to recreating a member's pod. `why` is appended to the proof.
     pub fn with_pod_recreation_only(self, ordinal: usize, why: &str) -> Self {
         let proof = format!("{}; {why}", self.proof);
         let wait = SignedDuration::ZERO;
@@ -112,7 +112,7 @@ impl NeededRepair {
         }
     }
 
-    /// Returns the key that identifies the need in `Waits`. It is stable across observations.
+    /// Returns the key that identifies this needed repair in `Waits`. It is stable across observations.
     pub fn key(&self) -> String {
         match &self.pod {
             Some(uid) => NeededRepair::key_of_lost_volume(uid),
@@ -144,7 +144,7 @@ fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
     SignedDuration::from_secs(wait.into())
 }
 
-/// Returns all proven needs, including those whose repair the stack file does not allow.
+/// Returns all repairs that are proven to be needed, including those that the stack file does not allow.
 pub fn needed_repairs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<NeededRepair> {
     let mut needed_repairs = certificate_repairs(context);
     needed_repairs.extend(members::lost_member_repairs(context, waits));
@@ -159,7 +159,7 @@ pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> 
         && lost_in_pods::members_to_replace(roster, desired.stack.members.into()).next().is_some()
 }
 
-/// Returns a need for each leaf certificate that is due for renewal. The guard never renews a CA.
+/// Returns a repair for each leaf certificate that is due for renewal. The guard never renews a CA.
 fn certificate_repairs(context: GuardContext<'_>) -> Vec<NeededRepair> {
     let due = leaves_to_renew(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
@@ -170,8 +170,8 @@ fn certificate_repairs(context: GuardContext<'_>) -> Vec<NeededRepair> {
     .collect()
 }
 
-/// Returns the need to free space in the databases. Returns `None` without a NOSPACE alarm, or if no member reports
-/// its size. Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
+/// Returns the repair that frees space in the databases. Returns `None` without a NOSPACE alarm, or if no member
+/// reports its size. Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
 ///
 /// The repair is `space` if defragmenting frees enough, and otherwise `history`, which also deletes old values.
 fn full_database_repair(context: GuardContext<'_>) -> Option<NeededRepair> {

@@ -28,7 +28,7 @@ const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
 /// What a guard remembers from one observation to the next.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Waits {
-    /// When each need or concern was first seen, by its key.
+    /// When each needed repair or concern was first seen, by its key.
     since: BTreeMap<String, Timestamp>,
     /// For each member that is down, the pod in which its volume first looked lost.
     first_pods: BTreeMap<Id, String>,

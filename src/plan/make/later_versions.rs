@@ -1,7 +1,7 @@
 //! Adds the later stages of an upgrade that passes through several etcd versions.
 //!
-//! The main plan upgrades to the first version, and `desired.onward` lists the rest. Each later stage has exactly
-//! the actions that a fresh plan would have at that point, so the original approval still covers a resumed run.
+//! The main plan upgrades to the first version, and `desired.later_versions` lists the rest. Each later stage has
+//! exactly the actions that a fresh plan would have at that point, so the original approval still covers a resumed run.
 
 use crate::{
     plan::{
@@ -19,7 +19,7 @@ use crate::{
     value::{object::Object, version::Version},
 };
 
-/// Appends the steps for each version in `desired.onward`: save a snapshot unless skipped, apply the changed
+/// Appends the steps for each version in `desired.later_versions`: save a snapshot unless skipped, apply the changed
 /// objects, and restart every member.
 ///
 /// The new steps are predicted from `state`, the members' state after the existing steps. Blocks the plan if

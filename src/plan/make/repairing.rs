@@ -74,8 +74,9 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Draf
     }
 }
 
-/// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
-/// repair is only kept if it has started or is still needed. This keeps the guard from acting on stale evidence.
+/// Limits `request.resolved_intent` to the operations that this run should perform and record. An operation from an
+/// unfinished repair is only kept if it has started or is still needed. This keeps the guard from acting on stale
+/// evidence.
 fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let Request { desired, observed, intent, roster, resolved_intent, .. } = request;
     let begun = intent.unfinished_run(&observed.live).map(|run| run.resolved_intent.repairs.clone());
@@ -93,7 +94,7 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     });
     // Two kinds of out-of-scope repair stay in the journal to be finished later. One is a repair that has already
     // removed a member. The other is a resize whose circuit breaker has not tripped: the journal already has the
-    // new size, so the guard would not detect the need again.
+    // new size, so the guard would not detect again that the repair is needed.
     let has_tripped_breaker = |repair| {
         observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair))
     };

@@ -30,8 +30,8 @@ use crate::{
     },
 };
 
-/// The input to a planner. `intent` holds the operations as the user typed them, and `resolved_intent` holds them resolved
-/// to member IDs and object UIDs.
+/// The input to a planner. `intent` holds the operations as the user typed them, and `resolved_intent` holds them
+/// resolved to member IDs and object UIDs.
 pub struct Request<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,

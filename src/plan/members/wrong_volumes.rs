@@ -1,4 +1,4 @@
-//! Restricts plans while a member's volume may hold the data of another member or cluster (a `IdentityMismatch`).
+//! Restricts plans while a member's volume may hold the data of another member or cluster (an `IdentityMismatch`).
 
 use crate::{
     desired::Names,
@@ -24,8 +24,8 @@ pub fn check(plan: &mut Draft, names: &Names, roster: &Roster<'_>) {
             .restore
             .as_ref()
             .is_some_and(|restore| !restore.is_recovery() || member.mismatch_that_caused_stop().is_some());
-        // With `IdentityMismatch::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
-        // needed to bring the other members back.
+        // With `IdentityMismatch::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may
+        // also be needed to bring the other members back.
         let is_harmless =
             member.identity_mismatch() == Some(&IdentityMismatch::Unseen) && plan.blocked.is_empty();
         if !is_harmless

@@ -41,8 +41,8 @@ pub fn adjust_to_live(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(Desired { later_versions, postpones_peer_tls, ..kept }, live)
 }
 
-/// Predicts what [`adjust_to_live`] will return when an upgrade reaches the later `version`. Assumes that the members run the
-/// pod template in `adjusted` by then.
+/// Predicts what [`adjust_to_live`] will return when an upgrade reaches the later `version`. Assumes that the members
+/// run the pod template in `adjusted` by then.
 pub fn adjust_for_later_version(adjusted: &Desired, version: Version, live: &Live) -> Desired {
     let template = &adjusted.stateful_set.body["spec"]["template"];
     with_live_fields(with_defaults_of(with_version(adjusted, version), template), live)

@@ -1,4 +1,4 @@
-//! Advice for a *mixup*: a pod that has the data of another member or another cluster.
+//! Advice for an *identity mismatch*: a pod that has the data of another member or another cluster.
 //!
 //! Such a pod is stopped first, because clients may be reading and writing the wrong data. The data stays on its
 //! volume.
@@ -19,8 +19,8 @@ use crate::{
 };
 
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
-/// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup, or if
-/// another fault has to be fixed first.
+/// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has an identity
+/// mismatch, or if another fault has to be fixed first.
 pub fn advise_on_identity_mismatches(context: PlanContext<'_>) -> Option<Advice> {
     let mut mismatched: Vec<&MemberFacts<'_>> =
         context.roster.members().filter(|member| member.identity_mismatch().is_some()).collect();
@@ -67,7 +67,7 @@ fn member_names<'a>(mismatched: &[&'a MemberFacts<'_>]) -> Vec<&'a str> {
     mismatched.iter().map(|member| member.name.as_str()).collect()
 }
 
-/// Advises stopping the first mixed-up member that still runs, and every other member with the same mixup. Returns
+/// Advises stopping the first mixed-up member that still runs, and every other member with the same mismatch. Returns
 /// `None` if all are stopped, or if that first member has no pod or no known image.
 ///
 /// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
@@ -167,7 +167,7 @@ fn describe_fallback(
             pod
         );
     }
-    // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
+    // Skip the blocking reason about the mismatch itself, because its help text would lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
     let backup = || backup_choice::help(context.desired, &context.observed.live);
     other_reason

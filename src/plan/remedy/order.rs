@@ -166,8 +166,8 @@ fn advise_restoring_missing_keys(context: PlanContext<'_>, plain_plan: &Plan) ->
     plain_plan.is_applicable().then_some(Remedy::ByHand { what })
 }
 
-/// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
-/// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
+/// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, an identity mismatch only counts
+/// if it blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
 fn advise_on_wrong_volumes(context: PlanContext<'_>, plain_plan: &Plan) -> Option<Advice> {
     let PlanContext { roster, resolved_intent, .. } = context;
     let is_at_rest =

@@ -6,8 +6,8 @@
 //!
 //! Terms:
 //!
-//! - A *mixup* means that a member's volume holds the data of another member or cluster. `IdentityMismatch::Unseen` is a
-//!   suspected mixup: etcd found none of its own data on the volume.
+//! - An *identity mismatch* means that a member's volume holds the data of another member or cluster.
+//!   `IdentityMismatch::Unseen` is a suspected mismatch: etcd found none of its own data on the volume.
 //! - A member *serves* or *votes unseen* if it does so while this tool or Kubernetes has lost contact with it.
 //! - A member is *stranded* if no node can reach its volume.
 //! - `Evidence` holds the Events and logs collected for a member that is not serving.
@@ -91,7 +91,7 @@ impl<'a> Diagnosis<'a> {
         let has_os_error = log.any(|line| crash_log::find_os_error_message(&line.text).is_some());
         let loss = if has_os_error { None } else { member.crash_output().and_then(crash_log::loss) };
         // If the data directory has a unique path, someone else's volume looks empty to etcd. So missing data counts
-        // as a mixup whenever the volume could belong to someone else.
+        // as an identity mismatch whenever the volume could belong to someone else.
         let data_dir =
             live.object(&names.bootstrap()).and_then(bootstrap_data_dir).unwrap_or(names.default_data_dir());
         let is_suspected_mismatch = names.has_unique_data_path(data_dir)
@@ -170,8 +170,8 @@ impl MemberFacts<'_> {
         self.diagnosis.identity_mismatch.as_ref()
     }
 
-    /// Returns the volume mixup that caused the member to stop, if any. There are two cases. The user stopped the
-    /// member with an image tag that describes the mixup, or etcd exited because it found none of its own data.
+    /// Returns the identity mismatch that caused the member to stop, if any. There are two cases. The user stopped the
+    /// member with an image tag that describes the mismatch, or etcd exited because it found none of its own data.
     pub(crate) fn mismatch_that_caused_stop(&self) -> Option<IdentityMismatch> {
         let detected_by_etcd =
             self.identity_mismatch().filter(|mismatch| **mismatch == IdentityMismatch::Unseen).cloned();

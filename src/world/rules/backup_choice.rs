@@ -1,5 +1,5 @@
-//! Decides which backup of a stack is the most complete. Every command that recommends a backup uses `BackupAssessment`, so
-//! that their advice is consistent.
+//! Decides which backup of a stack is the most complete. Every command that recommends a backup uses
+//! `BackupAssessment`, so that their advice is consistent.
 //!
 //! A backup is chosen automatically if it contains all other backups that the user has not abandoned, and every
 //! backup location could be read. Otherwise the user has to pick from a list of candidates.

@@ -1,7 +1,7 @@
 //! Checks that the certificates in the Secrets would work for a member that starts now. Running members are no proof,
 //! because they might have loaded older certificates.
 //!
-//! A `Flaw` is a problem within one Secret. A `TrustMismatch` is a trust mismatch between the members' server Secret and
+//! A `Flaw` is a problem within one Secret. A `TrustMismatch` is a problem between the members' server Secret and
 //! the operator Secret, which holds this tool's client certificate.
 //!
 //! For example, the server Secret is renewed from a new CA, while the operator Secret trusts only the old CA. Each

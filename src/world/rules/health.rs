@@ -4,8 +4,8 @@
 //! others are voting, even if individual members have alarms. And a member that is not serving can be restarted if
 //! the others form a quorum.
 //!
-//! An `MemberProblem` is a member's health problem, and a *complaint* is its description. The *target* is the voter that
-//! a step removes, restarts or defragments.
+//! A *complaint* is the description of a `MemberProblem`. The *target* is the voter that a step removes, restarts or
+//! defragments.
 //!
 //! For example, of three voters, `orders-2` is unresponsive. Restarting or removing `orders-0` is blocked, because
 //! only one working voter would be left. Removing `orders-2` is allowed, because the other two form a quorum both

@@ -10,8 +10,8 @@
 //! ```
 //!
 //! A `PeerFailure` is a connection failure that one voter reports. A single report is [not
-//! reliable](crate::value::metrics::MemberMetrics::connected), so we look for a second piece of evidence. A confirmed
-//! failure is called a *cut*. In the diagram, the failure is confirmed once both 0 and 2 report it.
+//! reliable](crate::value::metrics::MemberMetrics::connected), so we look for a second piece of evidence.
+//! In the diagram, the failure is confirmed once both 0 and 2 report it.
 //!
 //! A voter reports a failure in its metrics and in its log. The metrics only change when TCP gives up on the open
 //! connections, which takes almost three minutes. The log shows the failure within about 30 seconds.
@@ -96,8 +96,8 @@ pub fn members_with_relevant_logs(etcd_state: &EtcdState) -> Vec<String> {
 /// The peers that each member has recently logged as unreachable, each with the error. Keyed by member name.
 pub(crate) type LoggedFailures = BTreeMap<String, BTreeMap<Id, String>>;
 
-/// Returns the voters whose logs could show a cut that no metric shows yet. A follower evidently reaches its leader, so
-/// the list is empty unless there are at least two followers.
+/// Returns the voters whose logs could confirm a failure that no metric shows yet. A follower evidently reaches its
+/// leader, so the list is empty unless there are at least two followers.
 pub(crate) fn followers_to_check(etcd_state: &EtcdState) -> Vec<String> {
     let followers = responding_voters(etcd_state).filter(|(_, status)| status.leader != status.member_id);
     let names: Vec<String> = followers.map(|(name, _)| name.clone()).collect();
@@ -121,7 +121,7 @@ pub(crate) fn why_logs_hide_failures(live: &Live, stateful_set: &ObjectKey) -> O
         })
 }
 
-/// Adds the failures that both voters have logged about each other to their vitals.
+/// Adds the failures that both voters have logged about each other to their metrics.
 ///
 /// A failure in only one log is left out. After every restart, the peers log the restarted member as unreachable until
 /// DNS returns its new address, although that member is already connected to them.
@@ -139,7 +139,7 @@ pub(crate) fn add_mutual_failures(etcd_state: &mut EtcdState, logged: &LoggedFai
     }
 }
 
-/// Corrects the vitals for the connections that only work one way while an adoption restarts members without peer TLS.
+/// Corrects the metrics for the connections that only work one way while an adoption restarts members without peer TLS.
 ///
 /// A restarted member cannot verify the certificates of the members that have yet to restart, which may be self-signed.
 /// But those members dial it, and that carries Raft messages in both directions. Two signs are then misleading:
@@ -169,7 +169,7 @@ pub(crate) fn excuse_one_way_connections(etcd_state: &mut EtcdState, pods: &[Pod
     }
 }
 
-/// Whether a cut is only confirmed because of a log. Such a cut may already have ended.
+/// Whether a failure is only confirmed because of a log. Such a failure may already have ended.
 pub(crate) fn has_failure_that_depends_on_logs(etcd_state: &EtcdState) -> bool {
     let mut without_logs = etcd_state.clone();
     without_logs.metrics.values_mut().flatten().for_each(|metrics| metrics.unreached.clear());

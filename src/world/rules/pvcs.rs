@@ -4,8 +4,8 @@
 //! We compare the PVC's UID with the journal, and look for the cluster ID in its annotations.
 //!
 //! For example, the journal records the UID `a1` for `data-orders-0`, but the PVC now has the UID `b2`. If the PVC
-//! is annotated with this cluster's ID, the result is `PvcProblem::Recreated`, and the data may well be there. Otherwise
-//! it is `PvcProblem::Another`.
+//! is annotated with this cluster's ID, the result is `PvcProblem::Recreated`, and the data may well be there.
+//! Otherwise it is `PvcProblem::Another`.
 
 use thiserror::Error;
 

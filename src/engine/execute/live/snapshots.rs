@@ -111,7 +111,7 @@ impl LiveWorld {
         (!stack.may_keep_plain_snapshot(route)).then(|| stack.backup_public_keys())
     }
 
-    /// Returns where to save a new snapshot that belongs in `folder`. That is the scratch directory if the snapshot may
+    /// Returns where to save a new snapshot that belongs in `dir`. That is the scratch directory if the snapshot may
     /// not stay plain. The run can then restore it without a private key, even after it is uploaded or encrypted.
     pub(super) async fn dir_for_plain_file(&self, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
@@ -120,7 +120,7 @@ impl LiveWorld {
         }
     }
 
-    /// Makes a new snapshot outlast this process, and returns its path in `folder`.
+    /// Makes a new snapshot outlast this process, and returns its path in `dir`.
     pub(super) async fn keep_locally(&self, saved: &SavedSnapshot, dir: &Path) -> Result<PathBuf, Failure> {
         match self.keys_for_local_snapshots().await {
             Some(public_keys) => Ok(encrypted::save(&saved.path, dir, public_keys).await?),

@@ -7,9 +7,9 @@
 //! ```
 //!
 //! For example, etcd in the pod of `orders-1` exits on an empty volume. A failed mount looks the same, so at first the
-//! need is only to recreate the pod. If etcd exits in the second pod too, the need is to replace the member; `waits`
-//! describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no need, and the
-//! guard only reports the member.
+//! repair is only to recreate the pod. If etcd exits in the second pod too, the repair is to replace the member;
+//! `waits` describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, no repair is proven
+//! to be needed, and the guard only reports the member.
 
 use super::{GuardContext, NeededRepair, Waits, health_obstacle, quorum_obstacle};
 use crate::{
@@ -25,12 +25,12 @@ use crate::{
     },
 };
 
-/// Returns a need for every member that is proven to have lost its data.
+/// Returns a repair for every member that is proven to have lost its data.
 pub fn lost_member_repairs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<NeededRepair> {
     context.roster.members().filter_map(|member| lost_member_repair(context, waits, member)).collect()
 }
 
-/// Returns a member's need, or `None` if nothing proves that its data is lost.
+/// Returns the repair that a member needs, or `None` if nothing proves that its data is lost.
 ///
 /// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
 /// delete a PVC, so they require the other voters to be healthy. A volume must also appear lost in more than one pod,

@@ -1,13 +1,13 @@
 //! Reacts to someone scaling the StatefulSet, by either resizing the cluster or resetting the replica count.
 //!
-//! If the cluster can have the new size, `settle` has already put that size into `desired.stack.members`, and the
-//! need is `sizes`. If the replicas differ from the desired size, the need is `replicas`, which sets them back. An
-//! *old PVC* has the data of a member that was removed from this cluster, and must be deleted before a new member
-//! joins at its ordinal.
+//! If the cluster can have the new size, `adjust_to_live` has already put that size into `desired.stack.members`, and
+//! the needed repair is `sizes`. If the replicas differ from the desired size, the repair is `replicas`, which sets
+//! them back. An *old PVC* has the data of a member that was removed from this cluster, and must be deleted before a
+//! new member joins at its ordinal.
 //!
 //! For example, a cluster has 3 members and `guard.sizes = [3, 5]`. After a scale to 4, the replicas are set back
 //! to 3. After a scale to 5, the cluster grows, once the two new pods run and all voters are healthy. If `orders-3`
-//! has an old PVC from an earlier shrink, deleting that PVC is a separate need, and counts against
+//! has an old PVC from an earlier shrink, deleting that PVC is a separate repair, and counts against
 //! `guard.max_replacements`.
 
 use super::{GuardContext, NeededRepair, health_obstacle, quorum_obstacle};
@@ -21,13 +21,13 @@ use crate::{
     world::roster::MemberFacts,
 };
 
-/// Returns the needs caused by an external scale: reset the replica count or resize the cluster, and delete the old
-/// PVCs that block new members. Empty if nobody else has scaled, or if the journal already has the new size.
+/// Returns the repairs needed after an external scale: reset the replica count or resize the cluster, and delete the
+/// old PVCs that block new members. Empty if nobody else has scaled, or if the journal already has the new size.
 pub fn scaling_repairs(context: GuardContext<'_>) -> Vec<NeededRepair> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = describe_external_scaling(set) else { return Vec::new() };
-    // The StatefulSet's generation identifies the need. Each scaling therefore gets its own wait and is counted
+    // The StatefulSet's generation identifies the fault. Each scaling therefore gets its own wait and is counted
     // separately, even if it interrupts the repair of an earlier scaling.
     let set_back = |proof: String, take: Option<Owned>| {
         let needed = NeededRepair {
@@ -78,7 +78,7 @@ fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'
         .filter(|member| member.listed.is_none())
 }
 
-/// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
+/// Returns a `sizes` repair for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
 /// The wait and the command are copied from `base`.
 fn old_pvc_repairs(context: GuardContext<'_>, base: &NeededRepair) -> Vec<NeededRepair> {
     let repair_for_pvc = |member: &MemberFacts<'_>| {
