@@ -13,7 +13,7 @@ use jiff::SignedDuration;
 
 use super::{SERVER_NAME, World, eventually, now, request};
 
-/// A leaf of this authority for the member.
+/// A member certificate signed by this CA.
 fn server(ca: &Pair) -> Pair {
     let request = Request {
         dns_names: [SERVER_NAME.to_owned()].into(),
@@ -23,7 +23,7 @@ fn server(ca: &Pair) -> Pair {
     pki::leaf(&request, ca, now()).expect("a leaf")
 }
 
-/// The credentials of a client with a certificate from this authority.
+/// The credentials of a client with a certificate from this CA.
 fn operator(ca: &Pair, ca_pem: &str) -> Credentials {
     let leaf = pki::leaf(&request("root", Usage::Client), ca, now()).expect("a leaf");
     Credentials {

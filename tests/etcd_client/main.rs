@@ -249,7 +249,7 @@ async fn eventually<T>(mut ask: impl AsyncFnMut() -> Result<T, Error>) -> T {
     }
 }
 
-/// A directory, an authority, and certificates of it.
+/// A directory, a CA, and certificates that the CA signed.
 struct World {
     directory: tempfile::TempDir,
     ca: Pair,

@@ -89,7 +89,7 @@ fn adoption_moves_members_without_volumes_onto_pvcs() {
     all("adopting 3 without volumes", 3, &without_volumes(3), 2);
 }
 
-/// The StatefulSet's controller stops at the first pod that lacks the claim of its template.
+/// The StatefulSet's controller stops at the first pod that lacks the PVC of its template.
 #[test]
 fn adoption_recreates_a_lost_pod_while_other_members_still_lack_pvcs() {
     let (world, goal) = half_adopted("apply StatefulSet", Fault::CrashAfter);

@@ -48,11 +48,11 @@ enum End {
     /// After this many commands.
     Healthy(usize),
     NoCopy,
-    /// Healthy. Every claim was being deleted under members that could not be replaced, so it took a
+    /// Healthy. Every PVC was being deleted under members that could not be replaced, so it took a
     /// backup, deleting the pods, and a restore.
     SavedByHand,
-    /// Some claims are being deleted, and no member answers. Only their own pods can read those claims, and the runbook says
-    /// how. It is not followed here.
+    /// Some PVCs are being deleted, and no member answers. Only their own pods can read those PVCs. The
+    /// runbook says how, but is not followed here.
     CopyByHand,
 }
 
@@ -430,7 +430,7 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
         let on_volumes = (0..state.urls.len()).filter_map(|ordinal| state.on_volume(ordinal));
         on_volumes.chain(state.snapshots.values()).max_by_key(|keys| keys.len()).cloned().unwrap_or_default()
     };
-    // Deleting its node, deleting its claim and the restore leave no command for a second fault.
+    // Deleting its node, deleting its PVC and the restore leave no command for a second fault.
     let is_only_node = world.desired.stack.members == 1 && faults.contains(&Incident::NodeLost(0));
     // Stopping a member with foreign data is a command of its own.
     let has_foreign = faults.iter().any(|fault| matches!(fault, Incident::Foreign(_)));

@@ -17,7 +17,7 @@ pub struct Clients {
     pub expects_snapshot: bool,
     /// Whether a run has `--allow-rollback`, or resumes one that had.
     pub may_go_back: bool,
-    /// The folder whose members such a run has started. They come up even if the run is given up.
+    /// The data directory whose members such a run has started. They come up even if the run is given up.
     pub allowed_start: Option<String>,
     /// Whether the copy of a move has acknowledged a write.
     pub have_left_the_source: bool,

@@ -37,20 +37,20 @@ const LAG: SignedDuration = SignedDuration::from_secs(2);
 /// Data that members do not use, and what clients had written there.
 #[derive(Clone, Debug, Default)]
 pub struct DataDirs {
-    /// The folder that members use.
+    /// The data directory that members use.
     pub in_use: String,
-    /// The others, by folder and by the uid of their claim.
+    /// The others, by directory and by the UID of their PVC.
     data: BTreeMap<String, BTreeMap<String, Data>>,
     acknowledged: BTreeMap<String, Vec<u64>>,
     /// The alarms and the format of the data in each of them.
     left: BTreeMap<String, (Vec<Alarm>, Format)>,
     /// The alarms in the snapshots of a move's source, by path.
     pub fences: BTreeMap<String, Vec<Alarm>>,
-    /// The folders that such a snapshot was restored into.
+    /// The data directories that such a snapshot was restored into.
     pub copies: BTreeSet<String>,
-    /// Whether a folder's data was written below `cluster.data_folder`.
+    /// Whether a directory's data was written below `cluster.data_folder`.
     is_below: BTreeMap<String, bool>,
-    /// The volumes that the next PVC of an ordinal is bound to, each with its folder and the data in there.
+    /// The volumes that the next PVC of an ordinal is bound to, each with its data directory and its contents.
     pub retained: BTreeMap<usize, (String, Data)>,
     /// A snapshot that the test has.
     pub kept: Vec<u64>,
@@ -70,7 +70,7 @@ impl State {
         ObjectKey { name: format!("{}-restore", self.names.stack), ..key }
     }
 
-    /// Members look for their data in the folder that the bootstrap list names.
+    /// Members look for their data in the directory that the bootstrap list names.
     pub fn use_data_dir(&mut self, bootstrap: &Object) {
         let data_dir = bootstrap_data_dir(bootstrap).unwrap_or_default().to_owned();
         let left = mem::replace(&mut self.data_dirs.in_use, data_dir.clone());
@@ -80,7 +80,7 @@ impl State {
                 return;
             }
         }
-        // Members without data may fall back on the shared folder, because they leave nothing behind.
+        // Members without data may fall back on the shared data directory, because they leave nothing behind.
         let falls_back = |ordinal: &usize| data_dir == SHARED && self.data(*ordinal).is_none();
         if !self.pods.keys().all(falls_back) {
             self.against(format!("members were sent to folder {data_dir} while pods were there"));
@@ -192,7 +192,7 @@ impl State {
         Ok(())
     }
 
-    /// Puts the snapshot into its folder once it is restored.
+    /// Puts the snapshot into its data directory once it is restored.
     pub fn restore(&mut self) {
         let is_due = self.data_dirs.due.is_some_and(|due| due <= self.now);
         let Some((path, _)) = self.data_dirs.received.clone().filter(|_| is_due) else { return };

@@ -159,7 +159,7 @@ fn destroy_cleans_up_an_interrupted_bootstrap() {
     );
 }
 
-/// After the plan was made, someone told the StatefulSet to delete its claims when it is
+/// After the plan was made, someone told the StatefulSet to delete its PVCs when it is
 /// deleted or scaled down.
 #[test]
 fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {

@@ -55,7 +55,7 @@ fn members_restart_from_their_pvcs_after_the_journal_is_deleted() {
     }
 }
 
-/// Claims of removed members look the same, but etcd does not let them in.
+/// PVCs of removed members look the same, but etcd does not let them in.
 #[test]
 fn removed_members_do_not_rejoin_from_leftover_pvcs_without_a_journal() {
     let smaller = wanting(&bootstrapped(5), 3, "");

@@ -205,7 +205,7 @@ fn at_every_moment(world: &Simulator, act: fn(&Simulator)) -> Vec<(Simulator, Gu
     all
 }
 
-/// A local volume for each claim, from a provisioner that makes more.
+/// A local volume for each PVC, from a provisioner that makes more.
 fn volumes(world: &Simulator) -> Vec<Volume> {
     let state = world.read();
     let volume = |ordinal: &usize| {

@@ -15,7 +15,7 @@ use crate::{
 /// How long it takes until a member that is killed periodically has exited three times.
 const THREE_KILLS_SECONDS: u64 = 135;
 
-/// What `kubectl delete` can name. All claims count as one; `Incident::PvcDeleted` takes a single one.
+/// What `kubectl delete` can name. All PVCs count as one; `Incident::PvcDeleted` takes a single one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     StatefulSet,

@@ -25,7 +25,7 @@ pub const BREAKS_PROBE: &str = "BREAKS_PROBE";
 /// How long a process runs before it is killed.
 const LIFETIME: SignedDuration = SignedDuration::from_secs(30);
 
-// These stand for the last words of a killed process.
+// These stand for the log tail of a killed process.
 const STOPPED_BY_KUBELET: &str = "stopped by the kubelet";
 const STOPPED_BY_OTHER: &str = "stopped by another process";
 

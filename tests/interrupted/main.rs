@@ -15,12 +15,12 @@
 //! etcd               Raft logs, elections and membership changes
 //! users              etcd's users, roles and permission checks
 //! versions           data compatibility between etcd versions
-//! folders            data directories and the restore pod
+//! data_dirs          data directories and the restore pod
 //! source             the external cluster that a move copies
 //! world              the executor's interface, with fault injection
 //! view               the observed state for the planner and for assertions
 //! manual_edits       changes made by users, nodes and disks
-//! ailments           damaged files, memory shortages, full databases and lost nodes
+//! problems           damaged files, memory shortages, full databases and lost nodes
 //! obstacles          network partitions, webhooks, finalizers and idle clusters
 //! resizer            storage drivers that expand volumes
 //! api_server         outages of the API server, and the lock
@@ -37,12 +37,12 @@
 //! adopting           adoption of individual objects
 //! adopting_clusters  adoption of running clusters
 //! advice             following the tool's advice after an incident
+//! bootstrapping      the bootstrap of a new cluster
 //! chance             random disruptions and stack files
 //! combined           interactions between operations
 //! earlier            stacks created by earlier releases
 //! ending             destroy and release
 //! forgotten          applying after the journal was deleted
-//! founding           bootstrap
 //! growing            volumes whose driver cannot simply grow them
 //! guard              the guard's repairs and limits
 //! histories          command sequences that leave runs unfinished

@@ -34,7 +34,7 @@ impl Simulator {
         self.by_hand(|state| state.befalls(Blow::Wipe, ordinal));
     }
 
-    /// Recreates a claim with an empty volume, and its pod.
+    /// Recreates a PVC with an empty volume, and its pod.
     pub fn replace_pvc(&self, ordinal: usize) {
         self.by_hand(|state| {
             state.pods.remove(&ordinal);
@@ -49,7 +49,7 @@ impl Simulator {
         self.by_hand(|state| state.delete_pod(ordinal));
     }
 
-    /// Deletes a claim and its pod, which are not recreated yet.
+    /// Deletes a PVC and its pod, which are not recreated yet.
     pub fn lose_pvc(&self, ordinal: usize) {
         self.by_hand(|state| {
             state.pods.remove(&ordinal);

@@ -24,7 +24,7 @@ pub struct Obstacles {
     pub shows_logs: bool,
     /// Whether the API server refuses every pod.
     pub refuses_pods: bool,
-    /// The members whose pods, and whose claims, have a finalizer.
+    /// The members whose pods, and whose PVCs, have a finalizer.
     pub held_pods: BTreeSet<usize>,
     pub held_pvcs: BTreeSet<usize>,
     pub api_server: crate::api_server::ApiServer,
@@ -43,7 +43,7 @@ impl Obstacles {
     }
 }
 
-/// The finalizers of a member's pod or claim.
+/// The finalizers of a member's pod or PVC.
 pub fn finalizers(held: &BTreeSet<usize>, ordinal: usize) -> Vec<String> {
     held.contains(&ordinal).then(|| FINALIZER.to_owned()).into_iter().collect()
 }

@@ -71,7 +71,7 @@ fn interrupted_scale_down_with_pvc_deletion_completes() {
     );
 }
 
-/// Claims are kept, and a joining member must not start on an old one.
+/// PVCs are kept, and a joining member must not start on an old one.
 #[test]
 fn interrupted_scale_up_over_retained_pvcs_completes() {
     let worlds = worlds();

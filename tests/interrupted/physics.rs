@@ -40,7 +40,7 @@ fn revision(template: &Value) -> String {
 }
 
 impl Pvc {
-    /// A claim with an empty volume.
+    /// A PVC with an empty volume.
     pub fn new(uid: String, size: Quantity, now: Timestamp) -> Self {
         let (requested, capacity) = (size, size);
         Pvc {
@@ -72,7 +72,7 @@ impl State {
         replicas.map_or(0, |replicas| usize::try_from(replicas).expect("few"))
     }
 
-    /// The StatefulSet controller, and whatever removes pods and claims.
+    /// The StatefulSet controller, and whatever removes pods and PVCs.
     pub fn control(&mut self) {
         let now = self.now;
         let is_gone = |pod: &Pod| pod.leaves.is_some_and(|leaves| leaves <= now);
@@ -134,7 +134,7 @@ impl State {
         }
     }
 
-    /// The size of new claims of the StatefulSet.
+    /// The size of new PVCs of the StatefulSet.
     fn template_size(&self) -> Quantity {
         if self.names.data_in_pods {
             return Quantity::mebi(1024);
@@ -165,7 +165,7 @@ impl State {
     fn pod_exists(&mut self, ordinal: usize, revision: &str) {
         if self.pods.contains_key(&ordinal)
             || self.pvcs.get(&ordinal).is_some_and(|pvc| pvc.terminating)
-            // Its controller stops at a pod that lacks the claim of its template.
+            // Its controller stops at a pod that lacks the PVC of its template.
             || !self.names.data_in_pods && self.pods.range(..ordinal).any(|(_, pod)| pod.without_volume)
         {
             return;
@@ -242,7 +242,7 @@ impl State {
         }
     }
 
-    /// Ends a process with these last words. The kubelet waits longer each time.
+    /// Ends a process with `words` as its log tail. The kubelet waits longer each time.
     pub fn die(&mut self, ordinal: usize, words: &str) {
         let now = self.now;
         let Some(pod) = self.pods.get_mut(&ordinal) else { return };

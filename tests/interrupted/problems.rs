@@ -17,7 +17,7 @@ use serde_json::Value;
 
 use crate::simulator::{Pod, State};
 
-/// Stands for the last words of a process that had none, because it was killed for memory.
+/// Stands for the log tail of a process that logged no error, because it was killed for memory.
 pub const OUT_OF_MEMORY: &str = "out of memory";
 
 /// What happened to a member's files.
@@ -64,7 +64,7 @@ pub struct SimulatedProblems {
     pub on_not_ready_nodes: BTreeSet<usize>,
     /// Those of them where only the kubelet has ended, so that a person can start it again.
     pub without_kubelet: BTreeSet<usize>,
-    /// The uids of claims whose node was deleted.
+    /// The uids of PVCs whose node was deleted.
     pub stranded: BTreeSet<String>,
     /// Members whose nodes have other pods that repel theirs.
     pub repelled: BTreeSet<usize>,

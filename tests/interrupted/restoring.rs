@@ -73,7 +73,7 @@ fn snapshot_to_restore_is_uploaded_once_and_by_default_before_the_members_stop()
     }
 }
 
-/// Its data is in a folder that later restores had left.
+/// Its data is in a directory that later restores had left.
 #[test]
 fn member_removed_after_several_restores_can_rejoin() {
     let mut world = bootstrapped(3);

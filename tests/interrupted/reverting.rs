@@ -123,7 +123,7 @@ fn sound_pvcs_are_kept_if_the_default_class_is_unknown() {
 #[test]
 fn reverted_move_completes_after_a_fault_at_any_call() {
     let world = reverted_after(NO_PROVISIONER);
-    // The stuck run was approved for another stack file, so its approval does not cover the way back.
+    // The stuck run was approved for another stack file, so its approval does not cover the revert.
     world.state.borrow_mut().journal.as_mut().unwrap().run = None;
     let goal = Goal { ends_blocked: Some("never"), ..goal(3) };
     nothing_wrong(&interrupted("a reverted move", &world, &goal, fault_stride(1)).1);

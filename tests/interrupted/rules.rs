@@ -210,8 +210,8 @@ impl State {
         }
     }
 
-    /// Whether the journal has this member with its current claim. Without a journal,
-    /// whether the claim says that it belongs to a member.
+    /// Whether the journal has this member with its current PVC. Without a journal,
+    /// whether the PVC says that it belongs to a member.
     fn is_recorded(&self, ordinal: usize) -> bool {
         // It runs, and is not there to be started.
         if self.pods.get(&ordinal).is_some_and(|pod| pod.without_volume) {
@@ -223,7 +223,7 @@ impl State {
         member.map_or(pvc.recorded.is_some(), |member| member.pvc_uid == pvc.uid)
     }
 
-    /// Whether this member has lost its claim, cannot start without data, and is not needed: most
+    /// Whether this member has lost its PVC, cannot start without data, and is not needed: most
     /// members have theirs.
     fn waits_without_data(&self, ordinal: usize) -> bool {
         let bootstrap = self.objects.get(&self.names.bootstrap());
@@ -235,7 +235,7 @@ impl State {
             .flat_map(|all| all.keys())
             .filter_map(|name| self.names.ordinal_named(name))
             .collect();
-        // Without a journal, the claims tell.
+        // Without a journal, the PVCs tell.
         let marked = self.pvcs.iter().filter(|(_, pvc)| pvc.recorded.is_some()).map(|(one, _)| *one).max();
         let ordinals = if ordinals.is_empty() {
             marked.into_iter().flat_map(|last| 0..=last).collect()

@@ -100,14 +100,14 @@ pub struct Data {
     pub log: Rc<Log>,
 }
 
-/// A claim, and its volume.
+/// A PVC, and its volume.
 #[derive(Clone, Debug)]
 pub struct Pvc {
     pub uid: String,
     pub data: Option<Data>,
     /// The cluster ID in its annotation.
     pub recorded: Option<Id>,
-    /// The data folder in its annotation.
+    /// The data directory in its annotation.
     pub data_dir: Option<String>,
     pub data_dir_prefix: Option<String>,
     /// The labels and annotations that were patched onto it.
@@ -176,7 +176,7 @@ pub struct Pod {
     pub armed: bool,
     /// Whether its data is in the pod, and gone with it.
     pub without_volume: bool,
-    /// The authorities that its process has loaded.
+    /// The CAs that its process has loaded.
     pub loaded: BTreeMap<Side, Vec<Ca>>,
     /// Who signed the certificates that it presents.
     pub presents: BTreeMap<Side, String>,

@@ -44,7 +44,7 @@ fn as_ca(facts: &Facts) -> Ca {
 }
 
 impl State {
-    /// The ordinal of the member whose claim or pod has this name.
+    /// The ordinal of the member whose PVC or pod has this name.
     pub fn ordinal_of(&self, key: &ObjectKey) -> Option<usize> {
         (0..ORDINALS).find(|ordinal| self.names.pvc(*ordinal) == *key || self.names.pod(*ordinal) == *key)
     }
@@ -228,7 +228,7 @@ impl State {
         self.store(object, uid, version)
     }
 
-    /// Records a cluster on a claim.
+    /// Records a cluster on a PVC.
     fn annotate(&mut self, object: &Object, uid: Option<&str>) -> Result<(), Failure> {
         let id = object.annotation(CLUSTER_ID).and_then(|id| id.parse().ok());
         let pvc = self.ordinal_of(&object.key).and_then(|ordinal| self.pvcs.get_mut(&ordinal));
@@ -283,7 +283,7 @@ impl State {
         }
     }
 
-    /// Deletes a pod or a claim with this uid, or an object that is recreated.
+    /// Deletes a pod or a PVC with this uid, or an object that is recreated.
     pub fn delete(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Failure> {
         if matches!(key.kind, Kind::Service | Kind::Secret) {
             if self.objects.get(key).and_then(Object::uid) == Some(uid) {
@@ -377,7 +377,7 @@ impl State {
         Ok(())
     }
 
-    /// Whether the StatefulSet's controller has made it the owner of its claims.
+    /// Whether the StatefulSet's controller has made it the owner of its PVCs.
     pub fn takes_pvcs_along(&self) -> bool {
         let policy =
             |set: &Object| set.body["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].clone();
@@ -425,7 +425,7 @@ impl State {
         let is_renewed = writes == Writes::Another;
         let renewed = before.as_ref().filter(|_| is_renewed).map(|old| old.key_sha256.clone());
         let key_sha256 = renewed.unwrap_or_else(|| sha256.clone());
-        // An authority keeps its name.
+        // A CA keeps its name.
         let subject = before.as_ref().filter(|_| is_renewed).map_or(&request.subject, |old| &old.subject);
         let issued = Facts {
             subject: subject.clone(),
@@ -491,7 +491,7 @@ impl State {
     }
 
     /// Since when a member refuses a certificate that is presented on one side, because the
-    /// authorities that it has loaded are not valid or did not sign it.
+    /// CAs that it has loaded are not valid or did not sign it.
     pub fn refuses(&self, pod: &Pod, side: Side) -> Option<Timestamp> {
         if side == Side::Peer && pod.plain {
             return None;

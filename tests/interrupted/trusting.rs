@@ -11,7 +11,7 @@ use crate::{
 
 const DAY: SignedDuration = SignedDuration::from_hours(24);
 
-/// A cluster whose authorities expire in this many days.
+/// A cluster whose CAs expire in this many days.
 fn with_days_left(members: usize, days: i32) -> Simulator {
     let world = bootstrapped(members);
     world.state.borrow_mut().now += DAY * (3650 - days);

@@ -53,7 +53,7 @@ impl State {
         started.dedup();
     }
 
-    /// Whether a member can start on its data; otherwise its last words.
+    /// Checks that a member can start on its data. The error is its log tail.
     pub fn reads_its_data(&self, ordinal: usize) -> Result<(), String> {
         let minor = self.version(ordinal).minor;
         match &self.format {

@@ -38,7 +38,7 @@ impl TestCa {
         json!({ "clientCertificateData": certificate.pem(), "clientKeyData": key.serialize_pem() })
     }
 
-    /// Serves for as long as the runtime lives, and returns the URL. `answer` also gets the name in
+    /// Serves for as long as the runtime lives, and returns the URL. `respond` also gets the name in
     /// the client's certificate.
     pub async fn serve<F: Future<Output = Response<Full<Bytes>>> + Send + 'static>(
         &self,

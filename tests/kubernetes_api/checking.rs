@@ -176,7 +176,7 @@ async fn values_generated_by_a_dry_run_do_not_affect_the_plan_digest() {
     assert!(fields.is_empty(), "{fields:?}");
 }
 
-/// By their claims, which we are allowed to list anyway.
+/// By their PVCs, which we are allowed to list anyway.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 async fn other_stacks_in_the_namespace_are_found_by_their_pvcs() {

@@ -409,7 +409,7 @@ fn status_shows_no_leader_after_the_leader_and_quorum_are_lost() {
     let etcd_state = etcd_state(&mut observed);
     etcd_state.linearizable = false;
     etcd_state.statuses = BTreeMap::from([(name(0), Ok(status(0)))]);
-    // Without claims, the other two would be lost.
+    // Without PVCs, the other two would be lost.
     observed.live.pvcs = Lookup::Failed("not asked".into());
     let text = text(&observed);
     shows(

@@ -41,7 +41,7 @@ fn chart_values_schema_is_derived_from_the_stack_file_schema() {
         remove(schema.pointer_mut(place).unwrap(), "required");
     }
     remove(&mut schema["properties"], "extends");
-    // `helm uninstall` never deletes a claim.
+    // `helm uninstall` never deletes a PVC.
     remove(&mut schema["definitions"]["StorageSection"]["properties"], "on_destroy");
     let (text, texts) =
         (json!({ "type": "string" }), json!({ "type": "array", "items": { "type": "string" } }));

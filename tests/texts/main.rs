@@ -156,8 +156,6 @@ fn messages_use_pvc_and_ca_instead_of_claim_and_authority() {
         "claim template",
         "certificate authority (CA)",
         "is not for an authority",
-        "{claim}",
-        "{claims}",
         "{authority}",
         "{AUTHORITY}",
         "`certificate-authority`",

@@ -98,7 +98,7 @@ fn traces(world: &Simulator) -> (usize, usize) {
 }
 
 impl Case {
-    /// Repairs a copy of the world without any trouble.
+    /// Repairs a copy of the world without injecting a fault.
     fn undisturbed(&self) -> Result<Simulator, String> {
         let whole = self.world.clone();
         Guard::default().mends(&whole, self.members)?;

@@ -56,7 +56,7 @@ pub enum Act {
     AsAdvised,
     /// Starts the source, with its fence.
     StartSource,
-    /// Starts the source and disarms its alarm, if the last command has said that this is the way back.
+    /// Starts the source and disarms its alarm, if the last command has said that this undoes the move.
     GoBackToSource,
     /// Disarms the alarm on the copy of a move, so that clients can write to it.
     DisarmCopy,
@@ -412,7 +412,7 @@ impl Person {
     pub fn types(&mut self, intent: &Intent, kill: Option<usize>) -> Result<bool, String> {
         let plan = self.world.plan_with(intent);
         let helps = plan.blocked.iter().flat_map(|reason| &reason.help);
-        // A way back that a blocked plan describes begins with another command.
+        // A blocked plan's advice for returning to the source begins with another command.
         self.printed =
             helps.map(|help| help.text()).collect::<Vec<_>>().join("\n").replace("to allow writes again", "");
         if !plan.is_applicable() {

@@ -18,7 +18,7 @@ fn data_folder_setting_is_immutable_with_or_without_a_journal() {
             world.desired = stack(after);
             let reason = format!("`cluster.data_folder` cannot change: the members keep their data {place}");
             stops(&world, "plan::immutable", &reason);
-            // A `destroy` leaves only the claims.
+            // A `destroy` leaves only the PVCs.
             world.delete(&world.desired.names.stateful_set());
             world.live.journal = etcdctl_stack::world::observed::Lookup::Absent;
             stops(&world, "plan::immutable", &reason);

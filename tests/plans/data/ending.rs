@@ -454,7 +454,7 @@ fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     let plan = world.applicable_plan();
     assert_eq!(titles(&plan), titles(&whole)[4..]);
     assert!(etcdctl_stack::plan::resumes(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
-    // A recreated claim is a different one.
+    // A recreated PVC is a different one.
     world.pvcs()[1].uid = "new".into();
     assert!(!world.plan().needs().data_loss.contains("data-orders-1"));
 }
@@ -494,7 +494,7 @@ fn interrupted_destroy_blocks_apply_and_release_until_it_is_abandoned() {
     assert!(world.plan().is_empty());
 }
 
-/// The stack file brings the cluster back: certificates first, from the authorities that
+/// The stack file brings the cluster back: certificates first, from the CAs that
 /// were kept, then only the StatefulSet.
 #[test]
 fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {

@@ -103,7 +103,7 @@ fn ca_cannot_be_deleted_while_a_kept_pvc_holds_cluster_data() {
     );
     let two = ["Secret/orders-client-ca", "PersistentVolumeClaim/data-orders-0"];
     assert_eq!(codes(&destroyed(World::bootstrapped(), &two).plan()), ["plan::authority_needed"]);
-    // A claim without data of this cluster needs none.
+    // A PVC without data of this cluster needs none.
     let mut world = destroyed(World::bootstrapped(), &["Secret/orders-peer-ca"]);
     let pvc = world.pvcs()[0].clone();
     world.journal().members.clear();

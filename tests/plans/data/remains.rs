@@ -153,7 +153,7 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
 }
 
 /// Journals of format 1.1, and recordings and plans of 1.2, added the volumes that were read and the
-/// authorities that are given up.
+/// CAs that are given up.
 #[test]
 fn oldest_file_formats_that_record_a_recovery_can_still_be_read() {
     let journal: Journal = serde_json::from_str(include_str!("../../fixtures/journals/1.1.json")).unwrap();

@@ -178,7 +178,7 @@ fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
     assert!(plain.starts_with("before the last restore, orders-0 had another address: http://"), "{plain}");
 }
 
-/// The run was interrupted after members had been sent to the other folder.
+/// The run was interrupted after members had been sent to the other data directory.
 #[test]
 fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
     let mut world = restored();
@@ -241,7 +241,7 @@ fn restore_is_blocked_if_the_snapshot_is_incompatible_with_the_cluster() {
     }
 }
 
-/// Its claims are still there, and a restore must not take their data out of reach.
+/// Its PVCs are still there, and a restore must not take their data out of reach.
 #[test]
 fn restore_after_destroy_preserves_the_old_data_directory() {
     let mut world = World::bootstrapped();
@@ -257,7 +257,7 @@ fn restore_after_destroy_preserves_the_old_data_directory() {
     assert_eq!(restored.instead_of.as_deref(), Some("data"));
 }
 
-/// A member that left the restored cluster has data in its folder.
+/// A member that left the restored cluster has data in its directory.
 #[test]
 fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_joins() {
     let joins = |was_used: bool| {

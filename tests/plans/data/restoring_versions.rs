@@ -268,7 +268,7 @@ fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
         assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
-        // That restore has finished. A new one is requested, but has not switched folders yet.
+        // That restore has finished. A new one is requested, but has not switched data directories yet.
         world.journal().cluster_id = Some(crate::harness::worlds::CLUSTER);
         world.intent.restore = snapshot();
         assert!(!reasons(&world.plan()).iter().any(is_it), "{runs}");

@@ -22,7 +22,7 @@ const RECREATE: &str =
     "recreate the pod of orders-1 and keep its PVC, in case the volume looks empty because of a failed mount";
 pub const REMOVE: &str = "remove orders-1";
 
-/// orders-1 has exited on a claim that is not the recorded one, so no second pod is needed.
+/// orders-1 has exited on a PVC that is not the recorded one, so no second pod is needed.
 pub fn on_another_pvc() -> Guard {
     let mut guard = wiped(LOST_VOLUME);
     let pvc = &mut guard.world.pvcs()[1];

@@ -18,7 +18,7 @@ pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     (pod.ready, pod.problem) = (false, Some(problem));
 }
 
-/// The claims of these members were deleted, and others exist in their place.
+/// The PVCs of these members were deleted, and others exist in their place.
 pub fn losing(world: &mut World, ordinals: &[usize]) {
     for ordinal in ordinals {
         let member = format!("orders-{ordinal}");
@@ -29,7 +29,7 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
     world.etcd_state().linearizable = false;
 }
 
-/// The trouble of a pod whose process has never run.
+/// The problem of a pod whose process has never run.
 pub fn waiting(reason: &str, message: &str) -> Option<PodProblem> {
     Some(PodProblem { reason: reason.into(), message: message.into(), log_tail: None, exit_code: None })
 }

@@ -220,7 +220,7 @@ impl World {
         secret.certificate.as_mut().expect("a certificate").as_mut().expect("a readable one")
     }
 
-    /// The authorities that a Secret trusts.
+    /// The CAs that a Secret trusts.
     pub fn trusts(&mut self, key: &ObjectKey) -> &mut Vec<Ca> {
         &mut self.live.secrets.get_mut(key).expect("read").trusts
     }
@@ -378,7 +378,7 @@ pub fn good(secret: &SecretRequest) -> SecretFacts {
     }
 }
 
-/// An authority that was created a hundred days ago, for ten years.
+/// A CA that was created a hundred days ago, for ten years.
 pub fn ca(name: &str) -> Ca {
     Ca {
         name: name.to_owned(),
@@ -389,7 +389,7 @@ pub fn ca(name: &str) -> Ca {
     }
 }
 
-/// Members that have loaded the authorities of a cluster as it is bootstrapped.
+/// Members that have loaded the CAs of a cluster as it is bootstrapped.
 pub fn handshakes(desired: &Desired, members: usize) -> Handshakes {
     let said = |side: Side| {
         let ca = desired.names.ca(side).to_string();

@@ -61,7 +61,7 @@ fn plan_digest_ignores_the_kubeconfig_context_name() {
     assert_eq!(plan(PlanInputs::new(&desired, &observed, &Intent::default(), NOW)).digest, here);
 }
 
-/// A claim during the bootstrap, before the cluster ID is known.
+/// A PVC during the bootstrap, before the cluster ID is known.
 fn unmarked(ordinal: usize) -> Pvc {
     Pvc { cluster_id: None, ..pvc(&stack(""), ordinal) }
 }
@@ -82,7 +82,7 @@ fn unrecorded_pvc_blocks_the_bootstrap() {
     let mut world = World::with_namespace();
     world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason("data-orders-0").as_str())]);
-    // Only the first member's claim belongs to the bootstrap.
+    // Only the first member's PVC belongs to the bootstrap.
     let mut world = interrupted_bootstrap(None);
     world.pvcs().push(unmarked(0));
     assert_eq!(reasons(&world.plan()), []);
@@ -115,7 +115,7 @@ fn first_pvc_is_replaced_with_an_allowance_if_the_new_placement_excludes_its_nod
 fn resumed_bootstrap_requires_its_original_pvc() {
     let reason = "PVC `data-orders-0` was deleted or recreated after the bootstrap began, and the original \
                   volume may have held the cluster's data";
-    // Authorities that a running first member trusts are not recreated either.
+    // CAs that a running first member trusts are not recreated either.
     let lost = ["plan::authority_lost", "plan::authority_lost"];
     let mut world = interrupted_bootstrap(Some("claim 0"));
     let with = [&lost[..], &["plan::founding_claim"]].concat();

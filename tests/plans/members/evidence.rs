@@ -170,7 +170,7 @@ fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
     says(&world, &["cause: not known"], &["likely", "DNS"]);
 }
 
-/// The member has exited so many times with these last words.
+/// The member has exited `times` times, with `words` as its log tail.
 fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -> &'a mut Evidence {
     let (reason, message) = ("CrashLoopBackOff".to_owned(), String::new());
     let pod = &mut world.pods()[ordinal];

@@ -187,7 +187,7 @@ fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     world.intent.skip_snapshot = true;
     assert_eq!(codes(&world.plan()), ["plan::immutable"]);
-    // The other way round, once only the claims are left; and with claims of another name.
+    // The other way round, once only the PVCs are left; and with PVCs of another name.
     let mut gone = World::wanting(MEMORY);
     gone.delete(&gone.desired.names.stateful_set());
     for mut edited in [gone, World::wanting("[inherited]\nclaim = \"other\"\nlabels = { app = \"etcd\" }\n")]

@@ -165,7 +165,7 @@ fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
     world.journal().run = Some(run(resolved_intent, None));
     world.listed().remove(1);
     assert!(titles(&world.plan()).iter().any(|title| title.contains("data-orders-1 and the pod")));
-    // The claim was already recreated, so it is not deleted again.
+    // The PVC was already recreated, so it is not deleted again.
     world.pvcs()[1].uid = "claim 1 anew".into();
     let plan = world.plan();
     assert_eq!(titles(&plan)[0], "add orders-1 as a learner (only orders-1 may join)");

@@ -247,7 +247,7 @@ fn oldest_file_formats_that_record_finalizers_and_endangered_pvcs_can_still_be_r
     assert_eq!(stored["content"], again["content"]);
 }
 
-/// Three members with certificates of another program. This tool's is from another authority.
+/// Three members with certificates of another program. This tool's is from another CA.
 fn with_renewed_operator() -> World {
     let file = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
     let (mut world, own) = (World::applied(file), stack(""));

@@ -20,7 +20,7 @@ fn gone() -> World {
     world
 }
 
-/// Its pods are gone too, but its claims are not.
+/// Its pods are gone too, but its PVCs are not.
 pub fn destroyed() -> World {
     let mut world = gone();
     world.live.pods = Lookup::Found(Vec::new());
@@ -34,7 +34,7 @@ fn exceeded(world: &mut World, key: ObjectKey) {
     world.dry_runs.insert(key, DryRun::Rejected { message, fields: Vec::new() });
 }
 
-/// Someone deleted the journal as a leftover of `destroy`, which keeps claims.
+/// Someone deleted the journal as a leftover of `destroy`, which keeps PVCs.
 pub fn forgotten() -> World {
     let mut world = destroyed();
     world.live.journal = Lookup::Absent;

@@ -191,7 +191,7 @@ fn volume_expansion_must_fit_the_storage_quota() {
                   left";
     let mut world = with(larger(), &storage("40Gi"));
     assert_eq!(reasons(&world.plan()), [("plan::quota", reason)]);
-    // What a claim has already requested is already counted.
+    // What a PVC has already requested is already counted.
     world.pvcs()[0].requested = "16Gi".parse().ok();
     assert_eq!(reasons(&world.plan()), []);
     let of_class = |class: &str| format!("{class}.storageclass.storage.k8s.io/requests.storage");

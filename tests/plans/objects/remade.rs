@@ -115,7 +115,7 @@ fn recreating_a_stateful_set_reports_the_foreign_fields_it_loses() {
     assert_eq!(plan.restarts().len(), 3);
 }
 
-/// An admission policy of the cluster adds labels to the claims of every template.
+/// An admission policy of the cluster adds labels to the PVCs of every template.
 fn labelled(rest: &str) -> World {
     let mut world = World::bootstrapped();
     let key = world.desired.names.stateful_set();

@@ -13,7 +13,7 @@ use crate::harness::{
     worlds::{World, codes, pvc, reasons},
 };
 
-/// A release of a chart: a StatefulSet, a Service and claims of our names, with
+/// A release of a chart: a StatefulSet, a Service and PVCs of our names, with
 /// pods that do not carry our labels.
 fn chart() -> World {
     let mut world = World::with_namespace();
@@ -68,7 +68,7 @@ fn name_clash_with_a_helm_cluster_gives_one_error_and_no_steps() {
     }
 }
 
-/// Not even one of its claims, by name.
+/// Not even one of its PVCs, by name.
 #[test]
 fn destroy_deletes_nothing_from_a_foreign_cluster_with_the_same_name() {
     let mut world = chart();

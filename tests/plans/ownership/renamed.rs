@@ -5,7 +5,7 @@ use etcdctl_stack::plan::renamed;
 
 use crate::harness::worlds::World;
 
-/// A new stack beside one with three claims.
+/// A new stack beside one with three PVCs.
 fn beside_payments() -> World {
     let mut world = World::with_namespace();
     world.live.neighbours.stacks = [("payments".to_owned(), 3)].into();

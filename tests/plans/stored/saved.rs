@@ -204,7 +204,7 @@ proptest! {
     }
 }
 
-/// Format 1.1 added claims that Argo CD could prune, and the action that protects them.
+/// Format 1.1 added PVCs that Argo CD could prune, and the action that protects them.
 #[test]
 fn saved_plan_and_recording_in_format_1_1_remain_readable() {
     let read = |file: &str| {

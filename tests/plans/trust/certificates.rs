@@ -132,7 +132,7 @@ fn a_new_user_gets_a_certificate() {
     assert_eq!((titles(&plan), plan.is_applicable()), (vec!["issue 1 certificate"], true));
 }
 
-/// The client authority, which expires in this many days. So do its leaves, or earlier.
+/// The client CA, which expires in this many days. So do its leaves, or earlier.
 pub fn ending(world: &mut World, left: i64) {
     let names = world.desired.names.clone();
     world.certificate(&names.client_ca()).not_after = days(left);
@@ -200,7 +200,7 @@ fn expiring_intermediate_ca_gets_a_warning_instead_of_a_renewal() {
 
 const TAIL: &str = ", because it loads CAs only when it starts";
 
-/// The client authority was renewed, and its former certificate expires in this many days.
+/// The client CA was renewed, and its former certificate expires in this many days.
 fn renewed(world: &mut World, left: i64) {
     let names = world.desired.names.clone();
     for key in [names.server_secret(), names.operator_secret()] {
@@ -243,7 +243,7 @@ fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     assert_eq!((report.healthy, report.notes.texts()), (Some(true), vec![note.to_owned()]));
 }
 
-/// Somebody put another key into the Secrets of an authority and its leaves: files that fit
+/// Somebody put another key into the Secrets of a CA and its leaves: files that fit
 /// each other, and members that have loaded neither.
 #[test]
 fn members_that_reject_current_certificates_are_unhealthy_and_restart_together() {
@@ -523,8 +523,8 @@ fn client_service_is_not_created_while_members_are_unreachable_and_bootstrap_is_
     only_certificates(&world.plan(), IssueReason::Expiring(-3));
 }
 
-/// If the first member starts with an authority from a clock that was ahead, it never
-/// becomes the leader: it rejects every connection until its authority is valid.
+/// If the first member starts with a CA from a clock that was ahead, it never
+/// becomes the leader: it rejects every connection until its CA is valid.
 #[test]
 fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
     let mut world = interrupted(|_, _| true);

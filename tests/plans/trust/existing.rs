@@ -49,7 +49,7 @@ fn provided(world: &World, cas: &[&str]) -> SecretFacts {
     SecretFacts { certificate: Some(Ok(facts)), trusts, ..SecretFacts::default() }
 }
 
-/// Three members that run with certificates of the authority `root`.
+/// Three members that run with certificates of the CA `root`.
 fn running() -> World {
     let mut world = World::applied(BOTH);
     for name in ["server-cert", "peer-cert"] {
@@ -202,7 +202,7 @@ fn ca_reissued_under_the_same_name_causes_a_rolling_restart() {
     }
 }
 
-/// As when cert-manager gets another key for its authority, or a running stack first uses
+/// As when cert-manager gets another key for its CA, or a running stack first uses
 /// certificates of another program.
 #[test]
 fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
@@ -227,7 +227,7 @@ fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
 
 const CA: &str = "[tls.ca]\nsecret = \"company-ca\"\n";
 
-/// A running cluster with a generated authority, and this one to import.
+/// A running cluster with a generated CA, and this one to import.
 fn importing(change: &Change) -> World {
     let mut world = World::wanting(CA);
     let mut facts = provided(&world, &["Company Issuing"]);

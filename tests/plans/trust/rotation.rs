@@ -15,7 +15,7 @@ use crate::harness::{
     worlds::{World, ca, codes, days, stack, titles},
 };
 
-/// The authorities of a side: the old one and the next one.
+/// The CAs of a side: the old one and the next one.
 fn old(world: &World, side: Side) -> Ca {
     let key = world.desired.names.ca(side);
     ca(&key.to_string())
@@ -27,8 +27,8 @@ fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
     of_it.map(|secret| secret.object.key.clone()).collect()
 }
 
-/// The next authority exists, and these Secrets hold certificates that it signed. Members
-/// have loaded these authorities.
+/// The next CA exists, and these Secrets hold certificates that it signed. Members
+/// have loaded these CAs.
 fn begun(side: Side, by_next: &[ObjectKey], loaded: &[&str]) -> World {
     let mut world = World::bootstrapped();
     let (next, old) = (ca("next"), old(&world, side));
@@ -126,8 +126,8 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
     assert_eq!(codes(&without.plan()), ["plan::nothing_to_retire"]);
 }
 
-/// A certificate is only presented to members that have loaded its authority, and an
-/// authority is only dropped when nobody presents its certificates.
+/// A certificate is only presented to members that have loaded its CA, and a
+/// CA is only dropped when nobody presents its certificates.
 #[test]
 fn peer_ca_rotation_resumes_in_a_safe_order_from_each_stage() {
     let mounted = World::bootstrapped().desired.names.peer_secret();

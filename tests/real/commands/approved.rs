@@ -164,7 +164,7 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     );
     assert_eq!(place.team(), "d");
 
-    // A claim that somebody deletes.
+    // A PVC that somebody deletes.
     let approved = place.approved("f");
     place.kubectl(&["delete", "pvc", "data-approved-0", "--wait=false"]).expect(0);
     let beside = ["PVC data-approved-0 approved uid", ", being deleted"];

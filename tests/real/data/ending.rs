@@ -185,7 +185,7 @@ fn killed_destroy_blocks_other_plans_until_it_is_resumed() {
 }
 
 /// The same file brings it back: the members start with their own volumes, and
-/// clients that trust the old authority trust the new certificates.
+/// clients that trust the old CA trust the new certificates.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn apply_after_destroy_reuses_the_pvcs_and_ca_and_keeps_the_data() {

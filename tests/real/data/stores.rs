@@ -107,7 +107,7 @@ fn soak_lost_stack_is_restored_from_scheduled_snapshots_on_a_pvc() {
         "--allow-data-loss=all",
     ];
     place.tool("destroy", &flags).expect(0);
-    // On another node than the claim, no pod can mount both volumes.
+    // On another node than the PVC, no pod can mount both volumes.
     let volume = place.get("pv", place.get("pvc", "backups")["spec"]["volumeName"].as_str().expect("bound"));
     let node =
         if volume["spec"]["nodeAffinity"].to_string().contains("node-1") { "node-2" } else { "node-1" };
@@ -134,7 +134,7 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     begin(&place, &private);
     create_pvc(&place);
     place.apply(&[]);
-    // The first pod binds the claim.
+    // The first pod binds the PVC.
     place.tool("backups", &[]);
     leaves_no_pod(&place);
     fault(&["shrink", &place.namespace, "backups", "2"]);

@@ -19,7 +19,7 @@ use crate::harness::{
     kubernetes::{Place, skip_unless_may_break, wait_until},
 };
 
-/// What founding twice would change: the claim, and an index that only grows.
+/// What a second bootstrap would change: the PVC, and an index that only grows.
 fn first_member_identity(place: &Place) -> Option<(String, u64)> {
     let pvc =
         place.kubectl(&["get", "pvc", &format!("data-{}-0", place.name), "-o", "jsonpath={.metadata.uid}"]);

@@ -16,7 +16,7 @@ use crate::harness::{
     load::Load,
 };
 
-/// A claim that an earlier member left is deleted when the next one joins.
+/// A PVC that an earlier member left is deleted when the next one joins.
 const PERMISSIONS: &[&str] = &["--allow-data-loss", "all"];
 
 /// What is asked for, once.
@@ -98,7 +98,7 @@ fn through_kills(place: &Place, operation: &Operation, chance: &mut Chance, kill
 }
 
 /// Pods that stay were made anew only if that was asked for, and by a restart
-/// once. One that is replaced may be made twice: while its claim goes.
+/// once. One that is replaced may be made twice: while its PVC goes.
 fn only_what_was_wished(
     operation: &Operation,
     before: &BTreeMap<String, String>,

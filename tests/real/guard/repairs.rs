@@ -113,7 +113,7 @@ fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
     says(&place.tool("status", &[]).expect(0), &["may repair: replicas, sizes"]);
 }
 
-/// Replaces every leaf by one that has expired, and returns the certificates of the authorities.
+/// Replaces every leaf by one that has expired, and returns the certificates of the CAs.
 fn expire_leaves(place: &Place) -> impl Fn() -> Vec<String> {
     let text = fs::read_to_string(&place.file).expect("a stack file");
     let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);

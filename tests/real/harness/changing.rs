@@ -122,7 +122,7 @@ impl Place {
         format!("{}-{ordinal}", self.name)
     }
 
-    /// The claim of a member.
+    /// The PVC of a member.
     pub fn pvc(&self, member: &str) -> String {
         format!("data-{member}")
     }

@@ -73,7 +73,7 @@ impl Disks {
         self.on_volume(place, member, "rm -r filler");
     }
 
-    /// The UIDs of the members' claims, which stay the same unless one is deleted.
+    /// The UIDs of the members' PVCs, which stay the same unless one is deleted.
     pub fn pvcs(place: &Place) -> [String; 3] {
         [0, 1, 2].map(|ordinal| place.uid("pvc", &place.pvc(&place.member(ordinal))))
     }

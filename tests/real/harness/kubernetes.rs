@@ -243,7 +243,7 @@ impl Place {
 
 impl Drop for Place {
     fn drop(&mut self) {
-        // Volumes are made anew by the cluster once their claims are gone.
+        // Volumes are made anew by the cluster once their PVCs are gone.
         super::cleaning::delete_namespace(&self.namespace);
     }
 }

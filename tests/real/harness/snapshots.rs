@@ -9,7 +9,7 @@ pub fn saved(place: &Place) -> String {
     place.tool("backup", &[]).expect(0).stdout.trim().to_owned()
 }
 
-/// Deletes the claims of these members, and waits until their new pods say that they have no data.
+/// Deletes the PVCs of these members, and waits until their new pods say that they have no data.
 pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
     let lost = || ordinals.iter().map(|ordinal| place.member(*ordinal));
     for member in lost() {

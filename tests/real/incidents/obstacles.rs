@@ -186,7 +186,7 @@ fn soak_status_advises_retaining_the_volumes_of_a_terminating_namespace() {
     assert_eq!(policy(), "Retain");
 }
 
-/// Two authorities, and a function that stores a certificate from one of them in a Secret.
+/// Two CAs, and a function that stores a certificate from one of them in a Secret.
 const ISSUE: &str = r#"
 set -e
 cd "$FOLDER"

@@ -14,7 +14,7 @@ pub struct OnCall<'a> {
 }
 
 impl<'a> OnCall<'a> {
-    /// Founds the stack, and lets clients write for a moment.
+    /// Bootstraps the stack, and lets clients write for a moment.
     pub fn of(place: &'a Place) -> Self {
         place.apply(&[]);
         let load = Load::start(place);

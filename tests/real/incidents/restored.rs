@@ -7,7 +7,7 @@ use crate::harness::{
     kubernetes::{Ended, Place, fault, says, skip_unless_may_break, wait_until},
 };
 
-/// Founds a stack with a key, and lets a disaster and a backup tool take their course.
+/// Bootstraps a stack with a key, and lets a disaster and a backup tool take their course.
 fn restored(name: &str, count: usize, elsewhere: bool, managers: &[&str]) -> Place {
     let mut place = bootstrapped(name, count);
     place.etcdctl(&["put", "kept", "value"]).expect(0);

@@ -82,7 +82,7 @@ fn shell(script: &str) -> String {
     String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
 }
 
-/// Plain text, no certificate, and a certificate of the wrong authority.
+/// Plain text, no certificate, and a certificate of the wrong CA.
 fn refuses_strangers(place: &Place) {
     let host = format!("three-1.three-peer.{}.svc", place.namespace);
     let to = |scheme: &str, port: u16| format!("--endpoints={scheme}://{host}:{port}");
@@ -97,7 +97,7 @@ fn refuses_strangers(place: &Place) {
     let unencrypted = place.client(&[&[plain.as_str()], &health[..]].concat());
     assert_ne!(unencrypted.code, 0, "plain text was served: {unencrypted:?}");
 
-    // To a peer, a certificate of the client authority is a stranger's.
+    // To a peer, a certificate of the client CA is a stranger's.
     let insecure = ["--insecure-skip-tls-verify", "--insecure-transport=false"];
     let asked = place.client(&[&[peer.as_str()], &insecure[..], &tls[1..], &health].concat());
     assert_ne!(asked.code, 0);

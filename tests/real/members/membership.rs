@@ -46,7 +46,7 @@ fn scaling_between_one_and_five_members_loses_no_writes() {
     load.finish("1 -> 3 -> 5 -> 3 -> 5 -> 3 -> 1");
 }
 
-/// Claims of members that went hold their data; a joining one must not start
+/// PVCs of members that went hold their data; a joining one must not start
 /// on it.
 fn leftover_pvcs_need_an_allowance(place: &Place, load: &Load) {
     let left = ["data-scale-3", "data-scale-4"];
@@ -144,7 +144,7 @@ fn cluster_of_one_or_two_members_restarts_only_if_downtime_is_allowed() {
     load.finish("restarts with downtime");
 }
 
-/// Replaces a member; only its pod, its claim and its id are new.
+/// Replaces a member; only its pod, its PVC and its id are new.
 #[track_caller]
 fn replaces(place: &Place, load: &Load, what: &str, member: &str) {
     let id = |status: &Value| {

@@ -15,7 +15,7 @@ fn volume_dir(place: &Place, ordinal: usize) -> PathBuf {
     place.file.with_file_name(format!("volume-{ordinal}"))
 }
 
-/// A `hostPath` volume that only this member's claim gets. The tests' nodes share this machine's files.
+/// A `hostPath` volume that only this member's PVC gets. The tests' nodes share this machine's files.
 pub fn host_volume(place: &Place, ordinal: usize) -> ClusterWide {
     volume(
         place,
@@ -24,7 +24,7 @@ pub fn host_volume(place: &Place, ordinal: usize) -> ClusterWide {
     )
 }
 
-/// One that any claim without a class can get.
+/// One that any PVC without a class can get.
 pub fn spare_host_volume(place: &Place) -> ClusterWide {
     volume(place, 9, &Value::Null)
 }
@@ -61,7 +61,7 @@ fn running_as_root_fixes_bootstrap_on_a_root_owned_volume() {
     skip_unless_may_break!("hostPath volumes");
     let place = Place::new("rooted", &file(1, ""));
     let _volume = host_volume(&place, 0);
-    // Between its third start and its fourth: while it runs, the timeout has no last words to show.
+    // Between its third start and its fourth: while it runs, the timeout has no log tail to show.
     says(
         &place.tool("apply", &["--auto-approve", "--step-timeout", "27s"]).expect(5),
         &["permission denied"],

@@ -48,7 +48,7 @@ fn created_grown_and_restored() {
     place.etcdctl(&["put", "key", "new"]).expect(0);
     place.apply(&[&["--restore", &snapshot], &ALLOWED[..]].concat());
     assert_eq!(place.unprotected(KINDS), Vec::<String>::new());
-    // Without their StatefulSet, pods and claims have nothing but their own annotations.
+    // Without their StatefulSet, pods and PVCs have nothing but their own annotations.
     place.kubectl(&["delete", "statefulset", &place.name, "--cascade=orphan"]).expect(0);
     argo.prunes_only_a_decoy(&place, &[]);
     place.apply(&[]);
@@ -65,7 +65,7 @@ fn protected_later() {
     place.apply(&[]);
     let argo = ArgoCd::beside(&place);
     argo.prunes_only_a_decoy(&place, &[]);
-    // New claims come from the earlier template, and then the StatefulSet is recreated.
+    // New PVCs come from the earlier template, and then the StatefulSet is recreated.
     for more in ["", "[storage]\nclass = \"local\"\n"] {
         place.write(&format!("{}{more}", members(3)));
         place.apply(&[]);

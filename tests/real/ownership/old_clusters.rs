@@ -100,7 +100,7 @@ fn members_by(place: &Place, program: &str) -> Vec<String> {
     all
 }
 
-/// One authority, and one certificate for servers, members and clients.
+/// One CA, and one certificate for servers, members and clients.
 const CERTIFICATES: &str = r#"
 set -e
 cd "$(mktemp -d)"

@@ -13,7 +13,7 @@ use crate::harness::{
 const LEAST: &str =
     "[cluster]\nmembers = 1\n[network]\npolicy = true\n[maintenance]\ndefragment = \"@yearly\"\n";
 
-/// A stack that runs, one that is still to be created, one whose claim nobody binds,
+/// A stack that runs, one that is still to be created, one whose PVC nobody binds,
 /// and an identity.
 struct Trial<'a> {
     place: &'a Place,
@@ -140,7 +140,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Whether a member that does not start is told with what only an event
-    /// says: nobody makes a volume for its claim.
+    /// says: nobody makes a volume for its PVC.
     fn fails_with_an_event(&self) -> bool {
         let flags = ["--auto-approve", "--step-timeout", "8s"];
         says(&self.who.tool_on(&self.unbound, "apply", &flags).expect(5), "no persistent volumes available")

@@ -188,7 +188,7 @@ fn fresh(place: &Place, kind: &str, like: &str) -> Value {
     body
 }
 
-/// The life of a stack, from its founding to its end.
+/// The life of a stack, from its bootstrap to its end.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn apply_role_covers_the_whole_lifecycle_of_a_stack() {

@@ -7,8 +7,8 @@ use crate::harness::{
     kubernetes::{Place, run, says, wait_until},
 };
 
-/// A root, an authority below it, and three Secrets of type `kubernetes.io/tls`: the key as
-/// PKCS#1, the certificate with the authority that signed it, and the root in `ca.crt`.
+/// A root, a CA below it, and three Secrets of type `kubernetes.io/tls`: the key as
+/// PKCS#1, the certificate with the CA that signed it, and the root in `ca.crt`.
 const ISSUE: &str = r#"
 set -e
 cd "$(mktemp -d)"
@@ -30,7 +30,7 @@ for name in server peer root; do
 done
 "#;
 
-/// An authority below a root, in a Secret; prints the root.
+/// A CA below a root, in a Secret; prints the root.
 const CREATE_CA: &str = r#"
 set -e
 cd "$(mktemp -d)"
@@ -58,7 +58,7 @@ fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
     run(&mut place.command("connect", &["--", "bash", "-c", curl, &file.to_string_lossy()])).expect(0);
 }
 
-/// What cert-manager does at first, at each renewal, and when its authority changes.
+/// What cert-manager does at first, at each renewal, and when its CA changes.
 fn issue(place: &Place, serial: &str) {
     script(place, &format!("SERIAL={serial}\n{ISSUE}"));
 }
@@ -94,7 +94,7 @@ fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     let secrets = place.kubectl(&["get", "secrets", "-o", "name"]).expect(0).stdout;
     assert_eq!(secrets.lines().count(), 3, "{secrets}");
 
-    // Without a bundle of both, members refuse the certificates of another authority.
+    // Without a bundle of both, members refuse the certificates of another CA.
     issue(&place, "2");
     wait_until("the plan sees that members refuse each other", 30, || {
         place.tool("plan", &[]).stdout.contains("together")
@@ -105,7 +105,7 @@ fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     place.is_settled(3);
 }
 
-/// One authority for members and for another workload, whose certificate stays in the folder. Each run
+/// One CA for members and for another workload, whose certificate stays in the folder. Each run
 /// gives the members' certificate another common name.
 const SHARED: &str = r#"
 set -e

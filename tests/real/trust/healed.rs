@@ -29,7 +29,7 @@ pub fn now() -> Timestamp {
     Timestamp::now()
 }
 
-/// Gives the cluster authorities that expire soon, as if it were ten years old. Returns when
+/// Gives the cluster CAs that expire soon, as if it were ten years old. Returns when
 /// they do.
 fn age(place: &Place, valid: SignedDuration) -> Timestamp {
     let text = fs::read_to_string(&place.file).expect("a stack file");

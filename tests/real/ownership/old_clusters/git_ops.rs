@@ -29,7 +29,7 @@ fn adopted_from_argo_cd(tracking: &str) {
     let place = place();
     let repository = place.file.with_file_name("repository");
     fs::create_dir(&repository).expect("a writable folder");
-    // As in charts, pods and claims have the label by which Argo CD 2 tracks its objects.
+    // As in charts, pods and PVCs have the label by which Argo CD 2 tracks its objects.
     let labels = ("{ app: kv }", "{ app: kv, app.kubernetes.io/instance: shop }");
     fs::write(repository.join("etcd.yaml"), plain(&[labels])).expect("a writable folder");
     let settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n";

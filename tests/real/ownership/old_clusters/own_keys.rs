@@ -9,7 +9,7 @@ use crate::harness::{
     typing::after,
 };
 
-/// The certificate for clients names the pods only with the cluster's domain. That of root has no authority beside it.
+/// The certificate for clients names the pods only with the cluster's domain. That of root has no CA beside it.
 const CERTIFICATES: &str = r#"
 set -e
 new="-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
