@@ -1,9 +1,14 @@
 //! Configures the YAML parser with our limits, and recognizes the errors that they cause.
 //!
 //! The parser has many more limits, and some of their defaults reject ordinary files. Those limits are turned off, or
-//! set so that one of ours is reached first.
+//! set so that one of ours is reached first. It also rejects numbers that are out of range, which is why text passes
+//! through [`quote_non_finite_numbers`] first.
 
-use serde_saphyr::{Error, Options, budget::BudgetBreach};
+use serde_saphyr::{
+    Error, Options,
+    budget::BudgetBreach,
+    granit_parser::{self, Event, Parser, ScalarStyle},
+};
 
 use super::{Exceeded, YAML_DEPTH, YAML_DOCUMENTS, YAML_NODES, YAML_TEXT};
 
@@ -32,6 +37,35 @@ pub fn options() -> Options {
             enforce_alias_anchor_ratio: false,
         },
     }
+}
+
+/// Puts quotes around each scalar that the parser would reject as an infinite number or as NaN.
+///
+/// Helm and etcd read an unquoted commit hash such as `12e3456` as a string, because it overflows a float. The parser's
+/// `NonFiniteFloatPolicy::AsString` is no substitute, because it replaces the hash with `.inf`.
+pub fn quote_non_finite_numbers(text: &str) -> String {
+    let mut options = granit_parser::Options::default();
+    options.set_emit_comments(false);
+    let mut quoted = String::with_capacity(text.len());
+    let mut copied = 0;
+    // A syntax error ends the search. The caller finds the same error when it parses the result.
+    for (event, span) in Parser::new_from_str_with_options(text, options).map_while(Result::ok) {
+        if let Event::Scalar(scalar, ScalarStyle::Plain, _, None) = event
+            && is_non_finite_number(&scalar)
+            && let Some(start) = span.start.byte_offset()
+        {
+            quoted.extend([&text[copied..start], "'", &*scalar, "'"]);
+            copied = start + scalar.len();
+        }
+    }
+    quoted + &text[copied..]
+}
+
+fn is_non_finite_number(scalar: &str) -> bool {
+    let unsigned = scalar.strip_prefix(['+', '-']).unwrap_or(scalar);
+    [".inf", ".nan"].iter().any(|name| unsigned.eq_ignore_ascii_case(name))
+        || (unsigned.starts_with(|c: char| c.is_ascii_digit())
+            && unsigned.parse::<f64>().is_ok_and(f64::is_infinite))
 }
 
 /// Returns the limit that caused `error`, or `None` if the error has another cause.

@@ -26,12 +26,13 @@ const HELM_HEADINGS: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 /// Parses all documents in `text`. Fails if the YAML is invalid or exceeds a limit, or if a document is not a table.
 pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     let text = HELM_HEADINGS.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
+    let quoted = limit::yaml::quote_non_finite_numbers(text);
     let read = |policy| {
         let mut options = limit::yaml::options();
         options.duplicate_keys = policy;
         // Helm reads YAML 1.1, where a `defaultMode` of 0400 is octal.
         options.legacy_octal_numbers = true;
-        serde_saphyr::from_multiple_with_options::<Value>(text, options)
+        serde_saphyr::from_multiple_with_options::<Value>(&quoted, options)
     };
     let (documents, duplicate_key_line) = match read(DuplicateKeyPolicy::Error) {
         Err(error) if limit::yaml::exceeded_limit(&error).is_none() => {
@@ -138,6 +139,8 @@ fn find_template_syntax(text: &str) -> Option<Message> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn count_documents(text: &str) -> Result<usize, String> {
@@ -153,6 +156,19 @@ mod tests {
         for text in [long_comment, shared_anchor, many_nodes] {
             assert_eq!(count_documents(&text), Ok(1));
         }
+    }
+
+    #[test]
+    fn number_that_is_not_finite_is_read_as_the_text_that_was_written() {
+        let text = "é: &a 12e3456 # ü\r\nb: [*a, -.INF, .nan, 1e3]\n---\nc: {d: 9e999}\ne: |\n  12e3456\nf: x 1e999\n";
+        let expected = json!({
+            "é": "12e3456",
+            "b": ["12e3456", "-.INF", ".nan", 1000.0],
+            "c": { "d": "9e999" },
+            "e": "12e3456\n",
+            "f": "x 1e999",
+        });
+        assert_eq!(parse_merged_table(text), Ok(expected));
     }
 
     #[test]
