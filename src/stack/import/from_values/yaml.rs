@@ -51,12 +51,7 @@ pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     {
         return Err(UnusableValues::unparsable(cause));
     }
-    let mut documents = documents.map_err(|error| {
-        let help =
-            message!("correct the YAML at that position, or pass the output of `helm get values RELEASE`");
-        // Omit the source snippet, because it could show a password.
-        UnusableValues::new(error.without_snippet().to_string(), help)
-    })?;
+    let mut documents = documents.map_err(|error| syntax_error(&error))?;
     documents.retain(|document| !document.is_null());
     let Some(index) = documents.iter().position(|document| !document.is_object()) else {
         return Ok(Yaml { documents, duplicate_key_line });
@@ -64,6 +59,22 @@ pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     let which = if documents.len() == 1 { "it".to_owned() } else { format!("document {}", index + 1) };
     let what = if documents[index].is_array() { "a list" } else { "a single value" };
     Err(UnusableValues::unparsable(format!("{which} is {what}, not a table of values")))
+}
+
+/// Explains why the parser rejected the YAML. Omits the source snippet, because it could show a password.
+fn syntax_error(error: &serde_saphyr::Error) -> UnusableValues {
+    match error.without_snippet() {
+        serde_saphyr::Error::AliasError { error, .. } => syntax_error(error),
+        // Only a key has to be a string.
+        serde_saphyr::Error::NullIntoString { location, .. } => UnusableValues::new(
+            message!("the key at line {line} is empty or null", line = location.line()),
+            message!("put the key in quotes, or remove it"),
+        ),
+        error => UnusableValues::new(
+            message!("it is not valid YAML: {error}", error),
+            message!("correct the YAML at that position, or pass the output of `helm get values RELEASE`"),
+        ),
+    }
 }
 
 /// Explains which limit the YAML exceeds. Returns `None` if `error` has another cause.
@@ -169,6 +180,13 @@ mod tests {
             "f": "x 1e999",
         });
         assert_eq!(parse_merged_table(text), Ok(expected));
+    }
+
+    #[test]
+    fn rejected_yaml_is_explained_in_plain_words() {
+        assert_eq!(count_documents("a: 1\nnull: 2\n").unwrap_err(), "the key at line 2 is empty or null");
+        let reason = count_documents("a: *b\n").unwrap_err();
+        assert!(reason.starts_with("it is not valid YAML: ") && reason.contains("line 1"), "{reason}");
     }
 
     #[test]
