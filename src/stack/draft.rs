@@ -11,6 +11,7 @@ mod settings;
 
 use super::{
     finding::{Finding, Severity},
+    invisible::escaped,
     parse_and_check,
     places::{join_key_path, path_contains},
     schema::{SCHEMA, resolve_ref},
@@ -155,7 +156,7 @@ fn render_table(name: &str, rows: &[&Row]) -> String {
     if rows.is_empty() {
         return String::new();
     }
-    let lines = rows.iter().map(|row| format!("{} = {}", key(&row.key), row.value));
+    let lines = rows.iter().map(|row| escape_for_display(&format!("{} = {}", key(&row.key), row.value)));
     let lines: Vec<String> = lines.collect();
     let width = lines.iter().map(String::len).filter(|width| *width < 44).max().unwrap_or(0);
     let mut text = format!("\n[{name}]\n");
@@ -175,7 +176,23 @@ fn render_comment(comment: &str) -> String {
     plain(&comment.replace(['\t', '\r', '\n'], " "))
 }
 
+/// Writes the characters that are unsafe to show as TOML escapes. The values stay the same, because such a character
+/// can only be in a quoted key or a string, and those are always written with double quotes.
+pub fn escape_for_display(toml: &str) -> String {
+    let mut shown = String::with_capacity(toml.len());
+    for c in toml.chars() {
+        match u32::from(c) {
+            _ if c == '\n' || escaped(c).is_none() => shown.push(c),
+            code @ ..=0xffff => shown.push_str(&format!("\\u{code:04x}")),
+            code => shown.push_str(&format!("\\U{code:08x}")),
+        }
+    }
+    shown
+}
+
 /// Quotes a string for TOML. JSON's escaping works, except that TOML also requires DEL to be escaped.
+///
+/// Journals and saved plans store this form, so [`escape_for_display`] is a separate step.
 pub fn quoted(text: &str) -> String {
     Value::from(text).to_string().replace('\u{7f}', "\\u007f")
 }

@@ -3,8 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    draft::{key, to_inline_toml},
-    invisible::escaped,
+    draft::{escape_for_display, key, to_inline_toml},
     mask::is_secret_key_path,
     places::{Places, join_key_path},
 };
@@ -53,20 +52,6 @@ pub(super) fn render_with_origins(tree: &Value, places: &Places) -> String {
     let mut text = String::new();
     write_table(&mut text, ("", ""), tree, &format_value);
     escape_for_display(text.trim_start())
-}
-
-/// Writes the characters that are unsafe to show as TOML escapes. The values stay the same, because such a character
-/// can only be in a quoted key or a string, and those are always written with double quotes.
-fn escape_for_display(toml: &str) -> String {
-    let mut shown = String::with_capacity(toml.len());
-    for c in toml.chars() {
-        match u32::from(c) {
-            _ if c == '\n' || escaped(c).is_none() => shown.push(c),
-            code @ ..=0xffff => shown.push_str(&format!("\\u{code:04x}")),
-            code => shown.push_str(&format!("\\U{code:08x}")),
-        }
-    }
-    shown
 }
 
 /// Writes a table's values and then its subtables. `header` is the table's `path` with TOML quoting.

@@ -146,3 +146,17 @@ fn names_of_stack_files_stay_text() {
         }
     }
 }
+
+#[test]
+fn text_in_a_values_file_stays_text() {
+    let mut reviewer = Reviewer::new();
+    for text in plant::texts("a") {
+        // JSON is also YAML, but there U+009B needs an escape.
+        let text = Value::from(text).to_string().replace('\u{9b}', "\\u009b");
+        reviewer.write("values.yaml", &format!("replicaCount: 3\npodAnnotations: {{ a: {text} }}\n"));
+        assert!(
+            reviewer.run(&["init", "-", "--from", "values.yaml", "--chart", "bitnami/etcd"], "an annotation")
+        );
+    }
+    reviewer.leaks.assert_none("the values file");
+}

@@ -200,6 +200,12 @@ mod tests {
     }
 
     #[test]
+    fn unsafe_characters_in_a_value_are_written_as_toml_escapes() {
+        let text = convert(r#"podAnnotations: {a: "x\u202e\x9b2J"}"#).unwrap().text;
+        assert!(text.contains(r#""x\u202e\u009b2J""#), "{text}");
+    }
+
+    #[test]
     fn file_name_is_escaped_in_the_notes_and_in_the_comments() {
         let FromValues { text, notes } = convert("etcd:\n  replicaCount: 3\n").unwrap();
         assert!(notes[0].text().contains(r"a\u{202e}.yaml"), "{notes:?}");
