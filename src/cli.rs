@@ -114,13 +114,16 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     match command {
         Command::Check(arguments) => check::check(&arguments, output),
         Command::Schema(arguments) => check::schema(arguments.of, output),
-        Command::Init(arguments) => match init::stateful_set_to_adopt(&arguments, output)? {
-            Some(from) => run_on_new_runtime(
-                init::init_from_running_cluster(&arguments, &from, &global, output),
-                output,
-            ),
-            None => init::init(&arguments, output),
-        },
+        Command::Init(arguments) => {
+            output.set_target(terminal::commands::target_of_file(&arguments.file, &global));
+            match init::stateful_set_to_adopt(&arguments, output)? {
+                Some(from) => run_on_new_runtime(
+                    init::init_from_running_cluster(&arguments, &from, &global, output),
+                    output,
+                ),
+                None => init::init(&arguments, output),
+            }
+        }
         Command::Man { folder } => {
             let written = std::fs::create_dir_all(&folder)
                 .and_then(|()| clap_mangen::generate_to(Arguments::command(), &folder));

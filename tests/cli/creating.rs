@@ -29,6 +29,17 @@ fn init_creates_a_valid_stack_file_and_never_overwrites_one() {
 }
 
 #[test]
+fn init_suggests_a_plan_for_the_context_that_was_given() {
+    let dir = dir_with_stack_files();
+    fs::write(dir.path().join("values.yaml"), "replicas: 3\n").expect("written");
+    let from_values = ["--from", "values.yaml", "--chart", "incubator/etcd"];
+    for (file, more) in [("new.toml", &[][..]), ("imported.toml", &from_values[..])] {
+        let said = out(&run(dir.path(), &[&["init", file, "--context", "prod"], more].concat()));
+        assert!(said.contains(&format!("plan {file}")) && said.contains(" --context prod"), "{said}");
+    }
+}
+
+#[test]
 fn init_creates_a_stack_file_from_the_values_of_a_chart() {
     let dir = dir_with_stack_files();
     fs::write(dir.path().join("values.yaml"), "replicas: '5'\ncomponent: db\n").expect("written");
