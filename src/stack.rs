@@ -39,7 +39,7 @@ use serde_json::Value;
 pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub(crate) use changed_keys::changed_keys;
-pub(crate) use draft::OMISSIONS_HEADING;
+pub(crate) use draft::{OMISSIONS_HEADING, quoted as toml_string};
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
 pub use import::from_cluster::{HostNames, Theirs, from_cluster, selector};

@@ -29,6 +29,22 @@ fn init_creates_a_valid_stack_file_and_never_overwrites_one() {
 }
 
 #[test]
+fn init_validates_names_as_they_were_typed_and_reports_each_once() {
+    let dir = dir_with_stack_files();
+    let rows = [
+        ("--name", "a\"b", "is not a valid stack name"),
+        ("--name", r"a\u0062", "is not a valid stack name"),
+        ("--name", "a\u{1b}", "a control character (U+001B) is not allowed"),
+        ("--namespace", "a\u{1b}", "is not a valid namespace name"),
+    ];
+    for (flag, value, says) in rows {
+        let refused = run(dir.path(), &["init", "-", flag, value]);
+        let said = one_line(&err(&refused));
+        assert_eq!((refused.status.code(), said.matches(says).count()), (Some(1), 1), "{said}");
+    }
+}
+
+#[test]
 fn init_suggests_a_plan_for_the_context_that_was_given() {
     let dir = dir_with_stack_files();
     fs::write(dir.path().join("values.yaml"), "replicas: 3\n").expect("written");
