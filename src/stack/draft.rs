@@ -20,8 +20,14 @@ use crate::value::shell::plain;
 
 pub use settings::{Options, convert_remaining_options, take_etcd_rows};
 
-/// The heading above the settings that could not be imported.
-pub(crate) const OMISSIONS_HEADING: &str = "\n# Not carried over:\n";
+/// A generated stack file that has passed validation.
+#[derive(Clone, Debug)]
+pub struct Generated {
+    /// The contents of the stack file.
+    pub text: String,
+    /// Whether the file ends with a list of settings that could not be imported.
+    pub has_omissions: bool,
+}
 
 /// One `key = value` line of a generated file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,12 +83,14 @@ impl Draft {
     ///
     /// An invalid row is dropped and listed as not carried over, under the name that `origin` returns for the row. If
     /// `origin` returns `None`, the row cannot be dropped. Fails if any error remains.
-    pub fn finish(mut self, origin: impl Fn(&str, &Row) -> Option<String>) -> Result<String, String> {
+    pub fn finish(mut self, origin: impl Fn(&str, &Row) -> Option<String>) -> Result<Generated, String> {
         self.drop_secrets();
         loop {
             self.drop_unprotected_load_balancer();
             let text = self.render();
-            let Err(findings) = parse_and_check("the new file", &text) else { return Ok(text) };
+            let Err(findings) = parse_and_check("the new file", &text) else {
+                return Ok(Generated { text, has_omissions: !self.left.is_empty() });
+            };
             let errors = || findings.all.iter().filter(|finding| finding.severity == Severity::Error);
             let droppable = errors().find_map(|error| {
                 let (table, position) = self.find_row(&error.key)?;
@@ -128,7 +136,7 @@ impl Draft {
             text.push_str(&render_table(name, &rows));
         }
         if !self.left.is_empty() {
-            text.push_str(OMISSIONS_HEADING);
+            text.push_str("\n# Not carried over:\n");
             text.extend(self.left.iter().map(|line| format!("#   {}\n", render_comment(line))));
         }
         text

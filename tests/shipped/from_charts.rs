@@ -67,7 +67,8 @@ fn init_from_a_cluster_keeps_its_names_and_options() {
     ];
     for (chart, version, lines) in rows {
         let text = from_cluster(&cluster(chart, version), HostNames::Short)
-            .unwrap_or_else(|error| panic!("{chart}: {error}"));
+            .unwrap_or_else(|error| panic!("{chart}: {error}"))
+            .text;
         for line in lines {
             assert!(text.contains(line), "{chart}: `{line}` is not in\n{text}");
         }
@@ -84,7 +85,7 @@ fn init_from_a_cluster_rejects_an_etcd_version_that_cannot_be_adopted() {
 fn init_sets_low_resource_requests_if_the_pods_had_none() {
     let mut theirs = cluster("bitnami", "3.5.35");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["resources"] = Value::Null;
-    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file").text;
     assert!(text.contains("cpu = \"10m\"") && text.contains("low defaults"), "{text}");
 }
 
@@ -93,7 +94,7 @@ fn init_keeps_implicit_etcd_defaults_and_reports_that_env_from_was_not_read() {
     let mut theirs = cluster("incubator-0.7", "3.3.27");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{ "configMapRef": { "name": "tuning" } }]);
-    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file").text;
     assert!(text.contains("enable-v2 = \"true\"") && text.contains("envFrom: not read"), "{text}");
 }
 
@@ -112,7 +113,7 @@ fn init_detects_password_and_config_files_of_newer_bitnami_charts() {
         { "name": "secrets", "mountPath": "/secrets" },
         { "name": "configuration", "mountPath": "/opt/bitnami/etcd/conf/" },
     ]);
-    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file").text;
     assert!(text.contains("root_password = \"cache/root\"") && text.contains("conf/: not read"), "{text}");
 }
 
@@ -122,7 +123,7 @@ fn bitnami_with(arguments: &[&str], change: impl FnOnce(&mut Value)) -> String {
     let spec = &mut theirs.stateful_set.body["spec"]["template"]["spec"];
     spec["containers"][0]["args"] = json!(arguments);
     change(spec);
-    from_cluster(&theirs, HostNames::Short).expect("a stack file")
+    from_cluster(&theirs, HostNames::Short).expect("a stack file").text
 }
 
 #[test]
@@ -183,7 +184,7 @@ fn init_from_a_cluster_keeps_the_node_port_that_clients_use() {
         let spec = &mut theirs.client_service.as_mut().unwrap().body["spec"];
         spec["type"] = json!("NodePort");
         spec["ports"] = ports;
-        let text = from_cluster(&theirs, HostNames::Short).unwrap();
+        let text = from_cluster(&theirs, HostNames::Short).unwrap().text;
         assert!(text.contains("node_port = 30079"), "{text}");
     }
 }

@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
     plan::{Blocked, Code, Intent},
-    stack::{HostNames, Theirs, from_cluster, parse_and_check, selector},
+    stack::{Generated, HostNames, Theirs, from_cluster, parse_and_check, selector},
     value::{
         message::{Message, message},
         object::{Kind, Named, Object, selects},
@@ -26,7 +26,7 @@ use crate::{
 /// # Errors
 ///
 /// Returns the reason if the cluster cannot be adopted.
-pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, Message> {
+pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Generated, Message> {
     let TheirCluster { stateful_set, services, pods, pvcs } = found;
     let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
     if pod_labels.get(STACK_LABEL).is_some() {
@@ -55,7 +55,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         stateful_set,
     };
     let observe_draft = async |host_names: HostNames| {
-        let file = from_cluster(&theirs, host_names)?;
+        let file = from_cluster(&theirs, host_names)?.text;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
         let observed = look(reader, &stack).await.map_err(|error| error.message())?;
         Ok::<_, Message>((Names::of(&stack), observed))

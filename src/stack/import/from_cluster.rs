@@ -15,7 +15,8 @@ mod tls;
 
 use crate::{
     stack::draft::{
-        Draft, Options, Row, convert_remaining_options, quoted, row, take_etcd_rows, to_inline_toml,
+        Draft, Generated, Options, Row, convert_remaining_options, quoted, row, take_etcd_rows,
+        to_inline_toml,
     },
     value::{
         git_ops::is_tracking_metadata,
@@ -68,7 +69,7 @@ pub enum HostNames {
 
 /// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted. Sets
 /// `tls.existing.names_with_domain` for [`HostNames::Qualified`].
-pub fn from_cluster(theirs: &Theirs, host_names: HostNames) -> Result<String, String> {
+pub fn from_cluster(theirs: &Theirs, host_names: HostNames) -> Result<Generated, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
         .stateful_set

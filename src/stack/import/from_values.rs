@@ -34,7 +34,10 @@ use transfer::Transfer;
 use typed::Convert;
 use values::Values;
 
-use crate::value::message::{Message, message};
+use crate::{
+    stack::Generated,
+    value::message::{Message, message},
+};
 
 /// The charts whose values can be imported.
 pub const CHARTS: [&Chart; 4] =
@@ -136,6 +139,8 @@ pub struct ValuesChoice {
 pub struct FromValues {
     /// The contents of the stack file.
     pub text: String,
+    /// See [`Generated::has_omissions`].
+    pub has_omissions: bool,
     /// Notes for the user, such as where the values were found (unless that is obvious) and what was not
     /// read. They also appear in the stack file's opening comment.
     pub notes: Vec<Message>,
@@ -172,14 +177,14 @@ pub fn from_values(
     notes.extend(transfer.notes.iter().map(Message::from));
     notes.insert(0, place.into());
     transfer.draft.head.splice(1..1, notes.iter().map(Message::text));
-    let text = transfer.finish(chart, has_parent);
+    let generated = transfer.finish(chart, has_parent);
     let help = "choose other names with --name and --namespace";
-    let text = text.map_err(|reason| UnusableValues::new(reason, help))?;
+    let Generated { text, has_omissions } = generated.map_err(|reason| UnusableValues::new(reason, help))?;
     if is_obvious {
         // The first note says where the values were found.
         notes.remove(0);
     }
-    Ok(FromValues { text, notes })
+    Ok(FromValues { text, has_omissions, notes })
 }
 
 #[cfg(test)]
@@ -207,7 +212,7 @@ mod tests {
 
     #[test]
     fn file_name_is_escaped_in_the_notes_and_in_the_comments() {
-        let FromValues { text, notes } = convert("etcd:\n  replicaCount: 3\n").unwrap();
+        let FromValues { text, notes, .. } = convert("etcd:\n  replicaCount: 3\n").unwrap();
         assert!(notes[0].text().contains(r"a\u{202e}.yaml"), "{notes:?}");
         assert!(text.contains(r"a\u{202e}.yaml") && !text.contains('\u{202e}'), "{text}");
     }

@@ -6,7 +6,7 @@ use super::{default_name, write_stack_file};
 use crate::{
     cli::{arguments::Init, exit::Exit, files::stacks::describe_read_error, terminal::output::Output},
     clients::input,
-    stack::{self, CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile},
+    stack::{self, CHARTS, FromValues, Generated, StackNames, UnusableValues, ValuesChoice, ValuesFile},
     value::{command::Command, limit, message::message},
 };
 
@@ -23,17 +23,16 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     let choice = ValuesChoice { resource: values_of.clone(), path: values_path.clone() };
     let names =
         StackNames { name: name.clone(), namespace: namespace.clone(), default_name: default_name(file) };
-    let FromValues { text, notes } = stack::from_values(chart, &files, &choice, names).map_err(
-        |UnusableValues { file, reason, help }| {
+    let FromValues { text, has_omissions, notes } = stack::from_values(chart, &files, &choice, names)
+        .map_err(|UnusableValues { file, reason, help }| {
             let all_names = || files.iter().map(|file| file.name.as_str()).collect::<Vec<_>>().join(", ");
             output.error(
                 message!("cannot use {file}: {reason}", file = file.unwrap_or_else(all_names), reason),
                 Some(help),
             )
-        },
-    )?;
+        })?;
     notes.iter().for_each(|note| output.say(note));
-    write_stack_file(file, &text, Command::tool("plan"), output)
+    write_stack_file(file, &Generated { text, has_omissions }, Command::tool("plan"), output)
 }
 
 /// Fails if `from` is a file with something other than Helm values. Suggesting `--chart` for such a file would mislead

@@ -13,7 +13,9 @@ use super::{
 use crate::{
     stack::{
         check::{max_quota_for_volume, min_volume_size_for_quota},
-        draft::{Draft, Options, Row, convert_remaining_options, quoted, take_etcd_rows, to_inline_toml},
+        draft::{
+            Draft, Generated, Options, Row, convert_remaining_options, quoted, take_etcd_rows, to_inline_toml,
+        },
         places::join_key_path,
     },
     value::{quantity::Quantity, version::Version},
@@ -287,7 +289,7 @@ impl Transfer {
     }
 
     /// Renders the stack file, listing the unconsumed values as not carried over.
-    pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
+    pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<Generated, String> {
         self.draft.add("etcd", take_etcd_rows(&mut self.options));
         let (extra, left) = convert_remaining_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
