@@ -105,6 +105,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     if global.kubeconfig.as_deref().is_some_and(|path| !is_plausible_path(path)) {
         global.kubeconfig = Some(NOT_SHOWN.into());
     }
+    let output = &output.with_connection(&global);
     if global.namespace.is_some() && !command.takes_namespace() {
         return Err(output.error(
             "this command cannot look up a stack by namespace",

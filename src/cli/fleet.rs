@@ -17,9 +17,9 @@ use super::{
         directories::Found,
         stacks::{self, Reported},
     },
-    terminal::output::Output,
+    terminal::{commands, output::Output},
 };
-use crate::{engine::stack_file::StackFile, stack::Stack};
+use crate::{engine::stack_file::StackFile, stack::Stack, value::command::Target};
 
 pub mod changed;
 pub mod clashes;
@@ -50,6 +50,14 @@ impl Entry {
     /// Returns the file's `stack.context`, if set.
     pub fn context(&self) -> Option<&str> {
         self.stack()?.context.as_deref()
+    }
+
+    /// Returns how suggested commands select this stack and its cluster.
+    pub fn target(&self, global: &Global) -> Target {
+        match &self.loaded {
+            Ok(loaded) => commands::target(loaded, global),
+            Err(_) => commands::target_of_file(&self.found.path, global),
+        }
     }
 }
 

@@ -200,8 +200,7 @@ fn describe_helm_rollback(desired: &Desired, live: &Live, helm: &HelmRevision) -
     match helm.number {
         Some(number) => {
             let namespace = &desired.names.namespace;
-            let rollback =
-                Command::fixed("helm").args(["-n", namespace, "rollback", &helm.release]).arg(number);
+            let rollback = Command::helm(["-n", namespace, "rollback", &helm.release]).arg(number);
             message!("correct the Helm values, or run {rollback}", rollback)
         }
         None => "correct or revert the Helm values, and upgrade or sync again".into(),

@@ -40,6 +40,8 @@ enum Program {
     Tool { verb: &'static str },
     /// kubectl, which has to reach the stack's cluster.
     Kubectl,
+    /// Helm, which has to reach the stack's cluster.
+    Helm,
     /// A command that is the same for every reader.
     Fixed(&'static str),
 }
@@ -51,7 +53,8 @@ pub struct Target {
     pub stack: Vec<String>,
     /// The `--context` and `--kubeconfig` flags that the user gave, with their values.
     pub connection: Vec<String>,
-    /// The connection flags for kubectl. These fall back to the context in the stack file.
+    /// The connection flags for kubectl and Helm, as kubectl spells them. These fall back to the context in the stack
+    /// file.
     pub kubectl_connection: Vec<String>,
     /// The arguments of the `connect` in which our own commands have to run. Empty if they need none.
     pub connect: Vec<String>,
@@ -67,6 +70,15 @@ impl Target {
     pub fn named(namespace: &str, name: &str) -> Self {
         Target { stack: ["-n", namespace, name].map(str::to_owned).into(), ..Target::default() }
     }
+
+    /// Returns [`kubectl_connection`](Self::kubectl_connection) as Helm spells it.
+    fn helm_connection(&self) -> Vec<String> {
+        let mut words = self.kubectl_connection.clone();
+        for flag in words.iter_mut().step_by(2).filter(|flag| *flag == "--context") {
+            "--kube-context".clone_into(flag);
+        }
+        words
+    }
 }
 
 impl Command {
@@ -80,8 +92,13 @@ impl Command {
         Command::of(Program::Kubectl).args(words)
     }
 
-    /// Returns a command that needs neither the reader's stack nor their cluster, such as `helm rollback`. `start` is
-    /// not quoted, so it can have several words.
+    /// Returns a Helm command for the stack's cluster.
+    pub fn helm(words: impl IntoIterator<Item: Display>) -> Self {
+        Command::of(Program::Helm).args(words)
+    }
+
+    /// Returns a command that takes neither the reader's stack nor their context, such as `etcdctl member list`.
+    /// `start` is not quoted, so it can have several words.
     pub fn fixed(start: &'static str) -> Self {
         Command::of(Program::Fixed(start))
     }
@@ -149,6 +166,11 @@ impl Command {
         }
     }
 
+    /// Like [`set_target`](Self::set_target), but keeps a target that the command already has.
+    pub(crate) fn set_default_target(&mut self, target: &Target) {
+        self.target.get_or_insert_with(|| target.clone());
+    }
+
     /// Points the command at `target` for good, because it would do harm with the reader's usual stack.
     pub(crate) fn set_final_target(&mut self, target: &Target) {
         self.set_target(target);
@@ -170,6 +192,10 @@ impl Command {
     /// Returns true for `plan`, which needs no allowances.
     pub(crate) fn only_plans(&self) -> bool {
         self.program == Program::Tool { verb: "plan" }
+    }
+
+    pub(crate) fn is_helm(&self) -> bool {
+        self.program == Program::Helm
     }
 
     pub(super) fn consequence(&self) -> Option<&str> {
@@ -195,6 +221,10 @@ impl Command {
                 [vec!["kubectl".to_owned()], quote(&target.kubectl_connection)].concat()
             }
             (Program::Kubectl, None) => vec!["kubectl".to_owned()],
+            (Program::Helm, Some(target)) => {
+                [vec!["helm".to_owned()], quote(&target.helm_connection())].concat()
+            }
+            (Program::Helm, None) => vec!["helm".to_owned()],
             (Program::Fixed(start), _) => vec![start.to_owned()],
         };
         [start, self.arguments.clone(), self.allowances.clone()].concat().join(" ")
@@ -232,9 +262,28 @@ mod tests {
             line(Command::kubectl(["delete", "node", "a; b"])),
             "kubectl --context eu delete node 'a; b'"
         );
+        assert_eq!(line(Command::fixed("etcdctl get").arg("$x").syntax("> a")), "etcdctl get '$x' > a");
+    }
+
+    #[test]
+    fn helm_gets_the_context_and_kubeconfig_under_its_own_flags() {
+        let rollback = Command::helm(["rollback", "shop"]);
+        assert_eq!(rollback.line(), "helm rollback shop");
+        let kubectl_connection = ["--context", "--context", "--kubeconfig", "a b"].map(str::to_owned).into();
         assert_eq!(
-            line(Command::fixed("helm get values").arg("$x").syntax("> a")),
-            "helm get values '$x' > a"
+            rollback.with_target(&Target { kubectl_connection, ..Target::default() }).line(),
+            "helm --kube-context --context --kubeconfig 'a b' rollback shop"
         );
+    }
+
+    #[test]
+    fn default_target_does_not_replace_a_target() {
+        let line = |mut command: Command| {
+            command.set_default_target(&Target::file("default.toml"));
+            command.line()
+        };
+        let plan = Command::tool("plan");
+        assert_eq!(line(plan.clone()), "etcdctl-stack plan default.toml");
+        assert_eq!(line(plan.with_target(&Target::file("a.toml"))), "etcdctl-stack plan a.toml");
     }
 }

@@ -251,6 +251,27 @@ fn credential_plugin_runs_once_for_several_stacks() {
 }
 
 #[test]
+fn help_for_a_connection_error_names_the_context_and_kubeconfig() {
+    let dir = dir_with_stack_files();
+    let kubeconfig = r#"{ "contexts": [{ "name": "us", "context": { "cluster": "a", "user": "a" } }] }"#;
+    fs::write(dir.path().join("kubeconfig"), kubeconfig).expect("written");
+    for name in ["a", "b"] {
+        let stack = format!("[stack]\nname = \"{name}\"\nnamespace = \"{name}\"\ncontext = \"eu\"\n");
+        fs::write(dir.path().join(format!("{name}.toml")), stack).expect("written");
+    }
+    for arguments in [
+        &["plan", "a.toml"][..],
+        &["plan", "a.toml", "b.toml"],
+        &["plan", "a.toml", "--drift"],
+        &["status", "-A", "--context", "eu"],
+    ] {
+        let said = one_line(&err(&run(dir.path(), &[arguments, &["--kubeconfig", "kubeconfig"]].concat())));
+        let list = "`kubectl --context eu --kubeconfig kubeconfig config get-contexts`";
+        assert!(said.contains(list), "{arguments:?}: {said}");
+    }
+}
+
+#[test]
 fn an_invalid_tls_server_name_is_an_error() {
     let dir = dir_with_stack_files();
     let cluster = serde_json::json!({

@@ -35,9 +35,12 @@ pub async fn drift(
     })
     .await;
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
-    contexts::report_errors(failed, output);
-    let found = all.into_iter().map(|found| {
-        found.unwrap_or_else(|error| DriftOutcome::Unknown(error_diagnostics(&error.message(), error.help())))
+    contexts::report_errors(failed, global, output);
+    let found = entries.iter().zip(all).map(|(entry, found)| {
+        found.unwrap_or_else(|error| {
+            let help = error.help().map(|help| help.with_target(&entry.target(global)));
+            DriftOutcome::Unknown(error_diagnostics(&error.message(), help))
+        })
     });
     let mut all: Vec<(String, DriftOutcome)> =
         entries.iter().map(|entry| entry.found.name()).zip(found).collect();

@@ -232,10 +232,7 @@ async fn report_several_stacks(
             format!("{:#}\n", Value::from_iter(values))
         }
         Format::Html => {
-            let targets = entries.iter().map(|entry| match &entry.loaded {
-                Ok(loaded) => commands::target(loaded, global),
-                Err(_) => commands::target_of_file(&entry.found.path, global),
-            });
+            let targets = entries.iter().map(|entry| entry.target(global));
             let rows =
                 rows.zip(targets).map(|((file, status, context), target)| (file, status, context, target));
             render::clusters_html(&Vec::from_iter(rows), output.now())

@@ -165,7 +165,11 @@ pub async fn run_per_context<'e, E: AsRef<Entry> + 'e, T>(
 }
 
 /// Prints each distinct Kubernetes error once per context, however many stacks it affected.
-pub fn report_errors<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
+pub fn report_errors<'a>(
+    failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>,
+    global: &Global,
+    output: &Output,
+) {
     let mut groups: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
     for (entry, error) in failed {
         groups.entry((entry.context(), error.to_string())).or_default().push((entry, error));
@@ -176,7 +180,8 @@ pub fn report_errors<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)
             (all, Some(context)) => format!("{} in context `{context}`", count(all.len(), "stack")),
             (all, None) => count(all.len(), "stack"),
         };
-        let (_, error) = all[0];
-        output.error(message!("{affected}: {error}", affected, error = error.message()), error.help());
+        let (entry, error) = all[0];
+        let help = error.help().map(|help| help.with_target(&entry.target(global)));
+        output.error(message!("{affected}: {error}", affected, error = error.message()), help);
     }
 }

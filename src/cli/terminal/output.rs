@@ -5,6 +5,7 @@
 
 use std::{
     io::{self, IsTerminal, Write},
+    path::Path,
     sync::{Arc, OnceLock},
 };
 
@@ -13,10 +14,16 @@ use crate::{
         arguments::{Color, Global},
         exit::Exit,
         is_automated,
+        terminal::commands::target_of_file,
     },
     clients::kubernetes,
     output::render::{Style, live},
-    value::{command::Target, message::Message, transfer::ERROR_PREFIX, url::without_logins},
+    value::{
+        command::{FILE, Target},
+        message::Message,
+        transfer::ERROR_PREFIX,
+        url::without_logins,
+    },
 };
 
 /// Prints to standard output and standard error, with the right colour and width settings for each.
@@ -33,6 +40,8 @@ pub struct Output {
     clock: kubernetes::Clock,
     /// The stack that suggested commands refer to. Set once a single-stack command has loaded its stack.
     target: Arc<OnceLock<Target>>,
+    /// For commands that have no target while `target` is not set. It has the user's connection flags, but no stack.
+    default_target: Option<Target>,
 }
 
 impl Output {
@@ -54,7 +63,13 @@ impl Output {
             redraws: stdout && live,
             clock: global.connection.clock.clone(),
             target: Arc::default(),
+            default_target: None,
         }
+    }
+
+    /// Returns a copy whose suggested commands repeat the user's connection flags even if no stack has been set.
+    pub fn with_connection(&self, global: &Global) -> Self {
+        Output { default_target: Some(target_of_file(Path::new(FILE), global)), ..self.clone() }
     }
 
     /// Sets the stack that suggested commands refer to. Only the first call has an effect.
@@ -67,12 +82,15 @@ impl Output {
         self.target.get()
     }
 
-    /// Points the message's commands at the stack, if one has been set.
+    /// Points the message's commands at the stack if one has been set, and otherwise at the user's cluster.
     pub fn with_target(&self, message: impl Into<Message>) -> Message {
-        match self.target() {
-            Some(target) => message.into().with_target(target),
-            None => message.into(),
+        let mut message = message.into();
+        if let Some(target) = self.target() {
+            message.set_target(target);
+        } else if let Some(target) = &self.default_target {
+            message.commands_mut().for_each(|command| command.set_default_target(target));
         }
+        message
     }
 
     /// Returns the current time, for timestamps in the output.

@@ -179,8 +179,9 @@ impl Error {
                  `proxy-url` in the kubeconfig, or else by HTTPS_PROXY"
             ),
             Error::Context(_) => message!(
-                "pass --context, or change the current context with `kubectl config use-context`; `kubectl \
-                 config get-contexts` lists them"
+                "pass --context, or change the current context with `kubectl config use-context`; {list} \
+                 lists them",
+                list = Command::kubectl(["config", "get-contexts"])
             ),
             Error::Unreachable { reason, .. } if reason.contains("UnknownIssuer") => message!(
                 "the server's certificate was signed by a CA that the kubeconfig does not trust: check \
@@ -197,9 +198,10 @@ impl Error {
             }
             Error::PluginNotInstalled(_) => message!("install the plugin, or add its directory to PATH"),
             Error::Plugin(_) => message!("log in again, or run the plugin yourself to see what is wrong"),
-            Error::Unreachable { .. } => {
-                message!("check that the cluster is up and that this machine can reach it: `kubectl version`")
-            }
+            Error::Unreachable { .. } => message!(
+                "check that the cluster is up and that this machine can reach it: {check}",
+                check = Command::kubectl(["version"])
+            ),
             Error::Unauthorized => message!(
                 "log in again, then check with {whoami}",
                 whoami = Command::kubectl(["auth", "whoami"])
@@ -220,7 +222,7 @@ impl Error {
             }
             Error::PendingRelease { namespace, release } => message!(
                 "wait for it to finish, or run {rollback}",
-                rollback = Command::fixed("helm").args(["--namespace", namespace, "rollback", release])
+                rollback = Command::helm(["--namespace", namespace, "rollback", release])
             ),
             Error::NewerJournal { .. } => message!("upgrade etcdctl-stack, then repeat the command"),
             Error::NamespaceTerminating(_) => {
@@ -383,6 +385,24 @@ mod tests {
         for (error, part) in table {
             let help = error.help().unwrap_or_default().text();
             assert!(help.contains(part), "{error}: {help}");
+        }
+    }
+
+    #[test]
+    fn commands_in_the_help_name_the_context() {
+        use crate::value::command::Target;
+
+        let kubectl_connection = vec!["--context".to_owned(), "eu".to_owned()];
+        let target = Target { kubectl_connection, ..Target::default() };
+        let unreachable =
+            Error::Unreachable { server: "https://here.invalid".to_owned(), reason: "refused".to_owned() };
+        let pending = Error::PendingRelease { namespace: "a".to_owned(), release: "shop".to_owned() };
+        for (error, command) in [
+            (unreachable, "`kubectl --context eu version`"),
+            (pending, "`helm --kube-context eu --namespace a rollback shop`"),
+        ] {
+            let help = error.help().unwrap_or_default().with_target(&target).text();
+            assert!(help.contains(command), "{help}");
         }
     }
 }

@@ -65,7 +65,7 @@ fn is_taken_out(release: &HelmRelease) -> bool {
 }
 
 fn helm_command(release: &HelmRelease, verb: &str) -> Command {
-    Command::fixed("helm").args(["--namespace", &release.namespace, verb, &release.name])
+    Command::helm(["--namespace", &release.namespace, verb, &release.name])
 }
 
 fn upgrade_command(release: &HelmRelease, live: &Live) -> Command {

@@ -26,7 +26,7 @@ use crate::{
     report::{format_failed_reads, unfinished},
     stack::helm::{IN_JOBS, Release},
     value::{
-        command::Command,
+        command::{Command, Target},
         limit,
         message::{Message, message},
         object::{Kind, ObjectKey},
@@ -89,14 +89,18 @@ pub async fn apply(
     let writer = cluster.writer();
     let hash = release.hash();
     let written = match reason {
-        Some(Refusal { reason, offers_restore }) => {
+        Some(Refusal { mut reason, offers_restore }) => {
+            // This text is stored, and the Job does not know the context in which its readers run Helm.
+            for command in reason.commands_mut().filter(|command| command.is_helm()) {
+                command.set_target(&Target::default());
+            }
             let reason = message!(
 "Helm release {name} could not apply its values to {stack} at {now}: {reason}. If your next Helm \
                  command reports another operation in progress, the release may be stuck in \
                  pending-rollback. To clear that state, roll back to the revision that {history} lists as \
                  deployed",
 name = release.name, stack, now = when(cluster.now()), reason,
-history = Command::fixed("helm").args(["-n", &namespace, "history", &release.name]),
+history = Command::helm(["-n", &namespace, "history", &release.name]),
 ).text();
             output.say_rendered(&format!("\n{reason}"));
             let file = offers_restore.then(|| release.text());

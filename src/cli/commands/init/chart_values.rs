@@ -57,7 +57,7 @@ fn read_values_file(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
             io::ErrorKind::InvalidData => message!("save the values as UTF-8 text"),
             _ => message!(
                 "write the values to a file: {get_values}",
-                get_values = Command::fixed("helm get values RELEASE > values.yaml")
+                get_values = Command::helm(["get", "values", "RELEASE"]).syntax("> values.yaml")
             ),
         };
         output.error(format!("cannot read {name}: {}", describe_read_error(&error)), Some(help))

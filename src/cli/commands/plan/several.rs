@@ -116,7 +116,7 @@ async fn plan_each<'e>(
         Err(PlanError::Cluster(error)) => Some((*entry, error)),
         _ => None,
     });
-    contexts::report_errors(failed, output);
+    contexts::report_errors(failed, options.global, output);
     // Do not check whether two stacks share a journal, because one recording can stand in for several clusters.
     if options.against.is_some() {
         return Ok(planned);

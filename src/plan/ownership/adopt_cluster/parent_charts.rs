@@ -172,7 +172,7 @@ pub fn describe_helm_upgrade(
     release: &HelmRelease,
     switch: Option<&str>,
 ) -> Message {
-    let helm = || Command::fixed("helm").args(["--namespace", &release.namespace]);
+    let helm = || Command::helm(["--namespace", &release.namespace]);
     let name = &release.name;
     let rule = format!(
         "after the adoption, Helm refuses to upgrade release `{}` until you switch etcd off",

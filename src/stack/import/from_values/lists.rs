@@ -7,7 +7,7 @@ use super::{
     path::ValuePath,
     refusal::{join_list, values_path_help},
 };
-use crate::value::{message::message, object::items};
+use crate::value::{command::Command, message::message, object::items};
 
 /// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
 pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
@@ -41,8 +41,8 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
         (true, false) => values_path_help(&inline, "").into(),
         (false, true) => in_files.into(),
         (false, false) => message!(
-            "run `helm get values RELEASE` to get the release's values files and inline values merged \
-             into one file"
+            "run {get_values} to get the release's values files and inline values merged into one file",
+            get_values = Command::helm(["get", "values", "RELEASE"])
         ),
     };
     Some(UnusableValues::new("it lists releases, and has no values at its top level", help))
