@@ -328,12 +328,17 @@ impl Live {
         self.journal.found().is_some_and(Journal::is_restored)
     }
 
-    /// Whether the journal or the lock exists in Kubernetes. A journal that was rebuilt after a deletion does not
-    /// count. Such a journal has no run and no inventory.
-    pub(crate) fn has_journal_or_lock(&self) -> bool {
+    /// Whether the journal exists in Kubernetes. A journal that was rebuilt after a deletion does not count. Such a
+    /// journal has no run and no inventory.
+    pub(crate) fn has_stored_journal(&self) -> bool {
         let is_stored =
             |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
-        self.journal.found().is_some_and(is_stored) || self.lease.found().is_some()
+        self.journal.found().is_some_and(is_stored)
+    }
+
+    /// Whether the journal or the lock exists in Kubernetes.
+    pub(crate) fn has_journal_or_lock(&self) -> bool {
+        self.has_stored_journal() || self.lease.found().is_some()
     }
 
     /// Returns why the last run's snapshot is not known to exist in its bucket or on its PVC. Returns `None` if the

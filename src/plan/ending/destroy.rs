@@ -37,6 +37,7 @@ use crate::{
 mod clients;
 mod keeping;
 mod namespace;
+mod owner;
 mod recreated;
 mod snapshot;
 
@@ -65,6 +66,9 @@ pub fn destroy(plan: &mut Draft, desired: &Desired, observed: &Observed, intent:
     if plan.recorded.is_some()
         && let Some(reason) = storage_mismatch(desired, observed)
     {
+        return plan.blocked.push(reason);
+    }
+    if let Some(reason) = owner::foreign_cluster_reason(desired, live) {
         return plan.blocked.push(reason);
     }
     let mut deletions =
@@ -227,12 +231,6 @@ fn objects_to_delete(plan: &mut Draft, desired: &Desired, live: &Live) -> Deleti
                 Some(why) => deletions.unique.push((Target::of(object), why)),
                 None => deletions.objects.push(Target::of(object)),
             },
-            Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::because(
-                Code::ForeignObject,
-                format!("`{key}` cannot be deleted, because {why}"),
-                "destroying the rest of the stack would break the StatefulSet's pods. Run `apply` to see \
-                 how to adopt the StatefulSet",
-            )),
             Some(why) => plan
                 .warnings
                 .push(WarningCode::ObjectLeftAlone.warning(format!("`{key}` is left alone, because {why}"))),

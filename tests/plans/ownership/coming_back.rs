@@ -1,4 +1,4 @@
-//! Adopting a stack again after `release`.
+//! Adopting a stack again after `release`, and protecting it from `destroy` until then.
 //!
 //! These plans are not compared with a recording, because the test harness records this tool as the manager of every
 //! field.
@@ -12,6 +12,7 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::{
+    data::ending::{DELETES_DATA, destroyed, stop},
     harness::{
         edits::sets,
         records::run,
@@ -51,6 +52,59 @@ fn adopted(plan: &Plan) -> Vec<ObjectKey> {
 fn released_stack_is_blocked_for_one_reason() {
     let reason = "`StatefulSet/etcd-orders/orders` has been released, so this stack no longer manages it";
     assert_eq!(reasons(&released(World::bootstrapped()).plan()), [("plan::foreign_object", reason)]);
+}
+
+#[test]
+fn destroy_of_a_released_stack_is_blocked_for_one_reason_and_lists_no_deletions() {
+    let mut world = destroyed(released(World::wanting(DELETES_DATA)), &[]);
+    let plan = world.unchecked_plan();
+    let reason = "`StatefulSet/etcd-orders/orders` cannot be deleted, because it has been released, so this stack \
+                  no longer manages it";
+    assert_eq!(reasons(&plan), [("plan::foreign_object", reason)]);
+    assert!(plan.steps.is_empty() && plan.changes.is_empty());
+
+    world.stateful_set()["metadata"]["labels"][MANAGED_BY] = json!("Helm");
+    assert_eq!(codes(&world.unchecked_plan()), ["plan::foreign_object"]);
+}
+
+#[test]
+fn destroy_of_a_released_stack_stays_blocked_after_its_stateful_set_is_deleted() {
+    let changes_by_new_owner: [Change<'_>; 3] = [&World::delete_stateful_set, &stop, &|world| {
+        stop(world);
+        stack_keys(world).iter().for_each(|key| world.delete(key));
+    }];
+    let requests: [(&str, &[&str]); 3] =
+        [("", &[]), (DELETES_DATA, &[]), ("", &["PersistentVolumeClaim/data-orders-0"])];
+    for change in changes_by_new_owner {
+        for (settings, delete) in requests {
+            let mut world = destroyed(released(World::wanting(settings)), delete);
+            world.intent.skip_snapshot = true;
+            change(&mut world);
+            let plan = world.unchecked_plan();
+            assert_eq!(codes(&plan), ["plan::foreign_object"]);
+            assert!(plan.blocked[0].reason.text().contains("may have been released"), "{:?}", plan.blocked);
+            assert!(plan.steps.is_empty());
+        }
+    }
+}
+
+#[test]
+fn kept_pvcs_can_be_destroyed_if_the_journal_or_the_ca_secrets_are_left() {
+    for has_journal in [true, false] {
+        let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+        world.intent.skip_snapshot = true;
+        stop(&mut world);
+        let cas = [world.desired.names.client_ca(), world.desired.names.peer_ca()];
+        for key in stack_keys(&world).iter().filter(|key| has_journal || !cas.contains(key)) {
+            world.delete(key);
+        }
+        if !has_journal {
+            world.live.journal = Lookup::Absent;
+        }
+        let plan = world.unchecked_plan();
+        assert_eq!(reasons(&plan), []);
+        assert_eq!(plan.needs().data_loss.len(), 3);
+    }
 }
 
 #[test]

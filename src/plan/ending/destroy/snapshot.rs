@@ -98,10 +98,7 @@ fn obstacle_to_disconnecting(
         Some(Obstacle { reason, first_step: Some(first_step) })
     };
     if has_clients && deletions.pods.is_empty() {
-        Some(Obstacle {
-            reason: format!("`{set}` does not belong to this stack, and keeps running"),
-            first_step: None,
-        })
+        Some(Obstacle { reason: format!("`{set}` or its pods cannot be read"), first_step: None })
     } else if has_clients && restartable < quorum(roster.voters()) {
         let problem = format!("only {restartable} of {} could be scheduled again", deletions.pods.len());
         cannot_restart(&problem, message!("make nodes schedulable first (`kubectl uncordon`)"))
