@@ -41,7 +41,8 @@ impl Followed {
     pub fn line(&mut self, line: &str) -> bool {
         self.lines_read += 1;
         let Ok(value) = serde_json::from_str::<Value>(line) else {
-            if line.contains("\"@level\"") {
+            // A line with NUL may be an event in UTF-16, which PowerShell's `>>` can append to a UTF-8 file.
+            if line.contains("\"@level\"") || line.contains('\0') {
                 self.damaged_line.get_or_insert(self.lines_read);
             }
             return false;
@@ -217,7 +218,8 @@ mod tests {
     fn unreadable_summary_is_not_a_failed_run() {
         let summary = summary_line(Outcome::Completed);
         let cut_off = summary[..summary.len() - 1].to_owned();
-        for damaged in [cut_off, format!("13:00 {summary}"), summary.replace("completed", "novel")] {
+        let utf16 = String::from_iter(summary.chars().flat_map(|character| [character, '\0']));
+        for damaged in [cut_off, utf16, format!("13:00 {summary}"), summary.replace("completed", "novel")] {
             assert_eq!(
                 result_after(&[step_start_line(), damaged.clone()]),
                 Err(UnreadableEvents::Damaged(2))
