@@ -192,7 +192,7 @@ impl Goal {
         let mut wrong = world.violations();
         wrong.extend(world.read().history.harm());
         if world.bootstraps() != 1 {
-            wrong.push(format!("{} foundings", world.bootstraps()));
+            wrong.push(format!("{} bootstraps", world.bootstraps()));
         }
         if wrong.is_empty() { Ok(()) } else { Err(wrong.join("; ")) }
     }

@@ -80,7 +80,7 @@ fn apply_killed_at_any_moment_resumes_and_bootstraps_only_once() {
         kills += campaign(&place, iter::repeat_with(|| When::After(200 + chance.below(6_000))).take(8));
         bootstraps += 1;
     }
-    println!("{kills} kills with SIGKILL at random moments of {bootstraps} foundings");
+    println!("{kills} kills with SIGKILL at random moments of {bootstraps} bootstraps");
 }
 
 #[test]
