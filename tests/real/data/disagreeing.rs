@@ -84,7 +84,9 @@ fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore
     place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
     says(&runs(&place, "plan", &[]).expect(3), &["keep the PVCs and the journal", "--restore previous"]);
     says(&place.types(&advised(&place, "Next: ")).expect(5), &["--replace first-0"]);
-    place.types(&advised(&place, "Next: ")).expect(0);
+    // The new PVC has a static volume, which could be someone else's. So replacing the member is the last resort.
+    let status = place.sees(&["first-0 finds none of its own data"]);
+    place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "new");
 }
