@@ -15,7 +15,11 @@ use crate::{
     output::{plan_file::StoredPlan, render},
     plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
     report::{Approved, command, describe_recent_repairs, short_name},
-    value::{canonical::sha256, command::Command, message::message},
+    value::{
+        canonical::sha256,
+        command::{Command, Target},
+        message::message,
+    },
 };
 
 /// The diagnostic code in JSON events when the approval does not cover the plan.
@@ -126,7 +130,8 @@ impl Approving<'_> {
         let flags = self.arguments.intents.flags();
         let end = self.arguments.intents.end;
         let connection = output.target().into_iter().flat_map(|target| &target.connection);
-        let apply = Command::fixed("etcdctl-stack apply").arg(self.arguments.file.display()).args(connection);
+        let saved_plan = Target::file(&self.arguments.file.display().to_string()).stack;
+        let apply = Command::fixed("etcdctl-stack apply").args(saved_plan).args(connection);
         let help = message!("run {apply} to apply the saved plan unchanged", apply);
         let what = match (end, flags.first()) {
             (Some(_), _) => format!("{} takes a stack file, not a saved plan", command(end)),

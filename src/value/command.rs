@@ -63,7 +63,9 @@ pub struct Target {
 impl Target {
     /// Selects a stack by its file, in the current context.
     pub fn file(path: &str) -> Self {
-        Target { stack: vec![path.to_owned()], ..Target::default() }
+        let looks_like_flag = path.starts_with('-') && path != "-";
+        let path = if looks_like_flag { format!("./{path}") } else { path.to_owned() };
+        Target { stack: vec![path], ..Target::default() }
     }
 
     /// Selects a stack by its name, in the current context.
@@ -274,6 +276,13 @@ mod tests {
             rollback.with_target(&Target { kubectl_connection, ..Target::default() }).line(),
             "helm --kube-context --context --kubeconfig 'a b' rollback shop"
         );
+    }
+
+    #[test]
+    fn file_name_that_starts_with_a_dash_does_not_become_a_flag() {
+        let line = |path: &str| Command::tool("plan").with_target(&Target::file(path)).line();
+        assert_eq!(line("-d.toml"), "etcdctl-stack plan ./-d.toml");
+        assert_eq!(line("-"), "etcdctl-stack plan -");
     }
 
     #[test]
