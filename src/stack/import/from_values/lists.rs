@@ -5,9 +5,9 @@ use serde_json::Value;
 use super::{
     UnusableValues,
     path::ValuePath,
-    refusal::{join_list, values_path_help},
+    refusal::{get_values_command, join_list, values_path_help},
 };
-use crate::value::{command::Command, message::message, object::items};
+use crate::value::{message::message, object::items};
 
 /// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
 pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
@@ -42,7 +42,7 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
         (false, true) => in_files.into(),
         (false, false) => message!(
             "run {get_values} to get the release's values files and inline values merged into one file",
-            get_values = Command::helm(["get", "values", "RELEASE"])
+            get_values = get_values_command()
         ),
     };
     Some(UnusableValues::new("it lists releases, and has no values at its top level", help))

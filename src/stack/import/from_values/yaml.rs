@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 use serde_saphyr::DuplicateKeyPolicy;
 
-use super::{UnusableValues, values::merge};
+use super::{UnusableValues, refusal::get_values_command, values::merge};
 use crate::{
     stack::invisible,
     value::{
@@ -72,7 +72,10 @@ fn syntax_error(error: &serde_saphyr::Error) -> UnusableValues {
         ),
         error => UnusableValues::new(
             message!("it is not valid YAML: {error}", error),
-            message!("correct the YAML at that position, or pass the output of `helm get values RELEASE`"),
+            message!(
+                "correct the YAML at that position, or pass the output of {get_values}",
+                get_values = get_values_command()
+            ),
         ),
     }
 }
@@ -144,7 +147,8 @@ fn find_template_syntax(text: &str) -> Option<Message> {
         } else {
             return None;
         };
-        Some(message!("line {number} {what}; use the output of `helm get values RELEASE`", number, what))
+        let get_values = get_values_command();
+        Some(message!("line {number} {what}; use the output of {get_values}", number, what, get_values))
     })
 }
 
