@@ -138,7 +138,8 @@ fn soak_backup_test_waits_for_a_node_and_records_no_failure_if_none_comes() {
     let applied = place.apply(&[]);
     println!("{}", applied.stderr);
     says(&applied, &["the backup was not tested: gave up after 180 s", "nodes are available"]);
-    let status = place.tool("status", &["--detailed-exitcode"]).expect(0);
+    let status = place.tool("status", &[]).expect(0);
+    says(&status, &["late-0 would not come back after an eviction"]);
     assert!(!status.stdout.contains("failed its test"), "{}", status.stdout);
 
     place.write(&with_backup("second"));
