@@ -86,7 +86,7 @@ fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
         ("a larger volume", file(3, "[storage]\nsize = \"9Gi\"\n")),
         (
             "a certificate that ends too soon",
-            file(3, "[tls.validity]\nleaf_days = 730\nrenew_before_days = 400\n"),
+            file(3, "[tls.validity]\nca_days = 9000\nleaf_days = 5000\nrenew_before_days = 4000\n"),
         ),
         ("arguments", file(3, "quota = \"1Gi\"\n")),
         (
