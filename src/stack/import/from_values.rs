@@ -36,7 +36,10 @@ use values::Values;
 
 use crate::{
     stack::Generated,
-    value::message::{Message, message},
+    value::{
+        command::Command,
+        message::{Message, message},
+    },
 };
 
 /// The charts whose values can be imported.
@@ -185,6 +188,11 @@ pub fn from_values(
         notes.remove(0);
     }
     Ok(FromValues { text, has_omissions, notes })
+}
+
+/// Returns the command that prints a release's values.
+fn get_values_command() -> Command {
+    Command::helm(["get", "values", "RELEASE"])
 }
 
 #[cfg(test)]

@@ -3,9 +3,9 @@
 use serde_json::Value;
 
 use super::{
-    UnusableValues,
+    UnusableValues, get_values_command,
     path::ValuePath,
-    refusal::{get_values_command, join_list, values_path_help},
+    refusal::{join_list, values_path_help},
 };
 use crate::value::{message::message, object::items};
 

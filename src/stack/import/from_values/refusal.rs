@@ -8,7 +8,6 @@ use super::{
     releases::Release,
 };
 use crate::value::{
-    command::Command,
     message::{Message, message},
     quantity::join_with_conjunction,
     shell,
@@ -22,11 +21,6 @@ pub const UNREAD_VALUES_HELP: &str =
 /// Advice for values that belong to a different etcd chart.
 const ADOPT_HELP: &str = "to generate a stack file from the running cluster, use `--from NAMESPACE/NAME` \
     without --chart";
-
-/// Returns the command that prints a release's values.
-pub fn get_values_command() -> Command {
-    Command::helm(["get", "values", "RELEASE"])
-}
 
 /// Advice on how to include a parent chart's defaults.
 pub fn parent_defaults_help() -> Message {

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 use serde_saphyr::DuplicateKeyPolicy;
 
-use super::{UnusableValues, refusal::get_values_command, values::merge};
+use super::{UnusableValues, get_values_command, values::merge};
 use crate::{
     stack::invisible,
     value::{
