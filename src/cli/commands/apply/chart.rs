@@ -95,13 +95,17 @@ pub async fn apply(
                 command.set_target(&Target::default());
             }
             let reason = message!(
-"Helm release {name} could not apply its values to {stack} at {now}: {reason}. If your next Helm \
-                 command reports another operation in progress, the release may be stuck in \
+                "Helm release {name} could not apply its values to {stack} at {now}: {reason}. If your next \
+                 Helm command reports another operation in progress, the release may be stuck in \
                  pending-rollback. To clear that state, roll back to the revision that {history} lists as \
                  deployed",
-name = release.name, stack, now = when(cluster.now()), reason,
-history = Command::helm(["-n", &namespace, "history", &release.name]),
-).text();
+                name = release.name,
+                stack,
+                now = when(cluster.now()),
+                reason,
+                history = Command::helm(["-n", &namespace, "history", &release.name]),
+            )
+            .text();
             output.say_rendered(&format!("\n{reason}"));
             let file = offers_restore.then(|| release.text());
             writer.record_refusal(&namespace, &stack, &hash, &reason, file.as_deref()).await
@@ -181,8 +185,11 @@ async fn explain_failure(
         unfinished(&plan, live, cluster.now()).as_ref(),
     ) {
         reasons.push(message!(
-"{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`",
-what, values));
+            "{what}: withdraw it with \
+             `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`",
+            what,
+            values
+        ));
     }
     if plan.is_applicable() && !given.missing(&plan).is_empty() {
         reasons.extend(plan.lost_cluster_warning().map(|warning| warning.message.clone()));
