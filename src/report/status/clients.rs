@@ -29,8 +29,8 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
         (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
             message!(
                 "{name} is limited to {limit} of {resource}, less than the {wanted} that the pod \
-                     template requests. The pod was resized after it was created. Run {restart} to restore \
-                     the configured resources",
+                 template requests. The pod was resized after it was created. Run {restart} to restore \
+                 the configured resources",
                 name = member.name,
                 limit,
                 resource,
