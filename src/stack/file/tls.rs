@@ -147,7 +147,8 @@ pub struct ValiditySection {
     pub ca_days: Option<u32>,
     /// Days that every other certificate is valid. Must be less than `ca_days`.
     /// If omitted, certificates expire with their CA, or after 365 days if the guard
-    /// renews them or `[tls.ca]` is set. The other two settings then count it as `365`.
+    /// renews them or `[tls.ca]` is set.
+    /// Where the other two settings refer to `leaf_days`, an omitted value counts as `365`.
     #[schemars(range(min = 1, max = 36500))]
     pub leaf_days: Option<u32>,
     /// Certificates that are valid for fewer days than this are renewed. Must be
