@@ -206,7 +206,11 @@ fn apply_role_covers_the_whole_lifecycle_of_a_stack() {
     does("apply", &["--replace", "life-1", "--allow-data-loss", "data-life-1"]);
     place.kubectl(&["scale", "statefulset", "life", "--replicas=2"]).expect(0);
     place.write(&two.replace("= 2", "= 1"));
-    does("apply", &["--allow-data-loss", "data-life-1", "--allow-delete", "Secret/life-app"]);
+    // Revoking the certificate of `app` restarts the only member.
+    does(
+        "apply",
+        &["--allow-data-loss", "data-life-1", "--allow-delete", "Secret/life-app", "--allow-downtime"],
+    );
     place.write("[cluster]\nmembers = 1\n[tls.validity]\nleaf_days = 200\nrenew_before_days = 199\n");
     does("apply", &["--restart", "--allow-downtime"]);
     deployer.tool("history", &[]).expect(0);
