@@ -75,7 +75,7 @@ impl Place {
     /// The value with which `status` says to allow the change that was refused, as `KEY=WORD`.
     fn asks_for(&self) -> Option<String> {
         let said = self.by_name("status", "").stderr;
-        said.split([' ', '\n', '\'']).find(|word| word.contains("tool.allow.once=")).map(str::to_owned)
+        said.split([' ', '\n', '\'', '`']).find(|word| word.contains("tool.allow.once=")).map(str::to_owned)
     }
 
     fn is_stopped(&self) -> bool {
