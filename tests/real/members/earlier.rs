@@ -132,8 +132,7 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
         let (succeeded, log) = job(&place, name);
         assert!(!succeeded && log.contains("unexpected argument"), "{log}");
         place.kubectl(&["delete", "job", name, "--cascade=foreground"]).expect(0);
-        // `status` reads this text from the Lease, and therefore replaces its backquotes.
-        says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["Update 'backup.image'"]);
+        says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["Update `backup.image`"]);
         assert_eq!(stored(), before);
     }
     place.write(&months::file(&server, IMAGE, "compress = true"));

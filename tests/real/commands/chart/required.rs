@@ -103,7 +103,7 @@ fn only_reviewed_plans_are_applied(helm_major: u8) {
     // Turning the requirement off needs its own digest, although nothing else changes.
     let turned_off = release("stack.labels.mark=reviewed");
     assert_refused(&place, &format!("upgrade {turned_off} {stale_flag}"));
-    says(&place.by_name("status", ""), &["turns 'tool.require_expect' off"]);
+    says(&place.by_name("status", ""), &["turns `tool.require_expect` off"]);
     says(&review_and_upgrade(&place, &turned_off), &["stop requiring a reviewed plan"]);
     assert!(!is_required(&place));
     place.helm(&format!("upgrade {without_requirement}")).expect(0);

@@ -32,7 +32,7 @@ fn soak_full_snapshot_pvc_is_named_listed_and_freed() {
 
     set_hibernate(&place, true).expect(1);
     let command = format!("etcdctl-stack backups -n {} shop-etcd --delete NAME", place.namespace);
-    says(&place.by_name("status", ""), &["PVC 'shop-etcd-snapshots' is full", &command]);
+    says(&place.by_name("status", ""), &["PVC `shop-etcd-snapshots` is full", &command]);
     says(&place.by_name("backups", "").expect(0), &["1 snapshot"]);
     let path = place.by_name("backups", "--json").expect(0).json()[0]["path"].take();
     let deleted =
