@@ -44,10 +44,10 @@ fn soak_lower_keep_needs_a_token_but_a_rollback_after_a_failed_run_does_not() {
     helm("upgrade", &format!("backup.keep=2,{token}")).expect(0);
     assert!(keeps(2));
 
-    // No node accepts the first restarted member, but the run has already raised `keep`.
+    // No node accepts the first restarted member, so the run takes back the `keep` that it has raised.
     let unschedulable = "placement.node_selector.pool=nope --set-json 'tool.node_selector={}' --timeout 10m";
     helm("upgrade", &format!("backup.keep=28,{unschedulable}")).expect(1);
-    assert!(keeps(28));
+    assert!(keeps(2));
     place.helm("rollback shop 3").expect(0);
     wait_for_jobs(&place);
     assert!(keeps(2));
