@@ -148,11 +148,11 @@ impl Names {
 
     /// Where members keep their data.
     pub fn data_place(&self) -> DataPlace {
-        let pvc = (!self.data_in_pods).then(|| self.inherited.claim.clone());
+        let pvc_template = (!self.data_in_pods).then(|| self.inherited.claim.clone());
         DataPlace {
-            pvc,
+            pvc_template,
             data_dir: self.data_dir_on_volume("$(POD_NAME)", self.default_data_dir()),
-            log: self.inherited.wal_dir.clone(),
+            wal_dir: self.inherited.wal_dir.clone(),
         }
     }
 

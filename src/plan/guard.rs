@@ -284,7 +284,7 @@ impl Decision {
         if let Some((needed, (ordinal, id))) =
             needed_repairs.iter().find_map(|needed| Some((*needed, needed.stale_proof?)))
         {
-            waits.record_retry(id, needed.pod.as_deref()?, now);
+            waits.record_retry(id, needed.pod_uid.as_deref()?, now);
             let needed = needed
                 .clone()
                 .with_pod_recreation_only(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");

@@ -308,13 +308,13 @@ pub struct Contents {
 pub struct DataPlace {
     /// The name of the PVC template, or `None` if the members have no PVCs.
     #[serde(rename = "claim")]
-    pub pvc: Option<String>,
+    pub pvc_template: Option<String>,
     /// The original data directory on each volume, before any restore.
     #[serde(rename = "folder")]
     pub data_dir: String,
     /// The WAL directory that belongs to `data_dir`, or `None` if the WAL is in its default location.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub log: Option<String>,
+    #[serde(rename = "log", default, skip_serializing_if = "Option::is_none")]
+    pub wal_dir: Option<String>,
 }
 
 #[cfg(test)]

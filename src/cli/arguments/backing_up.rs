@@ -20,7 +20,7 @@ pub struct Backup {
     #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub folder: SnapshotDirOption,
+    pub local: SnapshotDirOption,
     /// Skip the trial restore; the snapshot then does not count as proven
     #[arg(long)]
     pub no_drill: bool,
@@ -41,7 +41,7 @@ pub struct Drill {
     #[arg(long, requires = "snapshot")]
     pub skip_hash_check: bool,
     #[command(flatten)]
-    pub folder: SnapshotDirOption,
+    pub local: SnapshotDirOption,
     #[command(flatten)]
     pub how: DrillOptions,
 }
@@ -52,7 +52,7 @@ pub struct Backups {
     #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub folder: SnapshotDirOption,
+    pub local: SnapshotDirOption,
     /// Exit with 2 unless a proven backup is newer than this, such as 26h
     #[arg(long, value_name = "TIME", value_parser = parse_nonzero_duration)]
     pub max_age: Option<Duration>,

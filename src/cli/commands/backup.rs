@@ -27,7 +27,7 @@ use crate::{
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
-    let given = arguments.folder.snapshot_dir.as_deref();
+    let given = arguments.local.snapshot_dir.as_deref();
     let should_drill = !arguments.no_drill;
     let route = desired.stack.snapshot_route(Saver::Backup(snapshot_dir_origin(given)));
     let snapshot_dir = choose_snapshot_dir(given);
@@ -91,14 +91,14 @@ async fn run_drill(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let mut finder =
-        snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+        snapshots::finder(&loaded.checked.stack, arguments.local.snapshot_dir.as_deref(), output);
     finder.allows_bare = arguments.skip_hash_check;
     let location = match &arguments.snapshot {
         Some(data) => match snapshots::add_journal_facts(&mut finder, data, loaded, global).await {
             Ok(()) => with_progress(finder.locate(data), output).await,
             Err(error) => Err(error),
         },
-        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?).await,
+        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.local, output).await?).await,
     };
     let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
     finder.notes.iter().for_each(|note| output.note(&note.message));

@@ -47,7 +47,7 @@ use crate::{
 /// drill. With `--delete`, deletes snapshots instead.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let is_restricted = arguments.folder.snapshot_dir.is_some() || arguments.timelines;
+    let is_restricted = arguments.local.snapshot_dir.is_some() || arguments.timelines;
     let chart_pvc = if is_restricted { None } else { ChartPvc::find(&loaded, global, output).await };
     if !arguments.delete.is_empty() {
         let loaded = match chart_pvc {
@@ -59,8 +59,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
         let deleted = delete::delete(arguments, &loaded, global, output);
         return snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, deleted).await;
     }
-    let all =
-        snapshots::list_backups(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+    let all = snapshots::list_backups(&loaded.checked.stack, arguments.local.snapshot_dir.as_deref(), output);
     let (mut catalog, mut place) =
         snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     if let Some(pvc) = chart_pvc

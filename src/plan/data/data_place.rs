@@ -62,13 +62,13 @@ fn check_recorded_location(
     active: Option<&String>,
 ) -> Option<Blocked> {
     let wanted = desired.names.data_place();
-    if recorded.pvc == wanted.pvc
+    if recorded.pvc_template == wanted.pvc_template
         && let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.data_dir))
     {
         return Some(reason);
     }
     let quoted = |value: &str| Some(format!("\"{value}\""));
-    let (key, place, old) = match (&recorded.pvc, &wanted.pvc) {
+    let (key, place, old) = match (&recorded.pvc_template, &wanted.pvc_template) {
         (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), Some("its old value".to_owned())),
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), quoted("volume")),
         (Some(pvc), Some(wanted_pvc)) if pvc != wanted_pvc => {
@@ -85,11 +85,11 @@ fn check_recorded_location(
             };
             ("inherited.data_dir", place, quoted(&recorded.data_dir))
         }
-        _ if recorded.log != wanted.log => match &recorded.log {
-            Some(log) => (
+        _ if recorded.wal_dir != wanted.wal_dir => match &recorded.wal_dir {
+            Some(wal_dir) => (
                 "inherited.wal_dir",
-                format!("with the write-ahead log in the directory `{log}`"),
-                quoted(log),
+                format!("with the write-ahead log in the directory `{wal_dir}`"),
+                quoted(wal_dir),
             ),
             None => {
                 ("inherited.wal_dir", "with the write-ahead log in its default location".to_owned(), None)

@@ -49,7 +49,7 @@ pub struct NeededRepair {
     /// hash, a PVC's UID or the StatefulSet's generation. Empty if there is no such value.
     pub identity: String,
     /// The UID of the pod in which the volume appeared to be lost. `None` for other faults.
-    pub pod: Option<String>,
+    pub pod_uid: Option<String>,
     /// A description of the evidence, for Events and the journal.
     pub proof: String,
     /// The command that makes the repair manually.
@@ -87,7 +87,7 @@ impl NeededRepair {
             repair,
             subject: String::new(),
             identity: String::new(),
-            pod: None,
+            pod_uid: None,
             proof,
             command: Command::plain_apply(),
             wait: required_wait(context, repair),
@@ -114,7 +114,7 @@ impl NeededRepair {
 
     /// Returns the key that identifies this needed repair in `Waits`. It is stable across observations.
     pub fn key(&self) -> String {
-        match &self.pod {
+        match &self.pod_uid {
             Some(uid) => NeededRepair::key_of_lost_volume(uid),
             None => format!("{} {} {}", self.repair, self.subject, self.identity),
         }

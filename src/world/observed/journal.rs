@@ -64,7 +64,7 @@ pub(crate) const FOURTH_FORMAT: &str = "1.3";
 /// The last format without the guard.
 pub const THIRD_FORMAT: &str = "1.2";
 
-/// The last format without [`DataPlace::log`].
+/// The last format without [`DataPlace::wal_dir`].
 pub const SECOND_FORMAT: &str = "1.1";
 
 /// The last format without [`ResolvedIntent::read`] and [`ResolvedIntent::reissue`].
@@ -196,7 +196,7 @@ impl Journal {
             FIFTH_FORMAT
         } else if self.has_guard_state() {
             FOURTH_FORMAT
-        } else if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
+        } else if self.place.as_ref().is_some_and(|place| place.wal_dir.is_some()) {
             THIRD_FORMAT
         } else if self.run.as_ref().is_some_and(reads_volumes_or_reissues) {
             SECOND_FORMAT

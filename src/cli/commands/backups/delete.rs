@@ -43,7 +43,7 @@ pub async fn delete(
         let what = "deleting asks for approval, but there is no terminal for the prompt";
         return Err(output.error(what, Some(message!("pass --auto-approve"))));
     }
-    let store = finder(stack, arguments.folder.snapshot_dir.as_deref(), output).store();
+    let store = finder(stack, arguments.local.snapshot_dir.as_deref(), output).store();
     let store = store.map_err(|error| report_store_error(&error, output))?;
     let selection = Selection { typed: &arguments.delete, store: &store, loaded, global, output };
     let mut snapshots = selection.list_and_check().await?;

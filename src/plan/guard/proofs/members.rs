@@ -65,9 +65,9 @@ fn lost_member_repair(
     if repair == Repair::LostNode {
         return Some(needed);
     }
-    let pod = &member.pod?.uid;
-    let needed = NeededRepair { pod: Some(pod.clone()), ..needed };
-    let is_second_pod = waits.was_lost_in_earlier_pod(id, pod);
+    let pod_uid = &member.pod?.uid;
+    let needed = NeededRepair { pod_uid: Some(pod_uid.clone()), ..needed };
+    let is_second_pod = waits.was_lost_in_earlier_pod(id, pod_uid);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
     if member.has_new_unannotated_pvc() {
         return Some(needed);
@@ -77,7 +77,7 @@ fn lost_member_repair(
     }
     let needed =
         NeededRepair { proof: format!("{}, even after its pod was recreated", needed.proof), ..needed };
-    if waits.is_proof_fresh(id, pod, context.now) {
+    if waits.is_proof_fresh(id, pod_uid, context.now) {
         return Some(NeededRepair { wait: Default::default(), ..needed });
     }
     Some(NeededRepair { stale_proof: Some((member.ordinal, id)), ..needed })
