@@ -71,7 +71,8 @@ fn soak_app_secret_in_another_namespace_keeps_its_password_after_the_stack_is_re
     let deployer = Identity::new(&place, "deployer", &["apply.yaml"]);
     follow(&deployer.tool("plan", &[]).expect(3).stdout.replace("=USER", &format!("={}", deployer.user)));
     deployer.tool("apply", &["--auto-approve"]).expect(0);
-    shop.kubectl(&["delete", "rolebinding", "etcd"]).expect(0);
+    let binding = format!("etcdctl-stack:{}:pg:etcd", place.namespace);
+    shop.kubectl(&["delete", "rolebinding", &binding]).expect(0);
     says(&deployer.tool("apply", &["--auto-approve"]).expect(0), &["It stays as it is"]);
     drop(deployer);
 
