@@ -1,7 +1,7 @@
 // Argo CD: whether it prunes a stack that has the name of one of its applications.
 module etcdctl-stack.test/argo-cd
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/argoproj/argo-cd/v2 v2.14.21

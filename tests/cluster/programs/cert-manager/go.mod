@@ -1,7 +1,7 @@
 // cert-manager: the manifests in docs/tls.md.
 module etcdctl-stack.test/cert-manager
 
-go 1.26
+go 1.27.0
 
 require github.com/cert-manager/cert-manager v1.19.1
 

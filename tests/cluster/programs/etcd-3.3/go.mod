@@ -1,7 +1,7 @@
 // etcd 3.3.27, which clusters of older charts run.
 module etcdctl-stack.test/etcd
 
-go 1.26.0
+go 1.27.0
 
 require github.com/coreos/etcd v3.3.27+incompatible
 

@@ -1,7 +1,7 @@
 // etcd 3.5.35: the server of a test image, and the two command line tools beside it.
 module etcdctl-stack.test/etcd
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	go.etcd.io/etcd/etcdctl/v3

@@ -1,7 +1,7 @@
 // gardener's backup tool, whose replay of changes the benchmark compares with.
 module etcdctl-stack.test/etcdbrctl
 
-go 1.26
+go 1.27.0
 
 tool github.com/gardener/etcd-backup-restore
 

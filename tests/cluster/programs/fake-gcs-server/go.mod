@@ -1,7 +1,7 @@
 // An emulator of Google Cloud Storage.
 module etcdctl-stack.test/fake-gcs-server
 
-go 1.26
+go 1.27.0
 
 tool github.com/fsouza/fake-gcs-server
 

@@ -2,7 +2,7 @@
 // from them.
 module etcdctl-stack.test/flux
 
-go 1.26
+go 1.27.0
 
 tool (
 	github.com/fluxcd/helm-controller

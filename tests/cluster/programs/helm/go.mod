@@ -1,7 +1,7 @@
 // Helm: what it does to clusters that were adopted from it.
 module etcdctl-stack.test/helm
 
-go 1.26
+go 1.27.0
 
 tool helm.sh/helm/v3/cmd/helm
 

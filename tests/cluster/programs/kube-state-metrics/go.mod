@@ -1,7 +1,7 @@
 // kube-state-metrics, built from its published module. It does not compile with the operator's newer client-go.
 module etcdctl-stack.test/kube-state-metrics
 
-go 1.26.0
+go 1.27.0
 
 tool k8s.io/kube-state-metrics/v2
 

@@ -4,7 +4,7 @@
 // dependency, each needs its published version of the same release instead.
 module etcdctl-stack.test/kubernetes
 
-go 1.26.0
+go 1.27.0
 
 godebug default=go1.26
 

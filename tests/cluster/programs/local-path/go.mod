@@ -1,7 +1,7 @@
 // Rancher's local-path-provisioner, which creates the volumes of kind and k3s.
 module etcdctl-stack.test/local-path
 
-go 1.26.3
+go 1.27.0
 
 tool github.com/rancher/local-path-provisioner
 

@@ -1,7 +1,7 @@
 // The Prometheus operator, built from its published module.
 module etcdctl-stack.test/prometheus-operator
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/prometheus-operator/prometheus-operator/cmd/operator
 

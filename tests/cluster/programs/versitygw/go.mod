@@ -1,7 +1,7 @@
 // An S3 server, where buckets are folders.
 module etcdctl-stack.test/versitygw
 
-go 1.26
+go 1.27.0
 
 tool github.com/versity/versitygw/cmd/versitygw
 
