@@ -68,7 +68,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("world", &["observed", "recording", "roster", "rules", "step"]),
     ("plan", &[]),
     ("report", &[]),
-    ("clients", &["disk", "etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
+    ("clients", &["crypto", "disk", "etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
     (
         "backup",
         &[
@@ -93,6 +93,7 @@ const GROUPS: &[(&str, &[&str])] = &[
 
 /// The modules that each module may import, in addition to `VALUES`.
 const MAY_IMPORT: &[(&str, &[&str])] = &[
+    ("crypto", &[]),
     ("disk", &[]),
     ("input", &[]),
     ("progress", &[]),
@@ -106,12 +107,12 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("plan", &["roster", "rules", "step", "desired", "observed", "stack"]),
     // `status` is computed from the same inputs as a plan.
     ("report", &["plan", "roster", "rules", "desired", "observed", "stack"]),
-    ("kubernetes", &["observed", "desired", "pki", "input", "new_pod"]),
-    ("etcd", &["input", "pki", "progress"]),
-    ("pki", &[]),
+    ("kubernetes", &["observed", "desired", "crypto", "pki", "input", "new_pod"]),
+    ("etcd", &["crypto", "input", "pki", "progress"]),
+    ("pki", &["crypto"]),
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
     ("snapshot", &["disk", "etcd", "input"]),
-    ("bucket", &["stack", "etcd", "snapshot", "input", "new_pod", "progress"]),
+    ("bucket", &["crypto", "stack", "etcd", "snapshot", "input", "new_pod", "progress"]),
     ("keys", &["stack", "snapshot", "bucket", "log", "store", "etcd"]),
     ("log", &["observed", "rules", "stack", "snapshot", "bucket", "etcd", "input", "progress"]),
     (
@@ -266,7 +267,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("recording", &["observed"]),
     ("render", &["plan", "report", "plan_file"]),
     ("comment", &["report", "plan_file", "render"]),
-    ("forge", &["comment", "input"]),
+    ("forge", &["crypto", "comment", "input"]),
 ];
 
 /// The modules that may only import some of `VALUES`.

@@ -21,7 +21,6 @@ mod spool;
 use std::{
     cell::{Cell, RefCell},
     collections::BTreeSet,
-    convert::Infallible,
     fs,
     path::Path,
     sync::{Arc, Mutex, PoisonError},
@@ -156,7 +155,7 @@ impl<'a> Streamer<'a> {
         Health { stored, timelines: self.timelines.get() }
     }
 
-    async fn run_upload_loop(&self) -> Infallible {
+    async fn run_upload_loop(&self) -> ! {
         let mut failure = None;
         loop {
             match self.upload_next().await {

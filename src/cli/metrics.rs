@@ -2,7 +2,6 @@
 
 use std::{
     collections::VecDeque,
-    convert::Infallible,
     io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
     time::Duration,
@@ -75,7 +74,7 @@ async fn accept_connections(
         }
         let current_state = current_state.clone();
         let service = service_fn(move |request| {
-            std::future::ready(Ok::<_, Infallible>(handle_request(&request, from.ip(), current_state())))
+            std::future::ready(Ok::<_, !>(handle_request(&request, from.ip(), current_state())))
         });
         let connection = http1::Builder::new()
             .keep_alive(false)

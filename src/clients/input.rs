@@ -241,7 +241,6 @@ pub(crate) fn is_plausible_path(path: &Path) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::convert::Infallible;
 
     use futures::stream;
     use http_body_util::{Full, StreamBody};
@@ -259,7 +258,7 @@ mod tests {
         assert_eq!(output(&b"abcd"[..], FOUR_BYTES).await.unwrap(), b"abcd");
         assert_eq!(output(tokio::io::repeat(0), FOUR_BYTES).await.unwrap_err().to_string(), LIMIT_ERROR);
         assert_eq!(body(Full::from("abcd"), FOUR_BYTES).await.unwrap(), b"abcd");
-        let endless = stream::repeat_with(|| Ok::<_, Infallible>(Frame::data(Bytes::from("a"))));
+        let endless = stream::repeat_with(|| Ok::<_, !>(Frame::data(Bytes::from("a"))));
         assert_eq!(
             body(StreamBody::new(endless), FOUR_BYTES).await,
             Err(Cut::Exceeded(Exceeded(FOUR_BYTES)))

@@ -4,14 +4,17 @@
 use std::{fs, sync::Arc};
 
 use etcdctl_stack::{
-    clients::etcd::{Dial, Error, Stream, hello},
+    clients::{
+        crypto,
+        etcd::{Dial, Error, Stream, hello},
+    },
     value::certificate::Refused,
 };
 use futures::FutureExt;
 use rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, ServerConfig, SignatureScheme,
     client::danger::HandshakeSignatureValid,
-    crypto::{ring, verify_tls13_signature},
+    crypto::verify_tls13_signature,
     server::danger::{ClientCertVerified, ClientCertVerifier},
 };
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject};
@@ -52,7 +55,10 @@ async fn signature_error_from_an_old_go_server_is_not_mistaken_for_a_rejected_ce
     let credentials = World::new().credentials();
     let certificate = CertificateDer::from_pem_slice(credentials.certificate_pem.as_bytes()).unwrap();
     let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes()).unwrap();
-    let config = ServerConfig::builder().with_client_cert_verifier(Arc::new(OldGo));
+    let config = ServerConfig::builder_with_provider(Arc::new(crypto::provider()))
+        .with_safe_default_protocol_versions()
+        .expect("TLS versions")
+        .with_client_cert_verifier(Arc::new(OldGo));
     let acceptor = TlsAcceptor::from(Arc::new(config.with_single_cert(vec![certificate], key).unwrap()));
     let dial: Dial = Arc::new(move || {
         let (near, far) = tokio::io::duplex(1 << 16);
@@ -93,11 +99,11 @@ impl ClientCertVerifier for OldGo {
         by: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Verdict {
-        verify_tls13_signature(text, by, signed, &ring::default_provider().signature_verification_algorithms)
+        verify_tls13_signature(text, by, signed, &crypto::provider().signature_verification_algorithms)
             .map_err(|_| CertificateError::NotValidForName.into())
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        ring::default_provider().signature_verification_algorithms.supported_schemes()
+        crypto::provider().signature_verification_algorithms.supported_schemes()
     }
 }

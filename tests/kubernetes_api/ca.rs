@@ -1,8 +1,9 @@
 //! A test CA that issues client certificates and runs a TLS server on 127.0.0.1.
 
-use std::{convert::Infallible, sync::Arc};
+use std::sync::Arc;
 
 use bytes::Bytes;
+use etcdctl_stack::clients::crypto;
 use http::{Request, Response};
 use http_body_util::Full;
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
@@ -56,7 +57,7 @@ impl TestCa {
                     let name = stream.get_ref().1.peer_certificates().map(|chain| name_in(&chain[0]));
                     let service = service_fn(move |request| {
                         let response = respond(request, name.clone());
-                        async { Ok::<_, Infallible>(response.await) }
+                        async { Ok::<_, !>(response.await) }
                     });
                     let served = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
                     served.with_upgrades().await.ok()
@@ -72,8 +73,14 @@ impl TestCa {
         let chain = vec![wanted.signed_by(&key, &self.0).expect("signed").der().clone()];
         let mut roots = RootCertStore::empty();
         roots.add(self.0.der().clone()).expect("an authority");
-        let clients = WebPkiClientVerifier::builder(roots.into()).allow_unauthenticated().build();
-        let config = ServerConfig::builder().with_client_cert_verifier(clients.expect("a verifier"));
+        let provider = Arc::new(crypto::provider());
+        let clients = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone())
+            .allow_unauthenticated()
+            .build();
+        let config = ServerConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .expect("TLS versions")
+            .with_client_cert_verifier(clients.expect("a verifier"));
         let config = config.with_single_cert(chain, PrivateKeyDer::Pkcs8(key.serialize_der().into()));
         Arc::new(config.expect("a matching key")).into()
     }

@@ -82,8 +82,8 @@ fn allowed(node: Node<'_>, value: &NodeValue, links: &[&str], open: &mut usize) 
         | NodeValue::Table(_)
         | NodeValue::TableRow(_)
         | NodeValue::TableCell
-        | NodeValue::Strong
-        | NodeValue::Emph
+        | NodeValue::Strong(_)
+        | NodeValue::Emph(_)
         | NodeValue::SoftBreak
         | NodeValue::Code(_) => Ok(()),
         NodeValue::Alert(_) if *open > 0 => Err("GitHub draws no box within details"),

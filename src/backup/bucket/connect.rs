@@ -20,7 +20,7 @@ use super::{
     replies,
 };
 use crate::{
-    clients::input,
+    clients::{crypto, input},
     stack::{Address, Cloud},
     value::{limit, transfer::SILENCE},
 };
@@ -150,8 +150,7 @@ impl Settings {
         variables: impl IntoIterator<Item = (String, String)>,
         ca: Option<&Path>,
     ) -> Result<Self, Error> {
-        // `reqwest` needs a default crypto provider. This call fails only if one is already installed.
-        let _already = rustls::crypto::ring::default_provider().install_default();
+        crypto::install_default_provider();
         let variables: Vec<(String, String)> = variables.into_iter().collect();
         let bundle = variables
             .iter()

@@ -103,8 +103,8 @@ fn element_text(response: &str, name: &str) -> Option<String> {
     reader.config_mut().allow_dangling_amp = true;
     loop {
         match reader.read_event().ok()? {
-            Event::Start(tag) if tag.name().as_ref() == name.as_bytes() => {
-                let escaped = reader.read_text(tag.name()).ok()?.decode().ok()?;
+            Event::Start(tag) if tag.name().as_ref() == name => {
+                let escaped = reader.read_text(tag.name()).ok()?;
                 return Some(unescape(&escaped).map_or_else(|_| escaped.to_string(), Cow::into_owned));
             }
             Event::Eof => return None,

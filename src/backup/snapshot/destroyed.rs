@@ -51,8 +51,9 @@ impl DestroyMark {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        let time =
-            |text| Some(DateTime::strptime(TIME, text).ok()?.to_zoned(TimeZone::UTC).ok()?.timestamp());
+        let time = |text| {
+            Some(DateTime::strptime(TIME, text).ok()?.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp())
+        };
         let mut parts = text.split('.');
         Some(DestroyMark {
             at: time(parts.next()?)?,

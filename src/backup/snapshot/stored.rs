@@ -187,7 +187,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<StoredSnapshot>
     let time = DateTime::strptime(TIME, time).ok()?;
     Some(StoredSnapshot {
         path: PathBuf::from(name),
-        saved_at: time.to_zoned(TimeZone::UTC).ok()?.timestamp(),
+        saved_at: time.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp(),
         revision: revision.parse().ok()?,
         cluster_id: cluster_id.to_owned(),
         ..StoredSnapshot::default()

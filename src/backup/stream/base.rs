@@ -1,6 +1,6 @@
 //! Saves a base snapshot for each timeline. Without a base, none of the timeline's revisions can be restored.
 
-use std::{convert::Infallible, fs, mem, time::Duration};
+use std::{fs, mem, time::Duration};
 
 use tokio::time::{Instant, sleep};
 
@@ -22,7 +22,7 @@ const RATE_LIMIT_WINDOW: Duration = Duration::from_secs(600);
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 
 impl Streamer<'_> {
-    pub(super) async fn save_snapshots(&self) -> Infallible {
+    pub(super) async fn save_snapshots(&self) -> ! {
         let mut recent = Vec::<(Id, Instant)>::new();
         let mut last_logged = String::new();
         loop {

@@ -1,9 +1,6 @@
 //! Finds the gaps in the change log, for `status`, which may have no access to the bucket.
 
-use std::{
-    convert::Infallible,
-    sync::{Mutex, PoisonError},
-};
+use std::sync::{Mutex, PoisonError};
 
 use tokio::time::sleep;
 
@@ -13,7 +10,7 @@ use crate::world::observed::ancestry::LogGap;
 impl Streamer<'_> {
     /// Keeps `gaps` up to date. A gap ends where a timeline begins, so the bucket is only listed when the streamer's
     /// timeline changes, and then until that timeline has been uploaded.
-    pub(super) async fn track_gaps(&self, gaps: &Mutex<Vec<LogGap>>) -> Infallible {
+    pub(super) async fn track_gaps(&self, gaps: &Mutex<Vec<LogGap>>) -> ! {
         let mut last_listed = None;
         loop {
             sleep(SECOND).await;

@@ -11,7 +11,7 @@ use crate::{
 
 const NEEDS_LINUX_HELP: &str = "use a released image, or build dist/image.tar from a clone of the \
                                 repository, for the architecture of your nodes: docker run --rm \
-                                --platform linux/amd64 -v \"$PWD:/src\" -w /src rust:1.95 make image";
+                                --platform linux/amd64 -v \"$PWD:/src\" -w /src rust:1.100 make image";
 const STATIC_BINARY_HELP: &str = "use a statically linked Linux binary, either from a release or built \
                                   with: cargo rustc --release --bin etcdctl-stack -- -C \
                                   target-feature=+crt-static";

@@ -2,7 +2,6 @@
 
 use std::{
     cell::{Cell, RefCell},
-    convert::Infallible,
     future::pending,
     time::{Duration, Instant},
 };
@@ -160,9 +159,9 @@ impl Progress {
     /// Polls the members and redraws the live display, if there is one. Never returns.
     ///
     /// The statuses are for display only. Steps do their own checks.
-    pub async fn refresh(&self, reader: &Reader, desired: &Desired) -> Infallible {
+    pub async fn refresh(&self, reader: &Reader, desired: &Desired) -> ! {
         if self.mode != DisplayMode::Live {
-            return pending().await;
+            pending::<!>().await;
         }
         let poll_members = async {
             loop {

@@ -332,7 +332,7 @@ mod tests {
             let head = [&[0][..], &u32::try_from(length).unwrap().to_be_bytes()].concat();
             let member = tower::service_fn(move |_: http::Request<tonic::body::Body>| {
                 let body = http_body_util::Full::new(bytes::Bytes::from(head.clone()));
-                async move { Ok::<_, std::convert::Infallible>(http::Response::new(body)) }
+                async move { Ok::<_, !>(http::Response::new(body)) }
             });
             Error::from(MaintenanceClient::new(member).status(StatusRequest {}).await.unwrap_err())
                 .to_string()

@@ -350,7 +350,6 @@ fn parse_held_lock(body: &Value) -> Option<Held> {
 
 #[cfg(test)]
 mod tests {
-    use std::convert::Infallible;
 
     use http::{Request, Response};
     use http_body_util::{BodyExt, Full};
@@ -395,7 +394,7 @@ mod tests {
                     let (code, body) =
                         store.respond(&parts.method, &serde_json::from_slice(&sent).unwrap_or_default());
                     let response = Response::builder().status(code).body(Full::from(body.to_string()));
-                    Ok::<_, Infallible>(response.unwrap())
+                    Ok::<_, !>(response.unwrap())
                 }
             });
             let client = kube::Client::new(service, "default");

@@ -251,7 +251,7 @@ mod tests {
     #[test]
     fn parse_errors_do_not_reveal_the_output_of_a_credential_plugin() {
         let token: Result<String, _> = serde_json::from_str("{\"TOPSECRET\": 1}");
-        let date: Result<jiff::Timestamp, _> = "TOPSECRET".parse();
+        let date: Result<k8s_openapi::jiff::Timestamp, _> = "TOPSECRET".parse();
         let errors = [
             AuthError::ParseTokenKey(token.unwrap_err()),
             AuthError::MalformedTokenExpirationDate(date.unwrap_err()),

@@ -326,7 +326,6 @@ fn retry_after(headers: &HeaderMap) -> Duration {
 #[cfg(test)]
 mod tests {
     use std::{
-        convert::Infallible,
         sync::{
             Arc,
             atomic::{AtomicUsize, Ordering},
@@ -350,7 +349,7 @@ mod tests {
             let mut response = Response::new(Full::from(*next.body()));
             *response.status_mut() = next.status();
             *response.headers_mut() = next.headers().clone();
-            async move { Ok::<_, Infallible>(response) }
+            async move { Ok::<_, !>(response) }
         });
         (Http::for_test(kube::Client::new(service, "default")), asked)
     }

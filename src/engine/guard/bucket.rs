@@ -1,7 +1,7 @@
 //! Tests that the guard can store a snapshot, long before a repair needs to. The test runs concurrently with
 //! the guard's rounds and never delays them.
 
-use std::{convert::Infallible, future::pending, path::Path, time::Duration};
+use std::{future::pending, path::Path, time::Duration};
 
 use tokio::{
     sync::watch,
@@ -43,7 +43,7 @@ impl BucketTest {
         self.failure.subscribe()
     }
 
-    pub async fn run(&self, handle: &Handle, log: &dyn Fn(&str)) -> Infallible {
+    pub async fn run(&self, handle: &Handle, log: &dyn Fn(&str)) -> ! {
         let mut stacks = self.stack.subscribe();
         loop {
             let stack = stacks.borrow_and_update().clone();

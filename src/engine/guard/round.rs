@@ -253,7 +253,7 @@ impl Guard<'_> {
 
     /// Stops the run after its current step if a user pauses the guard. Stops it immediately if that step
     /// outlasts the grace period, or if the pod is shutting down.
-    async fn stop_on_pause_or_shutdown(&self, stop: &StopSignal) -> std::convert::Infallible {
+    async fn stop_on_pause_or_shutdown(&self, stop: &StopSignal) -> ! {
         let asked = async {
             let pause = async || self.reader.read_lease_state(&self.names).await.1;
             while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {

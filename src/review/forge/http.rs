@@ -24,7 +24,10 @@ use serde_json::Value;
 
 use super::Error;
 use crate::{
-    clients::input::{self, Cut},
+    clients::{
+        crypto,
+        input::{self, Cut},
+    },
     value::{
         limit,
         object::{items, words},
@@ -109,7 +112,7 @@ impl RetryBudget {
         let wanted = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
         let take = |left: u64| left.checked_sub(wanted);
         self.left
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, take)
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, take)
             .map(|_| ())
             .map_err(|left| left / 1000)
     }
@@ -175,7 +178,7 @@ impl Http {
         let unusable = |reason: String| Error::Unreachable { server: without_login(url), reason };
         let server = server.ok_or_else(|| unusable("it is not a URL".to_owned()))?;
         let map = headers.iter().map(|(name, value)| (HeaderName::from_static(name), value.clone()));
-        install_crypto_provider();
+        crypto::install_default_provider();
         let client = Client::builder()
             .user_agent(concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
             .default_headers(map.collect())
@@ -385,10 +388,4 @@ fn innermost_cause(error: &reqwest::Error) -> String {
     }
     let causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
     causes.last().map_or_else(|| "the connection broke".to_owned(), ToString::to_string)
-}
-
-/// Makes `ring` the default rustls crypto provider, because `reqwest` is built without one.
-fn install_crypto_provider() {
-    // This only fails if a provider is already installed.
-    let _already = rustls::crypto::ring::default_provider().install_default();
 }

@@ -50,7 +50,7 @@ pub fn quote_non_finite_numbers(text: &str) -> String {
     let mut copied = 0;
     // A syntax error ends the search. The caller finds the same error when it parses the result.
     for (event, span) in Parser::new_from_str_with_options(text, options).map_while(Result::ok) {
-        if let Event::Scalar(scalar, ScalarStyle::Plain, _, None) = event
+        if let Event::Scalar { value: scalar, style: ScalarStyle::Plain { .. }, tag: None, .. } = event
             && is_non_finite_number(&scalar)
             && let Some(start) = span.start.byte_offset()
         {

@@ -41,7 +41,7 @@ impl Shared {
         let mut buffer = [0; 4096];
         while let Ok(read @ 1..) = from.read(&mut buffer) {
             let left =
-                self.left.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(read));
+                self.left.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(read));
             if left.is_err() {
                 self.die();
             }

@@ -3,7 +3,7 @@
 //! That process may lack permission to read logs, so we serve progress on a port and put the result in the
 //! pod's status.
 
-use std::{cell::RefCell, convert::Infallible, fs, future::pending, net::Ipv4Addr};
+use std::{cell::RefCell, fs, future::pending, net::Ipv4Addr};
 
 use tokio::{io::AsyncWriteExt as _, net::TcpListener};
 
@@ -70,7 +70,7 @@ pub fn report_to_status(problem: &BackupProblem, output: &Output) {
 
 /// Sends the latest progress as JSON on each connection. Never returns, so a listener error cannot cancel the
 /// work.
-async fn serve_progress(latest_transfer: &RefCell<Option<Transfer>>) -> Infallible {
+async fn serve_progress(latest_transfer: &RefCell<Option<Transfer>>) -> ! {
     if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, PROGRESS_PORT)).await {
         while let Ok((mut stream, _)) = listener.accept().await {
             let response = serde_json::json!(*latest_transfer.borrow()).to_string();

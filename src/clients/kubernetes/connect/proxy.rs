@@ -29,7 +29,7 @@ pub fn connector(
     tcp: HttpConnector,
     tls: ClientConfig,
 ) -> Result<Connector, kube::Error> {
-    let proxy = Matcher::builder().all(url.to_string()).build().intercept(&config.cluster_url);
+    let proxy = Matcher::builder().all(url.to_string()).build_lossy().intercept(&config.cluster_url);
     match (url.scheme_str(), proxy) {
         (Some("socks5"), Some(proxy)) => {
             let socks = SocksV5::new(proxy.uri().clone(), tcp);
@@ -69,7 +69,7 @@ pub fn proxy_from_environment(server: &Uri) -> Option<Uri> {
 fn bypasses_proxy(server: &Uri, no_proxy: &str) -> bool {
     let host = server.host().unwrap_or_default().trim_matches(['[', ']']);
     let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    let matcher = Matcher::builder().all("http://proxy").no(no_proxy.replace("*.", ".")).build();
+    let matcher = Matcher::builder().all("http://proxy").no(no_proxy.replace("*.", ".")).build_lossy();
     is_local || no_proxy.split(',').any(|entry| entry.trim() == "*") || matcher.intercept(server).is_none()
 }
 

@@ -11,6 +11,7 @@ use serde_json::Value;
 use super::{REFRESH_TOKEN, Settings, setting};
 use crate::{
     clients::{
+        crypto,
         input::{self, Cut},
         kubernetes::error::root_cause_message,
     },
@@ -85,8 +86,7 @@ async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
 }
 
 fn build_client(settings: &Settings) -> Result<Client, String> {
-    // This only fails if a crypto provider is already installed.
-    let _already = rustls::crypto::ring::default_provider().install_default();
+    crypto::install_default_provider();
     // A redirect must not take the token to another host.
     let builder = Client::builder().redirect(Policy::none());
     let builder = match custom_cas(settings)? {
