@@ -143,6 +143,20 @@ async fn a_kubeconfig_that_impersonates_someone_has_only_their_permissions() {
     assert!(matches!(read, Lookup::Failed(_)), "{read:?}");
 }
 
+#[tokio::test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+async fn an_impersonated_user_and_group_may_have_names_that_are_not_ascii() {
+    let space = Space::unmade("accents");
+    for (group, may_read) in [("system:masters", true), ("Prüfer", false)] {
+        let options = space.kubeconfig(|config| {
+            config["users"][0]["user"]["as"] = json!("josé");
+            config["users"][0]["user"]["as-groups"] = json!(["développeurs", group]);
+        });
+        let read = Cluster::connect(&options).await.unwrap().reader().volumes(&space.stack()).await.unwrap();
+        assert_eq!(matches!(read, Lookup::Found(_)), may_read, "{read:?}");
+    }
+}
+
 /// A tunnelling proxy, and the number of its tunnels.
 /// <https://www.rfc-editor.org/rfc/rfc9110#name-connect>
 async fn proxy() -> (String, Arc<AtomicU32>) {

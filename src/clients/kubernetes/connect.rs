@@ -16,6 +16,7 @@ pub(crate) use kubeconfig::runs_in_pod;
 use std::{error::Error as _, path::PathBuf, sync::Arc, time::Duration};
 
 use futures::FutureExt as _;
+use http::{HeaderName, HeaderValue};
 use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder};
 use hyper_util::{
     client::legacy::{
@@ -157,7 +158,8 @@ async fn run_blocking_with_timeout<T: Send + 'static>(
 ///
 /// Requests share one HTTP/2 connection if the server supports it, because with sixty separate connections the
 /// handshakes would take longer than the requests. Through a proxy, a single HTTP/1 client does both jobs.
-fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
+fn build_clients(mut config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
+    move_impersonation_to_headers(&mut config).map_err(kube::Error::HttpError)?;
     // Building the TLS configuration and the auth layer each runs the `auth-provider` command. Build them once, and
     // share them between both clients.
     let tls = tls::of(&config)?;
@@ -196,6 +198,18 @@ fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<S
         build_client(&config, auth.as_ref(), upgrades)?,
         Some(spares),
     ))
+}
+
+/// Builds the headers for the kubeconfig's `as` and `as-groups`. kube would reject names that are not ASCII, although
+/// kubectl and the API server accept them.
+fn move_impersonation_to_headers(config: &mut Config) -> Result<(), http::Error> {
+    let user = config.auth_info.impersonate.take().map(|user| ("impersonate-user", user));
+    let groups = config.auth_info.impersonate_groups.take().unwrap_or_default();
+    let groups = groups.into_iter().map(|group| ("impersonate-group", group));
+    for (header, name) in user.into_iter().chain(groups) {
+        config.headers.push((HeaderName::from_static(header), HeaderValue::from_bytes(name.as_bytes())?));
+    }
+    Ok(())
 }
 
 fn tcp_connector(config: &Config) -> HttpConnector {

@@ -411,7 +411,7 @@ mod tests {
     async fn warnings_come_without_their_quotation_marks() {
         let response = Response::builder()
             .header(header::WARNING, r#"299 - "spec.x: \"a\" is old""#)
-            .header(header::WARNING, "299 - \"zweite, späte Warnung\"");
+            .header(header::WARNING, "299 - \"zweite, späte Warnung\"".as_bytes());
         let (http, _) = server(vec![response.body("{}").unwrap()]);
         let warnings = http.get("/api").await.unwrap().warnings;
         assert_eq!(warnings, ["spec.x: \"a\" is old", "zweite, späte Warnung"]);
