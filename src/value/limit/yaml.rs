@@ -2,7 +2,7 @@
 //!
 //! The parser has many more limits, and some of their defaults reject ordinary files. Those limits are turned off, or
 //! set so that one of ours is reached first. It also rejects numbers that are out of range, which is why text passes
-//! through [`quote_non_finite_numbers`] first.
+//! through [`quote_numbers_out_of_range`] first.
 
 use serde_saphyr::{
     Error, Options,
@@ -39,11 +39,12 @@ pub fn options() -> Options {
     }
 }
 
-/// Puts quotes around each scalar that the parser would reject as an infinite number or as NaN.
+/// Puts quotes around each scalar that the parser would reject as an infinite number, as NaN, or as an integer
+/// of more than 64 bits.
 ///
 /// Helm and etcd read an unquoted commit hash such as `12e3456` as a string, because it overflows a float. The parser's
 /// `NonFiniteFloatPolicy::AsString` is no substitute, because it replaces the hash with `.inf`.
-pub fn quote_non_finite_numbers(text: &str) -> String {
+pub fn quote_numbers_out_of_range(text: &str) -> String {
     let mut options = granit_parser::Options::default();
     options.set_emit_comments(false);
     let mut quoted = String::with_capacity(text.len());
@@ -51,7 +52,7 @@ pub fn quote_non_finite_numbers(text: &str) -> String {
     // A syntax error ends the search. The caller finds the same error when it parses the result.
     for (event, span) in Parser::new_from_str_with_options(text, options).map_while(Result::ok) {
         if let Event::Scalar { value: scalar, style: ScalarStyle::Plain { .. }, tag: None, .. } = event
-            && is_non_finite_number(&scalar)
+            && (is_non_finite_number(&scalar) || is_integer_out_of_range(&scalar))
             && let Some(start) = span.start.byte_offset()
         {
             quoted.extend([&text[copied..start], "'", &*scalar, "'"]);
@@ -66,6 +67,24 @@ fn is_non_finite_number(scalar: &str) -> bool {
     [".inf", ".nan"].iter().any(|name| unsigned.eq_ignore_ascii_case(name))
         || (unsigned.starts_with(|c: char| c.is_ascii_digit())
             && unsigned.parse::<f64>().is_ok_and(f64::is_infinite))
+}
+
+/// Returns true for an integer that fits neither a `u64` nor an `i64`, such as a long ID without quotes.
+fn is_integer_out_of_range(scalar: &str) -> bool {
+    let unsigned = scalar.strip_prefix(['+', '-']).unwrap_or(scalar);
+    if !unsigned.starts_with(|c: char| c.is_ascii_digit()) {
+        return false;
+    }
+    let unsigned = unsigned.replace('_', "");
+    let (radix, digits) = match unsigned.split_at_checked(2) {
+        Some(("0x" | "0X", digits)) => (16, digits),
+        Some(("0o" | "0O", digits)) => (8, digits),
+        Some(("0b" | "0B", digits)) => (2, digits),
+        _ => (10, unsigned.as_str()),
+    };
+    let is_integer = !digits.is_empty() && digits.chars().all(|c| c.is_digit(radix));
+    let largest = if scalar.starts_with('-') { i64::MIN.unsigned_abs() } else { u64::MAX };
+    is_integer && !u64::from_str_radix(digits, radix).is_ok_and(|magnitude| magnitude <= largest)
 }
 
 /// Returns the limit that caused `error`, or `None` if the error has another cause.

@@ -99,7 +99,7 @@ impl<'a> Manifest<'a> {
             let body = if is_empty {
                 Some(Value::Null)
             } else {
-                serde_saphyr::from_str_with_options(&limit::yaml::quote_non_finite_numbers(text), options)
+                serde_saphyr::from_str_with_options(&limit::yaml::quote_numbers_out_of_range(text), options)
                     .ok()
             };
             Document { text, body }

@@ -26,7 +26,7 @@ const HELM_HEADINGS: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 /// Parses all documents in `text`. Fails if the YAML is invalid or exceeds a limit, or if a document is not a table.
 pub fn parse(text: &str) -> Result<Yaml, UnusableValues> {
     let text = HELM_HEADINGS.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
-    let quoted = limit::yaml::quote_non_finite_numbers(text);
+    let quoted = limit::yaml::quote_numbers_out_of_range(text);
     let read = |policy| {
         let mut options = limit::yaml::options();
         options.duplicate_keys = policy;
@@ -184,6 +184,22 @@ mod tests {
             "f": "x 1e999",
         });
         assert_eq!(parse_merged_table(text), Ok(expected));
+    }
+
+    #[test]
+    fn integer_of_more_than_64_bits_is_read_as_the_text_that_was_written() {
+        let read = |scalar: &str| parse_merged_table(&format!("a: {scalar}\n")).unwrap()["a"].take();
+        for scalar in [
+            "18446744073709551616",
+            "-9223372036854775809",
+            "100_000_000_000_000_000_000",
+            "0x0123456789abcdef0123456789abcdef",
+            "18446744073709551616 isn't a number",
+        ] {
+            assert_eq!(read(scalar), scalar);
+        }
+        assert_eq!(read("18446744073709551615"), u64::MAX);
+        assert_eq!(read("-9223372036854775808"), i64::MIN);
     }
 
     #[test]
