@@ -86,7 +86,8 @@ fn soak_app_secret_in_another_namespace_keeps_its_password_after_the_stack_is_re
 
     place.write(&file(&place));
     place.tool("plan", &[]).expect(3);
-    place.apply(&["--allow-delete", "Secret/etcd,Secret/pg-user-patroni"]);
+    // The user's old certificate is revoked, which restarts the only member.
+    place.apply(&["--allow-delete", "Secret/etcd,Secret/pg-user-patroni", "--allow-downtime"]);
     assert_eq!(shop.get("secret", "etcd")["data"], json!(null));
     place.write(&format!("{}[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n", file(&place)));
     place.apply(&[]);
