@@ -10,6 +10,7 @@ use object_store::{
     },
 };
 
+use super::outage::retryable_if_unsent;
 use crate::{
     clients::input::{self, Cut},
     value::limit,
@@ -36,7 +37,7 @@ impl HttpService for Limited {
     fn call<'s: 'f, 'f>(&'s self, request: HttpRequest) -> BoxFuture<'f, Result<HttpResponse, HttpError>> {
         Box::pin(async move {
             let is_streamed = request.extensions().get::<Streamed>().is_some();
-            let response = self.0.execute(request).await?;
+            let response = self.0.execute(request).await.map_err(retryable_if_unsent)?;
             if is_streamed && response.status().is_success() {
                 return Ok(response);
             }
