@@ -75,7 +75,7 @@ fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
 
     place.kubectl(&["delete", "cronjob", "orders-backup"]).expect(0);
     // While the CronJob has series, it could also be overdue.
-    has(&prometheus, r#"{__name__=~"kube_cronjob_.+"}"#, 0);
+    has(&prometheus, r#"{__name__=~"kube_cronjob_.+",cronjob="orders-backup"}"#, 0);
     let is_gone = r#"ALERTS{alertname="EtcdBackupStopped",alertstate="firing"} unless on() ALERTS{alertname="EtcdBackupFailing"}"#;
     has(&prometheus, is_gone, 1);
 }

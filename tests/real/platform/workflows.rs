@@ -150,7 +150,9 @@ fn soak_pull_request_that_edits_other_files_is_planned_from_its_stack_files_alon
     request.comment_says(&["voters 0 → 1", &format!("for `{}`", &request.head[..12])]);
     assert_eq!(request.github.board().rules.comments[0].login, "acme-app[bot]");
     request.check_exposure(None).expect(0);
-    says(&request.check_exposure(Some(&planner)).expect(1), &["every branch can read it"]);
+    // act does not wait for the output of a step that fails, so only the step's name is certain to appear.
+    let exposed = request.check_exposure(Some(&planner)).expect(1);
+    says(&exposed, &["Failure - Main Check that no branch can read a kubeconfig"]);
 
     request.approve();
     request.merge();
