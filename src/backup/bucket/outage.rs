@@ -17,7 +17,7 @@ use std::{
     sync::atomic::{AtomicBool, Ordering},
 };
 
-use object_store::client::{HttpError, HttpErrorKind};
+use object_store::client::HttpError;
 
 use super::connect::Purpose;
 
@@ -38,18 +38,8 @@ pub fn purpose_of_requests() -> Purpose {
 
 /// Whether a request has failed without a response.
 pub fn has_no_response(error: &object_store::Error) -> bool {
-    causes(error).any(|cause| cause.is::<HttpError>())
-}
-
-/// Lets the library retry a request whose connection was closed before the request was sent. A load balancer without a
-/// server behind it closes connections that early, and the library would give up at once.
-pub(super) fn retryable_if_unsent(error: HttpError) -> HttpError {
-    let is_unsent = causes(&error).filter_map(|cause| cause.downcast_ref()).any(hyper::Error::is_canceled);
-    if is_unsent { HttpError::new(HttpErrorKind::Request, error) } else { error }
-}
-
-fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn Error + 'static)> {
-    iter::successors(Some(error), |&cause| cause.source())
+    iter::successors(Some(error as &(dyn Error + 'static)), |&cause| cause.source())
+        .any(|cause| cause.is::<HttpError>())
 }
 
 /// Whether a request has failed because the server is down or cannot be reached.
@@ -66,25 +56,4 @@ pub fn is_rejection(error: &object_store::Error) -> bool {
 fn statuses_in(error: &object_store::Error) -> Vec<u16> {
     let text = error.to_string();
     text.split("status code: ").skip(1).filter_map(|rest| rest.get(..3)?.parse().ok()).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use hyper::client::conn::http1;
-    use hyper_util::rt::TokioIo;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn request_is_retried_if_its_connection_closes_before_it_is_sent() {
-        let (near, _far) = tokio::io::duplex(64);
-        let (mut sender, connection) = http1::handshake(TokioIo::new(near)).await.unwrap();
-        let response = sender.send_request(http::Request::new(String::new()));
-        drop(connection);
-        let unsent = HttpError::new(HttpErrorKind::Unknown, response.await.unwrap_err());
-        assert_eq!(retryable_if_unsent(unsent).kind(), HttpErrorKind::Request);
-
-        let other = HttpError::new(HttpErrorKind::Unknown, std::io::Error::other("connection closed"));
-        assert_eq!(retryable_if_unsent(other).kind(), HttpErrorKind::Unknown);
-    }
 }

@@ -1,5 +1,7 @@
-//! Limits the size of a bucket server's responses. `object_store` would otherwise buffer a listing or an error of
-//! any length.
+//! Wraps the HTTP client of `object_store`, which would otherwise buffer a listing or an error of any length, and give
+//! up on some requests that are safe to retry.
+
+use std::{error::Error, iter};
 
 use futures::future::BoxFuture;
 use object_store::{
@@ -10,7 +12,6 @@ use object_store::{
     },
 };
 
-use super::outage::retryable_if_unsent;
 use crate::{
     clients::input::{self, Cut},
     value::limit,
@@ -49,5 +50,34 @@ impl HttpService for Limited {
                 Err(Cut::Broken(error)) => Err(error),
             }
         })
+    }
+}
+
+/// Lets the library retry a request whose connection was closed before the request was sent. A load balancer without a
+/// server behind it closes connections that early, and the library would give up at once.
+fn retryable_if_unsent(error: HttpError) -> HttpError {
+    let causes = iter::successors(error.source(), |&cause| cause.source());
+    let is_unsent = causes.filter_map(|cause| cause.downcast_ref()).any(hyper::Error::is_canceled);
+    if is_unsent { HttpError::new(HttpErrorKind::Request, error) } else { error }
+}
+
+#[cfg(test)]
+mod tests {
+    use hyper::client::conn::http1;
+    use hyper_util::rt::TokioIo;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn request_is_retried_if_its_connection_closes_before_it_is_sent() {
+        let (near, _far) = tokio::io::duplex(64);
+        let (mut sender, connection) = http1::handshake(TokioIo::new(near)).await.unwrap();
+        let response = sender.send_request(http::Request::new(String::new()));
+        drop(connection);
+        let unsent = HttpError::new(HttpErrorKind::Unknown, response.await.unwrap_err());
+        assert_eq!(retryable_if_unsent(unsent).kind(), HttpErrorKind::Request);
+
+        let other = HttpError::new(HttpErrorKind::Unknown, std::io::Error::other("connection closed"));
+        assert_eq!(retryable_if_unsent(other).kind(), HttpErrorKind::Unknown);
     }
 }
