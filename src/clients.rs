@@ -1,7 +1,6 @@
 //! Everything that talks to the outside: Kubernetes, etcd members, files and pipes.
 //! Private keys are made and read here.
 
-pub mod crypto;
 pub(crate) mod disk;
 pub mod etcd;
 pub mod input;

@@ -68,7 +68,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("world", &["observed", "recording", "roster", "rules", "step"]),
     ("plan", &[]),
     ("report", &[]),
-    ("clients", &["crypto", "disk", "etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
+    ("clients", &["disk", "etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
     (
         "backup",
         &[
@@ -93,7 +93,6 @@ const GROUPS: &[(&str, &[&str])] = &[
 
 /// The modules that each module may import, in addition to `VALUES`.
 const MAY_IMPORT: &[(&str, &[&str])] = &[
-    ("crypto", &[]),
     ("disk", &[]),
     ("input", &[]),
     ("progress", &[]),
@@ -107,12 +106,12 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("plan", &["roster", "rules", "step", "desired", "observed", "stack"]),
     // `status` is computed from the same inputs as a plan.
     ("report", &["plan", "roster", "rules", "desired", "observed", "stack"]),
-    ("kubernetes", &["observed", "desired", "crypto", "pki", "input", "new_pod"]),
-    ("etcd", &["crypto", "input", "pki", "progress"]),
-    ("pki", &["crypto"]),
+    ("kubernetes", &["observed", "desired", "pki", "input", "new_pod"]),
+    ("etcd", &["input", "pki", "progress"]),
+    ("pki", &[]),
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
     ("snapshot", &["disk", "etcd", "input"]),
-    ("bucket", &["crypto", "stack", "etcd", "snapshot", "input", "new_pod", "progress"]),
+    ("bucket", &["stack", "etcd", "snapshot", "input", "new_pod", "progress"]),
     ("keys", &["stack", "snapshot", "bucket", "log", "store", "etcd"]),
     ("log", &["observed", "rules", "stack", "snapshot", "bucket", "etcd", "input", "progress"]),
     (
@@ -267,7 +266,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("recording", &["observed"]),
     ("render", &["plan", "report", "plan_file"]),
     ("comment", &["report", "plan_file", "render"]),
-    ("forge", &["crypto", "comment", "input"]),
+    ("forge", &["comment", "input"]),
 ];
 
 /// The modules that may only import some of `VALUES`.

@@ -9,10 +9,10 @@ use std::{
     path::{self, Path, PathBuf},
 };
 
+use aws_lc_rs::digest;
 use bytes::Bytes;
 use futures::{Stream, TryStreamExt as _};
 use jiff::Timestamp;
-use ring::digest;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 use thiserror::Error;
@@ -388,7 +388,7 @@ struct Verified {
 
 /// The hash of a stream except for its last 32 bytes.
 struct SnapshotHasher {
-    /// Uses `ring`, which unlike `sha2` is also fast on CPUs without SHA instructions.
+    /// Uses AWS-LC, which unlike `sha2` is also fast on CPUs without SHA instructions.
     sha256: digest::Context,
     /// The last 32 bytes seen, which are the trailer if the stream ends here.
     tail: Vec<u8>,

@@ -4,7 +4,7 @@
 //! or the key may have been removed since. Instead, we repeat etcd's calculation of the ID with the random tokens that
 //! this tool would have used. If the result is the cluster's ID, the cluster was bootstrapped with that token.
 
-use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
+use aws_lc_rs::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 
 use crate::{
     clients::kubernetes::Reader,

@@ -302,6 +302,6 @@ mod tests;
 /// Generates a password with 160 random bits. It contains only letters and digits, so it never needs quoting.
 pub(crate) fn generate_password() -> Option<Vec<u8>> {
     let mut bytes = [0; 20];
-    super::crypto::provider().secure_random.fill(&mut bytes).ok()?;
+    aws_lc_rs::rand::fill(&mut bytes).ok()?;
     Some(format!("p{}", crate::value::canonical::hex(&bytes)).into_bytes())
 }

@@ -4,17 +4,14 @@
 use std::{fs, sync::Arc};
 
 use etcdctl_stack::{
-    clients::{
-        crypto,
-        etcd::{Dial, Error, Stream, hello},
-    },
+    clients::etcd::{Dial, Error, Stream, hello},
     value::certificate::Refused,
 };
 use futures::FutureExt;
 use rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, ServerConfig, SignatureScheme,
     client::danger::HandshakeSignatureValid,
-    crypto::verify_tls13_signature,
+    crypto::{aws_lc_rs::default_provider, verify_tls13_signature},
     server::danger::{ClientCertVerified, ClientCertVerifier},
 };
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject};
@@ -55,7 +52,7 @@ async fn signature_error_from_an_old_go_server_is_not_mistaken_for_a_rejected_ce
     let credentials = World::new().credentials();
     let certificate = CertificateDer::from_pem_slice(credentials.certificate_pem.as_bytes()).unwrap();
     let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes()).unwrap();
-    let config = ServerConfig::builder_with_provider(Arc::new(crypto::provider()))
+    let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
         .expect("TLS versions")
         .with_client_cert_verifier(Arc::new(OldGo));
@@ -99,11 +96,11 @@ impl ClientCertVerifier for OldGo {
         by: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Verdict {
-        verify_tls13_signature(text, by, signed, &crypto::provider().signature_verification_algorithms)
+        verify_tls13_signature(text, by, signed, &default_provider().signature_verification_algorithms)
             .map_err(|_| CertificateError::NotValidForName.into())
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        crypto::provider().signature_verification_algorithms.supported_schemes()
+        default_provider().signature_verification_algorithms.supported_schemes()
     }
 }

@@ -20,7 +20,7 @@ use super::{
     replies,
 };
 use crate::{
-    clients::{crypto, input},
+    clients::input,
     stack::{Address, Cloud},
     value::{limit, transfer::SILENCE},
 };
@@ -150,7 +150,6 @@ impl Settings {
         variables: impl IntoIterator<Item = (String, String)>,
         ca: Option<&Path>,
     ) -> Result<Self, Error> {
-        crypto::install_default_provider();
         let variables: Vec<(String, String)> = variables.into_iter().collect();
         let bundle = variables
             .iter()

@@ -17,6 +17,7 @@ use rustls::{
         ResolvesClientCert, WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
+    crypto::aws_lc_rs::default_provider,
     sign::{CertifiedKey, Signer, SigningKey},
 };
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject};
@@ -25,7 +26,7 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use super::{CONNECT_TIMEOUT, Dial, Error, Stream};
 use crate::{
-    clients::{crypto, pki},
+    clients::pki,
     value::certificate::{Credentials, PROBE_SERVER_NAME, Refused},
 };
 
@@ -177,7 +178,7 @@ impl Tls {
             verifier,
             last_hello: Mutex::default(),
         });
-        let mut config = ClientConfig::builder_with_provider(Arc::new(crypto::provider()))
+        let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(unusable_error)?
             .dangerous()
@@ -212,7 +213,7 @@ fn client_identity(credentials: &Credentials) -> Result<CertifiedKey, Error> {
 
 /// Builds a verifier that accepts certificates signed by any CA in `roots`.
 pub(super) fn ca_verifier(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
-    let provider = Arc::new(crypto::provider());
+    let provider = Arc::new(default_provider());
     Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
         .build()
         .map_err(unusable_error)?)

@@ -33,7 +33,7 @@ pub fn facts(certificate_pem: &[u8], key_pem: Option<&[u8]>, ca_pem: Option<&[u8
         CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).skip(1).collect();
     let certificate = parse(der)?;
     let key_matches = match key_pem {
-        Some(pem) => key::matches_certificate(&key::parse_private_key(pem, &certificate)?, &certificate),
+        Some(pem) => key::matches_certificate(&key::parse_private_key(pem)?, &certificate),
         None => false,
     };
     let (dns_names, ip_addresses) = subject_alt_names(&certificate)?;

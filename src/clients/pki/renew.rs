@@ -9,9 +9,7 @@ use rustls_pki_types::{CertificateDer, pem::PemObject};
 use x509_parser::{asn1_rs::Any, certificate::X509Certificate, prelude::FromDer};
 
 use super::{
-    Credentials, Error, Pair, Request, certificate_params, facts, issue_error,
-    key::{self, der_element},
-    requested_expiry,
+    Credentials, Error, Pair, Request, certificate_params, facts, issue_error, key, requested_expiry,
 };
 
 /// A renewal is skipped if it would extend the CA's validity by less than this. This makes it harmless to retry a
@@ -59,7 +57,7 @@ pub(super) fn ca_signing_key(ca: &Pair, certificate: &X509Certificate<'_>) -> Re
     if !certificate.is_ca() {
         return Err(Error::NotCa);
     }
-    let key = key::parse_private_key(ca.key_pem.as_bytes(), certificate)?;
+    let key = key::parse_private_key(ca.key_pem.as_bytes())?;
     if !key::matches_certificate(&key, certificate) {
         return Err(Error::KeyMismatch);
     }
@@ -173,4 +171,17 @@ fn der_children(outer: &[u8]) -> Result<Vec<&[u8]>, Error> {
         rest = after;
     }
     Ok(all)
+}
+
+/// Encodes a DER element. `body` must be shorter than 64 KiB.
+fn der_element(tag: u8, body: &[u8]) -> Vec<u8> {
+    let [.., high, low] = body.len().to_be_bytes();
+    let mut bytes = vec![tag];
+    match body.len() {
+        0..0x80 => bytes.push(low),
+        0x80..0x100 => bytes.extend([0x81, low]),
+        _ => bytes.extend([0x82, high, low]),
+    }
+    bytes.extend_from_slice(body);
+    bytes
 }

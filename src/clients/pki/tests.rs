@@ -195,6 +195,7 @@ fn imported_cas_can_sign_with_rsa_ecdsa_and_ed25519_keys() {
         ("imported RSA", include_str!("fixtures/rsa.crt"), include_str!("fixtures/rsa-pkcs1.key")),
         ("imported P-256", include_str!("fixtures/p256.crt"), include_str!("fixtures/p256-sec1.key")),
         ("imported P-384", include_str!("fixtures/p384.crt"), include_str!("fixtures/p384-sec1.key")),
+        ("imported P-521", include_str!("fixtures/p521.crt"), include_str!("fixtures/p521-sec1.key")),
         ("imported Ed25519", include_str!("fixtures/ed25519.crt"), include_str!("fixtures/ed25519.key")),
     ] {
         let imported = Pair { certificate_pem: certificate_pem.to_owned(), key_pem: key_pem.to_owned() };

@@ -8,7 +8,7 @@
 //! ```
 
 use jiff::Timestamp;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::{plain, style::escaped, when};
 use crate::value::message::Message;
@@ -20,14 +20,15 @@ mod plans;
 pub use clusters::clusters;
 pub use plans::plans;
 
-const STYLE: &str = include_str!("html/style.css");
+const STYLE: Html = Html::from_already_escaped_const(include_str!("html/style.css"));
 
 /// A line break of our own. `maud` escapes `&`, so no value can contain this.
-const LINE_BREAK: PreEscaped<&str> = PreEscaped("&#10;");
+const LINE_BREAK: Html = Html::from_already_escaped_const("&#10;");
 
 /// Wraps `content` in a complete HTML document. Also escapes control characters, which `maud` leaves alone.
-fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
-    let content = PreEscaped(plain(&content.0).replace(LINE_BREAK.0, "\n"));
+fn page(title: &str, made_at: Timestamp, content: Html) -> String {
+    let content =
+        Html::from_already_escaped(plain(&content.into_string()).replace(&LINE_BREAK.into_string(), "\n"));
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -38,7 +39,7 @@ fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
                 // Forbid scripts and external resources, in case a name ever injects markup.
                 meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'";
                 title { (escaped(title)) }
-                style { (PreEscaped(STYLE)) }
+                style { (STYLE) }
             }
             body {
                 main { (content) }
@@ -71,12 +72,12 @@ impl Tone {
 }
 
 /// Renders a short, coloured label.
-fn badge(tone: Tone, words: &str) -> Markup {
+fn badge(tone: Tone, words: &str) -> Html {
     html! { span.badge.(tone.class()) { (words) } }
 }
 
 /// Converts text in backquotes to `<code>` elements. An unmatched backquote is kept as text.
-fn render_code_spans(message: impl Into<Message>) -> Markup {
+fn render_code_spans(message: impl Into<Message>) -> Html {
     let text = message.into().text();
     let lines = |text: &str| {
         html! { @for (index, line) in text.split('\n').enumerate() { @if index > 0 { (LINE_BREAK) } (line) } }
@@ -93,7 +94,7 @@ fn render_code_spans(message: impl Into<Message>) -> Markup {
 }
 
 /// Renders `lines` as a list, or nothing if there are none.
-fn note_list(tone: Tone, lines: &[Message]) -> Markup {
+fn note_list(tone: Tone, lines: &[Message]) -> Html {
     html! {
         @if !lines.is_empty() {
             ul.notes.(tone.class()) { @for line in lines { li { (render_code_spans(line)) } } }
@@ -108,7 +109,7 @@ mod tests {
     #[test]
     fn only_our_own_line_breaks_reach_the_page() {
         let content = html! { "a\n\u{202e}&#10;" (LINE_BREAK) };
-        let text = page("b\u{1b}", Timestamp::UNIX_EPOCH, &content);
+        let text = page("b\u{1b}", Timestamp::UNIX_EPOCH, content);
         assert!(text.contains("<main>a\\n\\u{202e}&amp;#10;\n</main>"), "{text}");
         assert!(text.contains("<title>b\\u{1b}</title>"), "{text}");
     }

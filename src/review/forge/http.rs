@@ -24,10 +24,7 @@ use serde_json::Value;
 
 use super::Error;
 use crate::{
-    clients::{
-        crypto,
-        input::{self, Cut},
-    },
+    clients::input::{self, Cut},
     value::{
         limit,
         object::{items, words},
@@ -178,7 +175,6 @@ impl Http {
         let unusable = |reason: String| Error::Unreachable { server: without_login(url), reason };
         let server = server.ok_or_else(|| unusable("it is not a URL".to_owned()))?;
         let map = headers.iter().map(|(name, value)| (HeaderName::from_static(name), value.clone()));
-        crypto::install_default_provider();
         let client = Client::builder()
             .user_agent(concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
             .default_headers(map.collect())

@@ -22,8 +22,7 @@ use crate::clients::{
 
 const SKIP_VERIFY_HINT: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true skips certificate verification, \
     which is unsafe unless you trust the network path to the source cluster";
-const KEY_TYPE_HINT: &str = "its certificate has an unsupported key type, such as ECDSA P-521 (used by \
-                             `etcd --auto-tls`) or RSA below 2048 bits";
+const KEY_TYPE_HINT: &str = "its certificate has an unsupported key type, such as RSA below 2048 bits";
 
 /// The certificate verifier for one endpoint.
 #[derive(Debug)]
@@ -120,7 +119,7 @@ fn explain_certificate_error(error: &rustls::Error) -> Option<&'static str> {
             "its certificate is a CA certificate: add that same certificate to ETCDCTL_CACERT"
         }
         _ if mentions("UnsupportedSignatureAlgorithm") => {
-            "its certificate uses an unsupported signature algorithm, such as SHA-1 or ECDSA P-521"
+            "its certificate uses an unsupported signature algorithm, such as SHA-1"
         }
         _ => return None,
     })

@@ -3,10 +3,9 @@
 use rustls::{
     DigitallySignedStruct, Error, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    crypto::aws_lc_rs::default_provider,
 };
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
-
-use crate::clients::crypto;
 
 /// Skips verification of both the certificate and the handshake signature. A signature from an unverified
 /// certificate proves nothing, and skipping it allows X.509 versions and key types that rustls cannot read.
@@ -43,10 +42,7 @@ impl ServerCertVerifier for AcceptAnyServer {
         Ok(HandshakeSignatureValid::assertion())
     }
 
-    /// Returns the default schemes plus ECDSA P-521, which `etcd --auto-tls` uses.
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        let mut all = crypto::provider().signature_verification_algorithms.supported_schemes();
-        all.push(SignatureScheme::ECDSA_NISTP521_SHA512);
-        all
+        default_provider().signature_verification_algorithms.supported_schemes()
     }
 }

@@ -1,7 +1,7 @@
 //! Renders `status` as HTML: an overview table, followed by a section for each cluster.
 
 use jiff::Timestamp;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{
     Tone, badge,
@@ -47,7 +47,7 @@ pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
         }
         @for (index, row) in sorted.iter().enumerate() { (cluster_section(index, row, all.len() == 1)) }
     };
-    page(&title, made_at, &content)
+    page(&title, made_at, content)
 }
 
 fn status_tone((_, status, ..): &Row<'_>) -> Tone {
@@ -63,7 +63,7 @@ fn status_tone((_, status, ..): &Row<'_>) -> Tone {
     }
 }
 
-fn overview_table(all: &[&Row<'_>]) -> Markup {
+fn overview_table(all: &[&Row<'_>]) -> Html {
     let has_contexts = all.iter().any(|row| row.2.is_some());
     html! {
         div.wide tabindex="0" role="region" aria-label="All clusters" {
@@ -81,7 +81,7 @@ fn overview_table(all: &[&Row<'_>]) -> Markup {
     }
 }
 
-fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
+fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Html {
     let context = html! { @if has_contexts { td { (row.2.unwrap_or("-")) } } };
     let anchor = format!("#c{index}");
     let Ok(status) = &row.1 else {
@@ -115,7 +115,7 @@ fn last_backup_time(status: &ClusterStatus) -> String {
 }
 
 /// Renders a usage gauge for the member whose database is closest to its quota.
-fn fullest_database_gauge(members: &[MemberStatus]) -> Markup {
+fn fullest_database_gauge(members: &[MemberStatus]) -> Html {
     let share = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
         Some((member.db_size? * 100 / quota, member.db_size?, quota))
@@ -126,7 +126,7 @@ fn fullest_database_gauge(members: &[MemberStatus]) -> Markup {
     html! { (gauge(percent, &format!("{percent}% of the quota"))) " " (words) }
 }
 
-fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
+fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Html {
     let (file, status, context, target) = row;
     let context = context.map(|context| format!("context {context}"));
     let status = match status {
@@ -166,7 +166,7 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
 }
 
 /// Renders the table of members. On narrow screens, the style sheet turns each row into a card.
-fn member_table(members: &[MemberStatus]) -> Markup {
+fn member_table(members: &[MemberStatus]) -> Html {
     let sentence_case = |title: &str| match title {
         "ID" => title.to_owned(),
         _ => title.chars().take(1).chain(title.to_lowercase().chars().skip(1)).collect(),

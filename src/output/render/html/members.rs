@@ -1,7 +1,7 @@
 //! Draws members as a row of SVG dots. For accessibility, each picture has a text label and does not rely on colour
 //! alone.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::{
     plan::Tally,
@@ -12,7 +12,7 @@ use crate::{
 const DOT_SPACING: usize = 22;
 
 /// Draws a dot for each member. The leader has a ring, learners are smaller, and unhealthy members are crossed out.
-pub fn members(status: &ClusterStatus) -> Markup {
+pub fn members(status: &ClusterStatus) -> Html {
     let all = &status.members;
     let label = match (status.voters_up, status.quorum) {
         (Some(up), Some(quorum)) => format!("healthy voters: {up}, needed: {quorum}"),
@@ -25,7 +25,7 @@ pub fn members(status: &ClusterStatus) -> Markup {
     )
 }
 
-fn member_dot(index: usize, member: &MemberStatus) -> Markup {
+fn member_dot(index: usize, member: &MemberStatus) -> Html {
     let x = DOT_SPACING * index + DOT_SPACING / 2;
     let class = match member.healthy {
         Some(true) => "up",
@@ -41,7 +41,7 @@ fn member_dot(index: usize, member: &MemberStatus) -> Markup {
 }
 
 /// Draws the voters after a step, showing how many the quorum needs and how many more can fail.
-pub fn draw_voter_tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
+pub fn draw_voter_tally(Tally { voters, quorum, can_lose }: Tally) -> Html {
     let spare = quorum + can_lose;
     let class = |index: usize| match index {
         _ if index < quorum.min(voters) => "up",
@@ -58,7 +58,7 @@ pub fn draw_voter_tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
     )
 }
 
-fn dot_row(count: usize, label: &str, dots: &Markup) -> Markup {
+fn dot_row(count: usize, label: &str, dots: &Html) -> Html {
     let width = (DOT_SPACING * count).max(1);
     html! {
         svg.members role="img" aria-label=(label) width=(width) height="22" viewBox={ "0 0 " (width) " 22" } {
@@ -69,7 +69,7 @@ fn dot_row(count: usize, label: &str, dots: &Markup) -> Markup {
 }
 
 /// Draws a bar that is `percent` full. At 80% or more, the bar has the colour of an unhealthy member.
-pub fn gauge(percent: i64, label: &str) -> Markup {
+pub fn gauge(percent: i64, label: &str) -> Html {
     let percent = percent.clamp(0, 100);
     let class = if percent >= 80 { "down" } else { "up" };
     html! {

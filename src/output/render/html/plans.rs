@@ -1,7 +1,7 @@
 //! Renders plans as HTML, with their changes, costs and steps.
 
 use jiff::Timestamp;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{LINE_BREAK, Tone, badge, members::draw_voter_tally, note_list, page, render_code_spans};
 use crate::{
@@ -32,7 +32,7 @@ pub fn plans(all: &[PlanFile], made_at: Timestamp) -> String {
         @if all.len() > 1 { h1 { (count(all.len(), "plan")) } (overview(all)) }
         @for (index, saved) in all.iter().enumerate() { (file_section(index, saved, all.len() == 1)) }
     };
-    page(&title, made_at, &content)
+    page(&title, made_at, content)
 }
 
 fn tone_and_label(saved: &PlanFile) -> (Tone, &'static str) {
@@ -47,7 +47,7 @@ fn tone_and_label(saved: &PlanFile) -> (Tone, &'static str) {
     }
 }
 
-fn overview(all: &[PlanFile]) -> Markup {
+fn overview(all: &[PlanFile]) -> Html {
     html! { ul.plain {
         @for (index, saved) in all.iter().enumerate() {
             @let (tone, label) = tone_and_label(saved);
@@ -56,7 +56,7 @@ fn overview(all: &[PlanFile]) -> Markup {
     } }
 }
 
-fn file_section(index: usize, saved: &PlanFile, is_alone: bool) -> Markup {
+fn file_section(index: usize, saved: &PlanFile, is_alone: bool) -> Html {
     let (tone, label) = tone_and_label(saved);
     let heading = html! { (escaped(saved.name())) " " (badge(tone, label)) };
     html! { section id={ "p" (index) } {
@@ -72,7 +72,7 @@ fn file_section(index: usize, saved: &PlanFile, is_alone: bool) -> Markup {
     } }
 }
 
-fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
+fn plan_section(plan: &Plan, is_alone: bool) -> Html {
     let subheading = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
     let with_help = |blocked: &Blocked| match &blocked.help {
         Some(help) => message!("{reason}; {help}", reason = blocked.reason, help = help.message()),
@@ -114,7 +114,7 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
 }
 
 /// Renders the steps as a vertical timeline, with the voters after each membership step.
-fn step_timeline(plan: &Plan) -> Markup {
+fn step_timeline(plan: &Plan) -> Html {
     let lowest = lowest(plan);
     html! {
         ol.steps {
@@ -135,7 +135,7 @@ fn step_timeline(plan: &Plan) -> Markup {
     }
 }
 
-fn object_details(plan: &Plan, change: &Change) -> Markup {
+fn object_details(plan: &Plan, change: &Change) -> Html {
     let (tone, verb) = match change.verb {
         Verb::Create => (Tone::Good, "create"),
         Verb::Update => (Tone::Mind, "change"),

@@ -11,7 +11,6 @@ use serde_json::Value;
 use super::{REFRESH_TOKEN, Settings, setting};
 use crate::{
     clients::{
-        crypto,
         input::{self, Cut},
         kubernetes::error::root_cause_message,
     },
@@ -86,7 +85,6 @@ async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
 }
 
 fn build_client(settings: &Settings) -> Result<Client, String> {
-    crypto::install_default_provider();
     // A redirect must not take the token to another host.
     let builder = Client::builder().redirect(Policy::none());
     let builder = match custom_cas(settings)? {
